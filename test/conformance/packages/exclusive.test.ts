@@ -37,7 +37,8 @@ describe.each([
     const run = await experiment({
       ...await settings(client, starts, used),
       object: leased(mutex(), { milliseconds: LEASE }),
-      faults: [pause({ client: 0, turn: 0, during: "Lock..Unlock", milliseconds: 3 * LEASE })],
+      // Whoever has it first. These locks are not fair: a certain client may get its first turn when all others are done.
+      faults: [pause({ turn: 0, after: "Lock", milliseconds: 3 * LEASE })],
     })
     expect(run).toBeLinearizable()
     // Who was paused still took the lock for his.
