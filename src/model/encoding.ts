@@ -121,3 +121,14 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
  * ```
  */
 export const encode: (value: unknown) => string = encoder(knownInstances)
+
+/** Whether two values are known to be equal, be they one object or two. Of what cannot be encoded, that is not known: whoever stores it says what is wrong. */
+export const isSameValue = (one: unknown, other: unknown): boolean => {
+  if (one === other || typeof one !== "object") return one === other
+  try {
+    return encode(one) === encode(other)
+  } catch (error) {
+    if (error instanceof UnencodableValue) return false
+    throw error
+  }
+}

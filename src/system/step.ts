@@ -7,6 +7,7 @@
  */
 import type { Observation } from "../history/history.ts"
 import type { AnyState } from "../model/action.ts"
+import { isSameValue } from "../model/encoding.ts"
 import { FAULT, merged, MILESTONES, type Update } from "../model/update.ts"
 import { Arrivals, YET_TO_ARRIVE } from "./arrival.ts"
 import type { Blueprint } from "./blueprint.ts"
@@ -298,7 +299,7 @@ export class SystemSteps {
     const before = s.state[name]
     const process = this.#blueprint.processes.get(name) as AnyProcess
     const observed = process.observed as ReadonlyArray<string>
-    const changed = observed.filter((field) => before[field] !== state[field])
+    const changed = observed.filter((field) => !isSameValue(before[field], state[field]))
     return {
       state: { [name]: state },
       ...Object.fromEntries(changed.map((field) => [field, { [name]: state[field] }])),
