@@ -12,6 +12,24 @@ const NAMES = "reduce/symmetric-names.ts"
 /** The mistakes. */
 export const symmetryMutants = [
   {
+    name: "symmetry: an example keeps the names of the state that was explored",
+    file: "check/checks.ts",
+    from: "return { parameters: error.parameters, renaming: error.renaming }",
+    to: "return { parameters: error.parameters }",
+  },
+  {
+    name: "symmetry: an example is sought only in the state that was explored",
+    file: PROOF,
+    from: "if (answer === question.example) return",
+    to: "if (question.example !== undefined) return",
+  },
+  {
+    name: "symmetry: an example begins as the behaviour that was explored",
+    file: "reduce/renamed-trace.ts",
+    from: "[facts.field(field, to), facts.number(field, number, to)]",
+    to: "[field, number]",
+  },
+  {
     name: "symmetry: what is declared is trusted",
     file: PROOF,
     from: "      this.#tryAll(question, answer)\n",

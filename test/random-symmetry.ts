@@ -336,6 +336,8 @@ export const symmetricModel = (description: Description): Model<any> => {
     properties: {
       never: language.always({ p: P, q: P }, (s: any, args: any) => s.phase[args.p] < 2 || !isTrue(s, args, never)),
       often: language.reachable({ p: P, v: V }, (s: any, args: any) => s.phase[args.p] > 0 && isTrue(s, args, often)),
+      // What is sought may be about anybody.
+      last: language.reachable((s: any) => s.phase[P.at(-1) as string] > 0 && isTrue(s, { p: P[0] }, often)),
       moves: language.step(
         { p: P },
         (before: any, after: any, args: any) =>

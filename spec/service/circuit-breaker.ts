@@ -22,13 +22,13 @@ import { type BreakerState, CallMessage, type callsThroughBreaker, callTimer } f
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { openCalls } from "./call.ts"
 
-/** Which call it is. */
-const PassedCall = Schema.Struct({ caller: Schema.String, id: Schema.Int })
-
 /** What the specification remembers of a breaker. */
 const Passed = Schema.Struct({
-  /** The calls that it has passed on since the circuit last changed, and that have not ended. A probe stays when it has ended, for it must change the circuit. */
-  calls: Schema.Array(PassedCall),
+  /**
+   * The calls, by their callers, that it has passed on since the circuit last changed, and that have not ended. A probe stays when it has ended, for it must
+   * change the circuit.
+   */
+  calls: Schema.Record(Schema.String, Schema.Array(Schema.Struct({ id: Schema.Int }))),
   /** How many of these calls had failed in a row when it was last closed. */
   failed: Schema.Int,
 })
@@ -40,23 +40,24 @@ export type BreakerVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly isWell: RecordOf<"service", Schema.Schema<boolean>>
 }
 
+const callsIn = ({ calls }: typeof Passed.Type): number => Object.values(calls).flat().length
+
 const passed = ghost({
   of: ["breaker"],
   schema: Passed,
-  initial: { calls: [], failed: 0 },
+  initial: { calls: {}, failed: 0 },
   next: ({ calls, failed }, { before, reaction: { commands, state } }: GhostStep<BreakerState>) => {
     const sent = commands.flatMap((command) =>
       command._tag === "Send" && Schema.is(CallMessage)(command.message) ? [command.message] : []
     )
-    const isOneOf = (some: ReadonlyArray<typeof PassedCall.Type>) => (one: typeof PassedCall.Type) =>
-      some.some(({ caller, id }) => caller === one.caller && id === one.id)
-    const passedOn = sent.flatMap(({ _tag, caller, id }) => _tag === "Call" ? [{ caller, id }] : [])
-    const ended = sent.filter(isOneOf(calls))
-    const left = [...calls.filter((call) => before.circuit === "half-open" || !isOneOf(ended)(call)), ...passedOn]
+    const ended = sent.filter(({ caller, id }) => calls[caller]?.some((call) => call.id === id))
+    const left = new Map(Object.entries(calls))
+    for (const { caller, id } of before.circuit === "half-open" ? [] : ended) {
+      left.set(caller, left.get(caller)?.filter((call) => call.id !== id) ?? [])
+    }
+    for (const { _tag, caller, id } of sent) if (_tag === "Call") left.set(caller, [...left.get(caller) ?? [], { id }])
     return {
-      calls: before.circuit !== state.circuit
-        ? []
-        : left.toSorted((one, other) => one.caller < other.caller ? -1 : 1),
+      calls: before.circuit !== state.circuit ? {} : Object.fromEntries([...left].filter(([, its]) => its.length > 0)),
       failed: ended.some(({ _tag }) => _tag === "Answer")
         ? 0
         : failed + (before.circuit === "closed" ? ended.length : 0),
@@ -83,14 +84,14 @@ export const breakerProperties = (
   { always }: Pick<Language<BreakerVariables>, "always">,
   failures: number,
 ): Properties => ({
-  refusesWhileOpen: always(({ circuit, passed }) => circuit.breaker !== "open" || passed.breaker.calls.length === 0),
-  oneProbe: always(({ circuit, passed }) => circuit.breaker !== "half-open" || passed.breaker.calls.length <= 1),
+  refusesWhileOpen: always(({ circuit, passed }) => circuit.breaker !== "open" || callsIn(passed.breaker) === 0),
+  oneProbe: always(({ circuit, passed }) => circuit.breaker !== "half-open" || callsIn(passed.breaker) <= 1),
   learnsFromThese: always(({ circuit, passed }) => (circuit.breaker === "closed") === passed.breaker.failed < failures),
 })
 
 /** A closed circuit holds up nobody: the calls of all may be under way at once. */
 export const passesAll = ({ reachable }: Pick<Language<BreakerVariables>, "reachable">, callers: number): Reachable =>
-  reachable(({ circuit, passed }) => circuit.breaker === "closed" && passed.breaker.calls.length === callers)
+  reachable(({ circuit, passed }) => circuit.breaker === "closed" && callsIn(passed.breaker) === callers)
 
 /** A breaker rests exactly as long as it is open, and waits for each call that is under way. */
 export const breakerWaits = (language: TimerLanguage): Always =>

@@ -234,5 +234,6 @@ export const databaseLock = <N extends Network>({ clients, entries, faults = {},
     ],
     network,
     faults,
+    alike: [names("c", clients)],
   })
 }

@@ -97,5 +97,6 @@ export const fencedLease = <N extends AnyNetwork>(
     network,
     clock,
     faults,
+    alike: [names("c", clients)],
   })
 }

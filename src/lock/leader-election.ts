@@ -169,6 +169,7 @@ export const leaderElection = <O extends Order, C extends Clock>(
     network,
     clock,
     faults,
+    alike: [names("c", candidates)],
     remarks: [...tooShort ? [overlaps.message] : [], ...tooHasty ? [hasty.message] : []],
   })
 }

@@ -109,5 +109,6 @@ export const pessimisticLock = <N extends AnyNetwork>(
     network,
     clock,
     faults,
+    alike: [names("c", clients)],
   })
 }

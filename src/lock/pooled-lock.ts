@@ -273,5 +273,6 @@ export const pooledLock = <N extends Network>({ clients, entries, lock, network,
       ...names("c", clients).map((name) => named(name, pooledClient("database", entries))),
     ],
     network,
+    alike: [names("c", clients)],
   })
 }

@@ -312,5 +312,6 @@ export const queueLock = <N extends Network>(
     network,
     faults,
     detector,
+    alike: [all],
   })
 }

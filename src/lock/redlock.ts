@@ -134,5 +134,6 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
     network,
     clock,
     faults,
+    alike: [names("c", clients)],
   })
 }

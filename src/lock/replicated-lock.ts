@@ -85,4 +85,5 @@ export const replicatedLock = ({ answers, clients, detector, faults = {}, reques
     network: fifo(),
     detector,
     faults,
+    alike: [names("c", clients)],
   })

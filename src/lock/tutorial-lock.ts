@@ -191,4 +191,5 @@ export const tutorialLock = <N extends AnyNetwork>({ clients, clock, faults = {}
     network,
     clock,
     faults,
+    alike: [names("c", clients)],
   })

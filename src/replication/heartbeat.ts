@@ -201,5 +201,6 @@ export const heartbeats = <O extends Order>(
     network,
     clock,
     faults,
+    alike: [servers],
   })
 }

@@ -197,5 +197,6 @@ export const callsThroughBreaker = (
     network,
     ...(clock !== undefined && { clock }),
     faults,
+    alike: [callers],
   })
 }

@@ -224,5 +224,6 @@ export const retriesInChain = ({ breaker, callers: many, calls, isDue, network, 
       named("service", fallibleService({ outages })),
     ],
     network,
+    alike: [callers],
   })
 }

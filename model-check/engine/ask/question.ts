@@ -74,7 +74,7 @@ export interface Prover {
   /**
    * Looks at an answer that a function has just given about the states that are loaded. What had to be read for that is added to the log.
    *
-   * @throws a ModelError.
+   * @throws a ModelError; `Renamed`, where an example is sought.
    */
   prove(question: Question, answer: number): void
 }
@@ -91,6 +91,8 @@ export interface Question {
   readonly show: (answer: number) => string
   /** Of questions with one name, which part of something it is for: it stands at the end of that name. */
   readonly part?: string
+  /** The answer that makes a state an example, if one is sought. */
+  readonly example?: number | undefined
   /** What it says about states, if that is more than its number. */
   readonly says?: Says
   /** Set when the tree was given up. */

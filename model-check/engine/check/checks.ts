@@ -10,6 +10,7 @@ import type { Question, Questions } from "../ask/question.ts"
 import { type Frontier, HEADER } from "../explore/frontier.ts"
 import type { Labeller } from "../explore/observer.ts"
 import type { Lasso } from "../liveness/escapes.ts"
+import { Renamed } from "../reduce/renamed.ts"
 import type { Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -28,13 +29,18 @@ export interface CheckOptions {
 
 /** What decides a property. */
 export interface Found {
-  parameters: { readonly [name: string]: unknown }
+  readonly parameters: { readonly [name: string]: unknown }
+  /** Where it is not that state which decides it, but the same with other names: which each becomes. */
+  readonly renaming?: ReadonlyArray<number>
   readonly state: number
   /** The instance of the violating step out of that state, or -1. */
   readonly instance: number
   /** Where a cycle decides it: how the behaviour goes on from that state. */
   readonly lasso?: Lasso
 }
+
+/** For whom something decides a property. */
+type Deciding = Pick<Found, "parameters" | "renaming">
 
 /** The checks of one search. */
 export class Checks {
@@ -157,7 +163,7 @@ export class Checks {
     for (const predicate of this.#predicates.states) this.#check(predicate, words, 0, number, 1)
     for (const refinement of this.#refinements) {
       if (this.found.has(refinement.property) || refinement.initial(words)) continue
-      this.#decide(refinement, {}, number, -1, 0)
+      this.#decide(refinement, { parameters: {} }, number, -1, 0)
     }
     this.#conclude()
     for (const labeller of this.#labellers) labeller.label(number, words, 0)
@@ -187,7 +193,7 @@ export class Checks {
    */
   see(words: Int32Array, base: number, number: number): void {
     this.#questions.about(number, -1)
-    for (const { question } of this.#predicates.states) this.#questions.answer(question, words, base)
+    for (const predicate of this.#predicates.states) this.#deciding(predicate, words, base)
     for (const refinement of this.#refinements) refinement.see(words, base)
     this.#questions.slice.done(this.work)
   }
@@ -234,9 +240,18 @@ export class Checks {
 
   /** Asks a predicate about a state; says whether that decides its property. */
   #check(predicate: Predicate, words: Int32Array, base: number, state: number, depth: number): boolean {
-    if (this.#questions.answer(predicate.question, words, base) !== predicate.decisive) return false
-    this.#decide(predicate, predicate.parameters, state, -1, depth)
-    return true
+    const deciding = this.#deciding(predicate, words, base)
+    if (deciding !== undefined) this.#decide(predicate, deciding, state, -1, depth)
+    return deciding !== undefined
+  }
+
+  #deciding({ decisive, parameters, question }: Predicate, words: Int32Array, base: number): Deciding | undefined {
+    try {
+      return this.#questions.answer(question, words, base) === decisive ? { parameters } : undefined
+    } catch (error) {
+      if (error instanceof Renamed) return { parameters: error.parameters, renaming: error.renaming }
+      throw error
+    }
   }
 
   #checkSteps(): void {
@@ -272,7 +287,7 @@ export class Checks {
     let holds = true
     for (const predicate of this.#predicates.steps) {
       if (this.#questions.answerStep(predicate.question, words, at + HEADER, after, 0) !== predicate.decisive) continue
-      this.#decide(predicate, predicate.parameters, state, instance, depth)
+      this.#decide(predicate, { parameters: predicate.parameters }, state, instance, depth)
       holds = false
     }
     this.#conclude()
@@ -299,7 +314,7 @@ export class Checks {
       this.#questions.about(state, instance)
       this.#stepsDone = index
       if (!refinement.allows(outcome, writes, words, at + HEADER)) {
-        return this.#decide(refinement, {}, state, instance, depth)
+        return this.#decide(refinement, { parameters: {} }, state, instance, depth)
       }
       this.#stepsDone = index + 1
       this.#questions.slice.done(1)
@@ -312,18 +327,19 @@ export class Checks {
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },
-    parameters: Found["parameters"],
+    deciding: Deciding,
     state: number,
     instance: number,
     depth: number,
   ): void {
     const known = this.found.get(property)
+    const found = { ...deciding, state, instance }
     if (known !== undefined) {
       const isSame = known.state === state && known.instance === instance
-      if (isSame && encode(parameters) < encode(known.parameters)) known.parameters = parameters
+      if (isSame && encode(found.parameters) < encode(known.parameters)) this.found.set(property, found)
       return
     }
-    this.found.set(property, { parameters, state, instance })
+    this.found.set(property, found)
     this.#isDecided = true
     this.#questions.slice.cut()
     // The search ends before states at the depth of the violation are expanded.

@@ -34,6 +34,8 @@ interface Truth {
   /** The fields of elements without which the answer is `vacuous`. */
   readonly members?: ReadonlyArray<number>
   readonly vacuous?: number
+  /** Whether a state is sought of which it is true. */
+  readonly isSought?: boolean
 }
 
 /** A question to which the answer is true or false, as 1 or 0. */
@@ -41,7 +43,7 @@ export const truthOf = (
   questions: Questions,
   asked: Asked,
   holds: () => unknown,
-  { members = [], steps = false, vacuous = TRUE }: Truth = {},
+  { isSought = false, members = [], steps = false, vacuous = TRUE }: Truth = {},
 ): Question => {
   const answer = (): number => {
     if (members.some((field) => questions.recorder.read(0, field) === 0)) return vacuous
@@ -50,7 +52,7 @@ export const truthOf = (
     if (typeof truth !== "boolean") throw new NotBoolean({ asked, value: truth, trace: questions.trace() })
     return truth ? TRUE : 0
   }
-  return questions.add({ asked, steps, answer, show })
+  return questions.add({ asked, steps, answer, show, example: isSought ? TRUE : undefined })
 }
 
 /** A property's predicate with its arguments bound. */
@@ -279,6 +281,7 @@ export class Predicates {
         steps: about === "steps",
         members,
         vacuous: TRUE - decisive,
+        isSought: about === "states" && sought === "example",
       })
       ;(this[about] as Array<Predicate>).push({ property: name, kind, sought, parameters, question, decisive })
       this.#shape = -1

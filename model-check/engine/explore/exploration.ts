@@ -9,12 +9,14 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
+import type { Trace } from "../../../src/model/trace.ts"
 import type { Questions } from "../ask/question.ts"
-import { Checks } from "../check/checks.ts"
+import { Checks, type Found } from "../check/checks.ts"
 import { Followers } from "../check/followers.ts"
 import { LivenessChecker } from "../liveness/liveness.ts"
 import { Memory } from "../memory.ts"
 import { Facts } from "../reduce/facts.ts"
+import { renamedTrace } from "../reduce/renamed-trace.ts"
 import type { SymmetricNames } from "../reduce/symmetric-names.ts"
 import { byOrbit, symmetricNamesOf } from "../reduce/symmetry.ts"
 import type { ActionCoverage, Progress, Stopped } from "../report.ts"
@@ -174,7 +176,7 @@ export class Exploration {
       this.checks,
       followers,
       liveness,
-      ({ instance, lasso, state }) => lasso === undefined ? this.paths.to(state, instance) : this.paths.endless(lasso),
+      (found) => this.#trace(model, found),
       { names, remarks },
     )
     this.#end = model.initial.length
@@ -229,6 +231,15 @@ export class Exploration {
   /** How often each action was enabled, and how many states it was the first to reach. */
   coverage(): ReadonlyArray<ActionCoverage> {
     return this.covered.report(this.#successors.coverage())
+  }
+
+  /** The behaviour that decides a property. */
+  #trace(model: Model<any>, { instance, lasso, renaming, state }: Found): Trace {
+    if (lasso !== undefined) return this.paths.endless(lasso)
+    const trace = this.paths.to(state, instance)
+    return renaming === undefined || this.names === undefined
+      ? trace
+      : renamedTrace(model, this.names, Int32Array.from(renaming), this.#store.path(state).initial, trace)
   }
 
   /** Looks at initial states. */

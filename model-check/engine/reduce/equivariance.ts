@@ -18,6 +18,8 @@
  * - *The answer is learned for what was read.* All that was read of `s` for any `π` is added to the log, from which the decision tree learns. So the tree answers only about
  *   states for which (1) was shown. Where nothing was added, (1) is shown for everything that looks the same once names are given out anew.
  *
+ * What is sought as an example need not treat the names alike: that it is true of `s` needs no proof, and where it is true of some `π s` alone, that state is the example.
+ *
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
@@ -27,6 +29,7 @@ import type { Recorder, Shown, Side } from "../ask/recorder.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { Choices } from "./choices.ts"
 import { Facts } from "./facts.ts"
+import { Renamed } from "./renamed.ts"
 import { OPEN, OrderMatters, type Permutation, type SymmetricNames } from "./symmetric-names.ts"
 
 /** What is kept of something that was shown, besides its text, in bytes. */
@@ -86,6 +89,7 @@ export class Equivariance implements Prover, Shown {
   }
 
   prove(question: Question, answer: number): void {
+    if (answer === question.example) return
     const recorder = this.#recorder
     this.#log = [...recorder.log]
     const before = this.#log.length
@@ -154,6 +158,7 @@ export class Equivariance implements Prover, Shown {
     }
     if (this.#failure !== undefined) throw this.#failure
     const open = this.#complete()
+    if (then === question.example) throw new Renamed([...this.#to], other.asked.parameters)
     if (!this.#isSame(question, answer, other, then, this.#to)) {
       throw this.#differs(`once they are exchanged, it comes to something else: ${other.show(then)}`)
     }
@@ -405,8 +410,8 @@ export class Equivariance implements Prover, Shown {
     const known = becomes.get(way)
     if (known !== undefined) return known
     const { called, own, parameters } = this.#about(question)
-    const permuted = Object.entries(parameters).map(([name, value]) => [name, this.names.permuted(value, to, name)])
-    const name = encode([question.asked.kind, own, this.names.permuted(called, to, ""), Object.fromEntries(permuted)])
+    const permuted = this.names.permutedArguments(parameters, to)
+    const name = encode([question.asked.kind, own, this.names.permuted(called, to, ""), permuted])
     this.#facts.layout.memory.take(ENTRY + 2 * name.length)
     becomes.set(way, name)
     return name

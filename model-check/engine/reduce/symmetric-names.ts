@@ -8,6 +8,7 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
+import type { Asked } from "../../../src/model/errors.ts"
 import { type Instances, knownInstances } from "../../../src/model/instance.ts"
 
 /** Per name, the place of that which it becomes; {@link OPEN} where that is not decided. */
@@ -102,6 +103,11 @@ export class SymmetricNames {
       const place = to[name] as number
       return this.names[place === OPEN ? name : place] as string
     })
+  }
+
+  /** The arguments of an action, or of a property, once names are given out anew. */
+  permutedArguments(given: Asked["parameters"], to: Permutation): Asked["parameters"] {
+    return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, this.permuted(value, to, name)]))
   }
 
   /** What a value says of a name, whichever it is, as a text: of others it says only from which list they are. */

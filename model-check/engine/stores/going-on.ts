@@ -81,8 +81,9 @@ class Resumption {
     this.#parts.forEach(({ standing, thread }, at) => {
       enter(exploration, standing.counts)
       questions.userCalls += standing.counts.userCalls
-      for (const [property, { instance, parameters, state }] of standing.found) {
+      for (const [property, { instance, parameters, state, ...same }] of standing.found) {
         this.#enterFound(property, {
+          ...same,
           parameters: revived(parameters, known) as Found["parameters"],
           state: this.#numbered(thread, state),
           instance: instance < 0 ? instance : instances[at]?.[instance] as number,

@@ -152,9 +152,9 @@ export class Member {
       ...this.#counts(),
       peakMemoryBytes: exploration.memory.peak,
       stopped: exploration.stopped,
-      found: Array.from(exploration.checks.found, ([property, { instance, parameters, state }]) => ({
+      found: Array.from(exploration.checks.found, ([property, { instance, state, ...deciding }]) => ({
+        ...deciding,
         property,
-        parameters,
         way: this.way(state),
         ...(instance >= 0 && { step: nameOf(exploration, instance) }),
       })),

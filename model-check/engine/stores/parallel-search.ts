@@ -183,11 +183,11 @@ export class ParallelSearch {
       const known = shortest.get(one.property)
       if (known === undefined || lengthOf(one) < lengthOf(known)) shortest.set(one.property, one)
     }
-    for (const { parameters, property, step, way: { start, steps } } of shortest.values()) {
+    for (const { property, step, way: { start, steps }, ...deciding } of shortest.values()) {
       const initial = "initial" in start ? start.initial : 0
       const instances = retrace(exploration, initial, step === undefined ? steps : [...steps, step])
       const state = traces.enter(initial, instances.slice(0, steps.length))
-      exploration.checks.found.set(property, { parameters, state, instance: instances[steps.length] ?? -1 })
+      exploration.checks.found.set(property, { ...deciding, state, instance: instances[steps.length] ?? -1 })
     }
   }
 

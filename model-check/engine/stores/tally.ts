@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { ActionCoverage, Progress, Stopped } from "../report.ts"
 import type { NamedWay } from "./named-way.ts"
@@ -20,9 +21,8 @@ export interface Counts
 }
 
 /** What decides a property, as every thread understands it. */
-export interface FarFound {
+export interface FarFound extends Pick<Found, "parameters" | "renaming"> {
   readonly property: string
-  readonly parameters: { readonly [name: string]: unknown }
   readonly way: NamedWay
   /** The step out of the last state, where that decides it. */
   readonly step?: string

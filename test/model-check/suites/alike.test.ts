@@ -2,14 +2,22 @@ import { expect, it } from "vitest"
 import { Search } from "../../../model-check/engine/explore/search.ts"
 import type { Configuration } from "../../../model-check/suite.ts"
 import { suites } from "../../../model-check/suites/index.ts"
+import type { Model } from "../../../src/index.ts"
 
-/** What is small enough to be explored twice. */
-const isSmall = ({ expected }: Configuration) =>
-  expected.verdict === "holds" && expected.distinct !== undefined && expected.distinct <= 1_400
+/** How many states there are; before a short counterexample there are few. */
+const sizeOf = ({ expected }: Configuration): number =>
+  expected.verdict === "holds" ? expected.distinct ?? Infinity : 2 ** (expected.steps ?? Infinity)
+
+/** Whether a model says who is alike. One that refines something for each participant by himself is refused. */
+const isAlike = ({ alike, properties }: Model<any>): boolean => alike !== undefined && !("votes of p1" in properties)
 
 const declaring = suites.flatMap(({ configurations, name }) => {
-  const small = configurations.filter((one) => isSmall(one) && one.model(one.constants).alike !== undefined)
-  return small.length === 0 ? [] : [{ name, small: small.slice(0, 3) }]
+  const declares = (one: Configuration) => sizeOf(one) < 2 ** 15 && isAlike(one.model(one.constants))
+  const bySize = configurations.toSorted((one, other) => sizeOf(one) - sizeOf(other))
+  const small = ["holds", "violated"].flatMap((verdict) =>
+    bySize.find((one) => one.expected.verdict === verdict && declares(one)) ?? []
+  )
+  return small.length === 0 ? [] : [{ name, small }]
 })
 
 it("declares whose processes are alike", () => {
@@ -18,13 +26,25 @@ it("declares whose processes are alike", () => {
     "commit/presumed-abort",
     "commit/paxos-commit",
     "consensus/single-decree-paxos",
+    "tutorials/redis-lock",
     "tutorials/two-phase-commit",
     "tutorials/paxos",
+    "lock/pessimistic-lock",
+    "lock/queue-lock",
+    "lock/database-lock",
+    "lock/pooled-lock",
+    "lock/fenced-lease",
+    "lock/redlock",
+    "lock/replicated-lock",
+    "lock/leader-election",
     "lock/semaphore",
     "lock/reader-writer-lock",
     "replication/abd-register",
     "replication/redundant-workers",
+    "replication/heartbeat",
     "service/idempotency-key",
+    "service/circuit-breaker",
+    "service/retry-budget",
   ])
 })
 
@@ -33,9 +53,12 @@ it.each(declaring)("$name says the same when they count as alike", ({ small }) =
     const explored = (symmetry: boolean) => {
       const search = new Search(model(constants), { symmetry })
       while (!search.run(60_000));
-      const { depth, distinct, properties, symmetric } = search.report()
+      const { depth, distinct, properties, stopped, symmetric } = search.report()
       const said = properties.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length])
-      return { distinct, isReduced: symmetric !== undefined, said: { depth, said } }
+      // How far a search has come when a violation ends it depends on the order within a level.
+      return stopped === undefined
+        ? { distinct, isReduced: symmetric !== undefined, said: { depth, said } }
+        : { distinct, isReduced: false, said: { said: said.filter(([, verdict]) => verdict === "violated") } }
     }
     const [all, reduced] = [explored(false), explored(true)]
     expect({ name, ...reduced.said }).toEqual({ name, ...all.said })

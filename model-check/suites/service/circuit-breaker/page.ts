@@ -54,7 +54,7 @@ export const circuitBreakerPage: ProtocolPage = {
           : "The service answers with an error."
       }
       const isPassedOn = after.state.breaker.underWay[from]?.id === message.id ||
-        after.passed.breaker.calls.length > before.passed.breaker.calls.length
+        (after.passed.breaker.calls[from]?.length ?? 0) > (before.passed.breaker.calls[from]?.length ?? 0)
       if (!isPassedOn) return `The breaker is ${before.circuit.breaker}, and refuses.`
       return before.circuit.breaker === "half-open"
         ? "The breaker lets the call through as a probe."

@@ -60,7 +60,7 @@ describe("one state for each orbit", () => {
 })
 
 const P = symmetric(names("p", 3))
-const { action, always, eventually, model } = variables({
+const { action, always, eventually, model, reachable } = variables({
   up: set(P),
   leader: [...P, "none"],
   term: record(P, Schema.Int),
@@ -150,6 +150,36 @@ describe("who is special is named", () => {
       "the initial state does not treat p1, p2 alike",
     )
   })
+})
+
+it("finds an example that is about one of them, whichever state stands for it", () => {
+  const properties = Object.fromEntries(P.map((p) => [p, reachable((s) => s.leader === p && s.up.size === 1)]))
+  const never = reachable((s) => s.leader === "p2" && s.term.p1 < 0)
+  const each = model({ ...usual, properties: { ...properties, never } })
+  const [reduced, all] = [explored(each), explored(each, { symmetry: false })]
+  expect(reduced.distinct).toBeLessThan(all.distinct / 2)
+  expect(reduced.properties.map(({ trace, verdict }) => [verdict, trace?.steps.length]))
+    .toEqual(all.properties.map(({ trace, verdict }) => [verdict, trace?.steps.length]))
+  expect(reduced.properties.map(({ trace }) => trace?.steps.at(-1)?.state["leader"])).toEqual([...P, undefined])
+})
+
+it("does not mind whether a process keeps what is observed, or puts an equal value in its place", () => {
+  const Note = Schema.Struct({ text: Schema.String })
+  const { input, next, process, send } = machine({
+    volatile: { note: Note },
+    messages: Schema.TaggedStruct("Hello", {}),
+  })
+  const usual = { text: "" }
+  const writer = (note: typeof Note.Type) =>
+    process({
+      initial: { note: usual },
+      inputs: { write: input({}, (state) => next({ note: note === usual ? state.note : note })) },
+      receive: { Hello: (state, _, { from }) => next(state, send(from, { _tag: "Hello" })) },
+      observed: ["note"],
+    })
+  const processes = [named("p1", writer(usual)), named("p2", writer({ ...usual }))]
+  const { model } = system({ name: "notes", processes, network: unordered(), alike: [["p1", "p2"]] })
+  expect(explored(model(), { symmetry: true }).symmetric).toEqual([["p1", "p2"]])
 })
 
 it("tells states apart where it must, and says why", () => {

@@ -286,9 +286,12 @@ it.each<{ readonly options: CheckOptions; readonly properties?: Properties; read
   expect(fs.existsSync(checkpoint.folder)).toBe(false)
 })
 
-it("knows which lists of names stand for sets, where names are alike", () => {
+it("knows which lists of names stand for sets, and whom an example is about, where names are alike", () => {
   const P = symmetric(names("p", 3))
-  const { action, model } = variables({ queue: Schema.Array(Schema.Literals(P)), served: record(P, Schema.Int) })
+  const { action, model, reachable } = variables({
+    queue: Schema.Array(Schema.Literals(P)),
+    served: record(P, Schema.Int),
+  })
   const queue = model({
     name: "queue",
     initial: { queue: [], served: () => 0 },
@@ -299,12 +302,15 @@ it("knows which lists of names stand for sets, where names are alike", () => {
         return first !== undefined && { queue: others, served: { [first]: s.served[first] + 1 } }
       }),
     },
+    properties: { lastIsServed: reachable((s) => s.served.p3 > 0) },
   })
   const whole = said(ended(new Search(queue)))
   for (let depth = 2; depth < whole.depth; depth++) {
     const given = { folder: join(root, `queue-${depth}`) }
     ended(kept(queue, { maxDepth: depth }, given))
-    expect(said(ended(kept(queue, {}, given)))).toEqual(whole)
+    const report = ended(kept(queue, {}, given))
+    expect(said(report)).toEqual(whole)
+    expect(report.properties[0]?.trace?.steps.at(-1)?.state["served"]).toEqual({ p1: 0, p2: 0, p3: 1 })
   }
 })
 
