@@ -6,6 +6,15 @@
 import { Redis, type RedisOptions } from "ioredis"
 import type { Address } from "./lock-package.ts"
 
+/** The connections that have not ended. */
+const open = new Set<Redis>()
+
+/** Waits until these servers have answered all that was sent to them, and what is sent again then: a script that a server did not know. */
+export const allAnswered = async (servers: ReadonlyArray<Address>): Promise<void> => {
+  const theirs = [...open].filter(({ options }) => servers.some(({ port }) => port === options.port))
+  await Promise.all(theirs.map((client) => client.ping().then(() => client.ping())))
+}
+
 /**
  * Connects to some servers, and waits until each has answered.
  *
@@ -25,5 +34,12 @@ export const connectTo = async (
       .on("error", () => {})
   )
   await Promise.all(clients.map((client) => client.ping()))
-  return { clients, end: async () => clients.forEach((client) => client.disconnect()) }
+  for (const client of clients) open.add(client)
+  const end = async () => {
+    for (const client of clients) {
+      open.delete(client)
+      client.disconnect()
+    }
+  }
+  return { clients, end }
 }

@@ -14,17 +14,20 @@ import { sesamecareRedlock } from "./clients/sesamecare-redlock.ts"
 import { linkTo } from "./link.ts"
 import type { Lock, Locking } from "./lock-package.ts"
 import { ownersOf } from "./owners.ts"
+import { allAnswered } from "./redis-connections.ts"
 import { threeServers } from "./three-servers.ts"
 
 /** In milliseconds: longer than a test takes. */
 const LONG = 60_000
 const PATIENTLY = { timeout: LONG }
 
-/** A client that has used its lock before, so that its scripts are known everywhere. */
-const clientOf = async (...[locking, ...settings]: [Locking, ...Parameters<Locking>]): Promise<Lock> => {
-  const lock = await locking(...settings)
+/** A client that has used its lock before, so that its scripts are known everywhere. Nothing is left of that, though a package may not wait for its last server. */
+const clientOf = async (locking: Locking, ...[servers, wish]: Parameters<Locking>): Promise<Lock> => {
+  const lock = await locking(servers, wish)
   await lock.take()
+  await allAnswered(servers)
   await lock.give()
+  await allAnswered(servers)
   return lock
 }
 
@@ -76,11 +79,12 @@ describe.each(packages)("$name", ({ ignoresTime = false, keepsVotes = false, loc
 
   it(`${keepsVotes ? "blocks all clients" : "lets all clients in"} when each of three has asked another server first`, async () => {
     const { redis, servers, used } = place
-    const clients = await Promise.all(servers.map(async (first) => {
+    // One after the other: who is refused meanwhile may leave a vote behind.
+    const clients = await Array.fromAsync(servers, async (first) => {
       const links = await Promise.all(servers.map(async (server) => ({ server, link: used.use(await linkTo(server)) })))
       const lock = used.use(await clientOf(locking, links.map(({ link }) => link), { lease: LONG }))
       return { lock, others: links.filter(({ server }) => server !== first).map(({ link }) => link) }
-    }))
+    })
     const others = clients.flatMap(({ others }) => others)
     for (const link of others) link.hold("requests")
     const turns = clients.map(({ lock }) => answerWithin(keepsVotes ? 3_000 : LONG, lock.take().then(lock.give)))
