@@ -39,6 +39,12 @@ module.exports = {
       "one engine for all",
     ),
     only(
+      "a-cluster-carries-messages",
+      "^model-check/cluster/",
+      "^(src/model|model-check/engine/cluster|model-check/cluster)/",
+      "what runners tell each other, only the engine knows",
+    ),
+    only(
       "reports-import-results",
       "^model-check/report/",
       "^(src/(model|history|system)|model-check/engine|model-check/report)/|^model-check/(constant|suite|check)\\.ts$",

@@ -10,12 +10,12 @@ import type { Model, PlainStateOf } from "../src/model/model.ts"
 import { show } from "../src/model/show.ts"
 import { firstThrown, isThrownByUser } from "../src/model/user-code.ts"
 import { type AnySearch, type CheckOptions, OPTIONS, searchOf } from "./chosen-search.ts"
+import { ClusterSearch } from "./engine/cluster/cluster-search.ts"
+import { ClusterFailed } from "./engine/cluster/runners.ts"
 import { GraphSearch, TooLarge } from "./engine/explore/graph.ts"
-import { Search } from "./engine/explore/search.ts"
 import { LimitReached, Memory } from "./engine/memory.ts"
 import type { Report, StateGraph, Stopped } from "./engine/report.ts"
 import { CheckpointFailed } from "./engine/stores/checkpoint.ts"
-import { ParallelSearch } from "./engine/stores/parallel-search.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
 import { ExitStatus } from "./report/exit-status.ts"
@@ -69,7 +69,7 @@ export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly 
  * ```
  */
 export class CheckFailed extends Data.TaggedError("CheckFailed")<{
-  readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed
+  readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed | ClusterFailed
   readonly report: Report
 }> {
   /** A program that `runMain` runs ends with the status of the command `touchstone check`. */
@@ -133,16 +133,29 @@ export const attempt = <A>(model: Model<any>, engine: () => A, report: () => Rep
     try {
       return Effect.succeed(engine())
     } catch (error) {
-      if (isModelError(error) || error instanceof CheckpointFailed) {
-        return new CheckFailed({ reason: error, report: report() })
-      }
-      if (!isThrownByUser(error)) return Effect.die(error)
-      const first = firstThrown(error)
-      const said = first instanceof Error ? first.message : show(first)
-      const reason = new InvalidDefinition({ reason: `the model ${model.name} cannot be explored: ${said}` })
-      return new CheckFailed({ reason, report: report() })
+      return failure(model, error, report)
     }
   })
+
+/** What comes of something that the engine has thrown. */
+const failure = (model: Model<any>, error: unknown, report: () => Report): Effect.Effect<never, CheckFailed> => {
+  if (isModelError(error) || error instanceof CheckpointFailed || error instanceof ClusterFailed) {
+    return new CheckFailed({ reason: error, report: report() })
+  }
+  if (!isThrownByUser(error)) return Effect.die(error)
+  const first = firstThrown(error)
+  const said = first instanceof Error ? first.message : show(first)
+  const reason = new InvalidDefinition({ reason: `the model ${model.name} cannot be explored: ${said}` })
+  return new CheckFailed({ reason, report: report() })
+}
+
+/** Lets a search work for a slice; says whether it is over. */
+const worked = (model: Model<any>, search: AnySearch, slice: number): Effect.Effect<boolean, CheckFailed> =>
+  search instanceof ClusterSearch
+    ? Effect.tryPromise(() => search.run(slice)).pipe(
+      Effect.catch(({ cause }) => failure(model, cause, () => search.report())),
+    )
+    : attempt(model, () => search.run(slice), () => search.report())
 
 /** What ended a check that is not to be prolonged. */
 const HURRIED: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
@@ -171,7 +184,7 @@ const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
 
 /** Explores other models in the same way, within other limits. */
 const exploredAgain = (options: CheckOptions) => {
-  const { checkpoint: _, onProgress: __, threads: ___, ...how } = options
+  const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...how } = options
   return (model: Model<any>, limits: CheckOptions): Effect.Effect<Report> =>
     Effect.catch(explored(model, { ...how, ...limits }, false), ({ report }) => Effect.succeed(report))
 }
@@ -198,9 +211,9 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
   const next = Effect.gen(function*() {
     if (signal?.aborted === true) search.stop("interrupted")
     if (usedMemory() > memory || isHeapFull(MOST)) search.stop("memory")
-    const over = yield* attempt(model, () => search.run(slice), () => search.report())
+    const over = yield* worked(model, search, slice)
     if (!over) return yield* Effect.as(Effect.yieldNow, undefined)
-    const isShortest = (search instanceof Search || search instanceof ParallelSearch) && rest.search !== "dfs"
+    const isShortest = "faults" in search && rest.search !== "dfs"
     const report = withGrowth(model, search)
     if (!isFirst || !isShortest || HURRIED.has(search.stopped)) return report
     const { maxSeconds } = options
@@ -209,7 +222,7 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
   })
   /** Whatever ends the check, nobody goes on. */
   const end = Effect.sync(() => {
-    if (search instanceof ParallelSearch) search.end()
+    if ("end" in search) search.end()
   })
   return { next, search, end }
 })

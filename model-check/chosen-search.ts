@@ -6,12 +6,14 @@
 import { InvalidDefinition } from "../src/model/errors.ts"
 import type { Model } from "../src/model/model.ts"
 import { show } from "../src/model/show.ts"
+import { ClusterSearch } from "./engine/cluster/cluster-search.ts"
+import type { Runners } from "./engine/cluster/runners.ts"
 import { DeepeningSearch } from "./engine/explore/deepening-search.ts"
 import type { SearchOptions } from "./engine/explore/search-options.ts"
 import { Search } from "./engine/explore/search.ts"
 import { type WalkOptions, WalkSearch } from "./engine/explore/walk-search.ts"
 import type { Progress, Report } from "./engine/report.ts"
-import { openFolder } from "./engine/stores/checkpoint.ts"
+import { openFolder } from "./engine/stores/checkpoint-folder.ts"
 import { identityOf } from "./engine/stores/identity.ts"
 import { isForThreads, onlyAlone, ParallelSearch } from "./engine/stores/parallel-search.ts"
 import { MOST_THREADS } from "./engine/stores/shared-memory.ts"
@@ -62,6 +64,11 @@ export interface CheckOptions
    * is not `exact`, of a model that claims nothing of its whole state graph and whose states have only instances of classes that the Schemas of its variables describe.
    */
   readonly checkpoint?: CheckpointOptions
+  /**
+   * Searches together with other processes, each of which makes the same check: `joinCluster` of `touchstone/cluster` finds them. Each holds a part of the states, and reports all.
+   * The check is asynchronous then. It must be one that can be kept in a `checkpoint`; where it is, each runner has a folder of its own.
+   */
+  readonly cluster?: Runners
   /** The bytes that the whole process may use. Default: nine tenths of what the machine, or its container, has left. */
   readonly memory?: number
   /**
@@ -103,6 +110,7 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
   "onCall",
   "threads",
   "checkpoint",
+  "cluster",
 ]
 
 /** What is only for walks, and what is for none. */
@@ -110,7 +118,7 @@ const OF_WALKS = ["walks", "depth", "replay"] as const
 const NOT_OF_WALKS = ["maxDepth", "maxStates", "exact"] as const
 
 /** Any of the searches. */
-export type AnySearch = Search | ParallelSearch | DeepeningSearch | WalkSearch
+export type AnySearch = Search | ParallelSearch | ClusterSearch | DeepeningSearch | WalkSearch
 
 /** A search by several threads, or by several processes one after the other. */
 const parallelSearch = (
@@ -159,7 +167,7 @@ const refuseUnkept = (
 /** The search that the options ask for. */
 export const searchOf = (
   model: Model<any>,
-  { checkpoint, depth, replay, search = "bfs", threads, walks, ...options }:
+  { checkpoint, cluster, depth, replay, search = "bfs", threads, walks, ...options }:
     & Omit<CheckOptions, "signal" | "onProgress" | "slice">
     & {
       readonly memory: number
@@ -177,6 +185,13 @@ export const searchOf = (
   }
   if (threads !== undefined) refuseWrong(threads)
   if (checkpoint !== undefined) refuseUnkept(model, { ...options, search }, checkpoint)
+  if (cluster !== undefined) {
+    const reason = (threads?.count ?? 1) > 1
+      ? "each runner has one thread; start one for each core"
+      : onlyAlone(model, { ...options, search })
+    if (reason === undefined) return new ClusterSearch(model, options, { runners: cluster, checkpoint })
+    throw new InvalidDefinition({ reason: `a cluster cannot do this search: ${reason}` })
+  }
   switch (search) {
     case "walk":
       return new WalkSearch(model, {

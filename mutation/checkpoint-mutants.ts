@@ -21,13 +21,13 @@ export const checkpointMutants = [
   {
     name: "checkpoints: the last states are not written before a checkpoint is",
     file: KEEPER,
-    from: "if (this.#noted >= MANY || number !== this.#number) this.add(traces)",
-    to: "if (this.#noted >= MANY) this.add(traces)",
+    from: "    this.add(search.traces)\n",
+    to: "",
   },
   {
     name: "checkpoints: only the first thread is asked for its part",
-    file: KEEPER,
-    from: "helpers: Atomics.load(this.#shared.words, Word.helpers)",
+    file: MEMBER,
+    from: "helpers: Atomics.load(words, Word.helpers)",
     to: "helpers: 0",
   },
   {

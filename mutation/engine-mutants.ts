@@ -8,6 +8,7 @@
  */
 
 import { checkpointMutants } from "./checkpoint-mutants.ts"
+import { clusterMutants } from "./cluster-mutants.ts"
 import { livenessMutants } from "./liveness-mutants.ts"
 import { symmetryMutants } from "./symmetry-mutants.ts"
 import { threadMutants } from "./thread-mutants.ts"
@@ -28,6 +29,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   ...livenessMutants,
   ...threadMutants,
   ...checkpointMutants,
+  ...clusterMutants,
   ...symmetryMutants,
   {
     name: "layout: fields that widen are not moved",

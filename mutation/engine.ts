@@ -19,6 +19,8 @@ const LIVENESS = ["liveness/random-promises", "liveness/liveness", "liveness/mis
 const THREADS = ["stores/parallel-search"]
 /** The test that is asked about searches that survive their process. */
 const CHECKPOINTS = ["stores/checkpoint"]
+/** The test that is asked about several machines. */
+const CLUSTER = ["cluster/cluster-search"]
 /** The tests that are asked about names that are alike: random models come first. */
 const SYMMETRY = ["reduce/orbits", "reduce/random-symmetry", "reduce/symmetry", "small-thresholds"]
 /** The tests that are asked about all else, most of which try random models: those that notice most come first. */
@@ -59,8 +61,13 @@ export const changeOf = ({ file, from, name, to }: EngineMutant): Change => {
 const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string | undefined> => {
   const change = changeOf(mutant)
   const [subject] = mutant.name.split(":")
-  const tests =
-    { liveness: LIVENESS, threads: THREADS, checkpoints: CHECKPOINTS, symmetry: SYMMETRY }[subject as string] ?? TESTS
+  const tests = {
+    liveness: LIVENESS,
+    threads: THREADS,
+    checkpoints: CHECKPOINTS,
+    cluster: CLUSTER,
+    symmetry: SYMMETRY,
+  }[subject as string] ?? TESTS
   for (const name of tests) {
     const said = await checker.ask({ _tag: "Test", tests: [`test/model-check/engine/${name}.test.ts`], change })
     if (said._tag !== "Tested") return said._tag === "Silent" ? "it never returns" : said.reason

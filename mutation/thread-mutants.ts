@@ -70,14 +70,14 @@ export const threadMutants = [
   },
   {
     name: "threads: nobody looks at states that come from others",
-    file: FRONTIER,
-    from: "    for (const [words, at] of records) see(words, at + HEADER, words[at + 2] as number)\n",
+    file: "stores/level-frontier.ts",
+    from: "    for (const [words, at] of records) this.#see(words, at + HEADER, words[at + 2] as number)\n",
     to: "",
   },
   {
     name: "threads: one that gives states away expands them, too",
     file: FRONTIER,
-    from: "      this.#now.remove(sent.length)\n",
+    from: "      this.now.remove(sent.length)\n",
     to: "",
   },
   {
@@ -106,7 +106,7 @@ export const threadMutants = [
   },
   {
     name: "threads: the longest way is entered, not the shortest",
-    file: SEARCH,
+    file: TALLY,
     from: "lengthOf(one) < lengthOf(known)",
     to: "lengthOf(one) > lengthOf(known)",
   },

@@ -338,6 +338,7 @@ export const symmetricModel = (description: Description): Model<any> => {
       often: language.reachable({ p: P, v: V }, (s: any, args: any) => s.phase[args.p] > 0 && isTrue(s, args, often)),
       // What is sought may be about anybody.
       last: language.reachable((s: any) => s.phase[P.at(-1) as string] > 0 && isTrue(s, { p: P[0] }, often)),
+      begins: language.reachable((s: any) => s.holder === P.at(-1)),
       moves: language.step(
         { p: P },
         (before: any, after: any, args: any) =>

@@ -9,6 +9,7 @@ import { findPackageJSON } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { check, type CheckOptions, graph, nothingFound } from "../check.ts"
+import type { ClusterOptions } from "../cluster/join.ts"
 import type { Report } from "../engine/report.ts"
 import { dot } from "../report/dot.ts"
 import type { Expressions } from "../report/expression.ts"
@@ -22,10 +23,10 @@ import type { Expected } from "../suite.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
 import { filesIn, nothingIn, withFiles } from "./found-files.ts"
-import { checkpointOf } from "./kept-command.ts"
+import { givenOf, resumable } from "./kept-command.ts"
 import { suitesFor } from "./loaded-suites.ts"
 import { loadedFiles } from "./module-loader.ts"
-import { publish, Publisher, skip, stopping } from "./publisher.ts"
+import { console, publish, Publisher, skip, stopping } from "./publisher.ts"
 import { Refused } from "./refusal.ts"
 import { select, type Selected } from "./selection.ts"
 import type { Position } from "./thread-model.ts"
@@ -189,8 +190,20 @@ const tellOfOwnModels = Effect.flatMap(ownModels, ([file, ...others]) => {
   )
 })
 
-/** Checks all that the command line names. */
-export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags) {
+/** Joins a cluster. What that needs is loaded only then. */
+const joined = (options: ClusterOptions) =>
+  Effect.promise(() => import("../cluster/join.ts")).pipe(
+    Effect.flatMap(({ joinCluster }) =>
+      joinCluster({ ...options, onNotice: (sentence) => console.error(`touchstone: ${sentence}`) })
+    ),
+  )
+
+/**
+ * Checks all that the command line names.
+ *
+ * @param cluster - with whom, if this process is not alone.
+ */
+export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?: ClusterOptions) {
   const { exact, full, json, keepGoing, search, seed, verbose, watch } = flags
   if (json && Option.isSome(flags.reporter)) {
     const { value } = flags.reporter
@@ -245,9 +258,10 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags) {
       return yield* new NotASystem({ model: only.model.name })
     }
   }
-  if (Option.isSome(flags.checkpoint) && selected.length > 1) {
+  if ((cluster !== undefined || Option.isSome(flags.checkpoint)) && selected.length > 1) {
+    const one = cluster === undefined ? "--checkpoint keeps the search of" : "a cluster searches"
     return yield* new Refused(
-      `--checkpoint keeps the search of one configuration, and ${selected.length} are chosen; name one as suite/configuration`,
+      `${one} one configuration, and ${selected.length} are chosen; name one as suite/configuration`,
     )
   }
   if (watch && Option.isSome(flags.checkpoint)) {
@@ -280,14 +294,16 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags) {
     if (position < skip) continue
     const given: Position = { targets: flags.targets, set: flags.set, all: flags.all, position }
     const threads = Option.map(flags.threads, (count) => ({ count, module: THREAD_MODEL, given }))
+    const searched = () => givenOf(configuration, flags.set)
     const outcome = yield* outcomeOf(
       configuration,
       {
         ...how,
         ...(Option.isSome(threads) && { threads: threads.value }),
         ...(Option.isSome(flags.checkpoint) && {
-          checkpoint: checkpointOf(flags.checkpoint.value, configuration, flags.set),
+          checkpoint: { folder: flags.checkpoint.value, given: cluster ? searched() : resumable(searched()) },
         }),
+        ...(cluster && { cluster: yield* joined({ ...cluster, given: searched() }) }),
       },
       json,
       flags,
@@ -298,4 +314,4 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags) {
   }
   if (isFull && Option.isNone(flags.memory)) yield* Console.error(GUESSED_MEMORY)
   publish({ _tag: "Finished" })
-})
+}, Effect.scoped)

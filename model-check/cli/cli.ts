@@ -8,6 +8,7 @@ import { Argument, type CliError, CliOutput, Command } from "effect/cli"
 import { styleText } from "node:util"
 import { listText, type Paint } from "../report/text.ts"
 import { checkFlags } from "./check-flags.ts"
+import { asCheck, clusterFlags } from "./cluster-flags.ts"
 import { exploreCommand } from "./explore.ts"
 import { withFiles } from "./found-files.ts"
 import { judgeCommand } from "./judge.ts"
@@ -75,6 +76,23 @@ const resumeCommand = Command.make(
   ]),
 )
 
+const clusterCommand = Command.make(
+  "cluster",
+  clusterFlags,
+  (flags) =>
+    Effect.promise(() => import("./checking.ts")).pipe(
+      Effect.flatMap(({ checkAll }) => checkAll(asCheck(flags), { runners: flags.runners, self: flags.as })),
+    ),
+).pipe(
+  Command.withDescription("Checks one model together with other machines, each of which holds a part of its states"),
+  Command.withExamples([
+    {
+      command: "touchstone cluster ./my-protocol.ts --runners a:7700,b:7700,c:7700 --as a:7700 --checkpoint kept",
+      description: "on the machine a; b and c run the same, each with its own --as",
+    },
+  ]),
+)
+
 const listCommand = (name: Argument.Argument<string>) =>
   Command.make("list", {
     names: name.pipe(Argument.withDescription("what to show; without any, all suites"), Argument.variadic()),
@@ -95,6 +113,7 @@ const touchstoneWith = (target: Argument.Argument<string>, suite: Argument.Argum
       listCommand(suite),
       checkCommand(target),
       resumeCommand,
+      clusterCommand,
       exploreCommand(target),
       judgeCommand,
     ]),

@@ -6,9 +6,9 @@
 import { Effect, Option } from "effect"
 import { readFileSync } from "node:fs"
 import { relative } from "node:path"
-import type { CheckpointOptions } from "../chosen-search.ts"
-import { searchedIn } from "../engine/stores/checkpoint.ts"
-import { digest, optionsIn } from "../engine/stores/identity.ts"
+import { RUNNER } from "../engine/cluster/cluster-search.ts"
+import { searchedIn } from "../engine/stores/checkpoint-folder.ts"
+import { digest, optionsIn, type Searched } from "../engine/stores/identity.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { loadedFiles } from "./module-loader.ts"
 import { Refused } from "./refusal.ts"
@@ -20,20 +20,18 @@ const FOLDER = "the working directory"
 const SET = "--set "
 
 /** What a search depends on that the command line alone knows: constants, and the files of a user's own. */
-export const checkpointOf = (
-  folder: string,
-  { configuration, suite }: Selected,
-  set: CheckFlags["set"],
-): CheckpointOptions => ({
-  folder,
-  given: {
-    [CONFIGURATION]: `${suite}/${configuration}`,
-    ...(loadedFiles.size > 0 && { [FOLDER]: process.cwd() }),
-    ...Object.fromEntries(Object.entries(set).map(([name, value]) => [SET + name, value])),
-    ...Object.fromEntries(
-      Array.from(loadedFiles, (path) => [`the file ${relative("", path)}`, digest(readFileSync(path, "utf8"))]),
-    ),
-  },
+export const givenOf = ({ configuration, suite }: Selected, set: CheckFlags["set"]): Searched => ({
+  [CONFIGURATION]: `${suite}/${configuration}`,
+  ...Object.fromEntries(Object.entries(set).map(([name, value]) => [SET + name, value])),
+  ...Object.fromEntries(
+    Array.from(loadedFiles, (path) => [`the file ${relative("", path)}`, digest(readFileSync(path, "utf8"))]),
+  ),
+})
+
+/** The same, and where `touchstone resume` finds these files. */
+export const resumable = (given: Searched): Searched => ({
+  ...(loadedFiles.size > 0 && { [FOLDER]: process.cwd() }),
+  ...given,
 })
 
 /** The flags by which `touchstone check` goes on with a search; fails with {@link Refused} where there is none, or it was begun elsewhere. */
@@ -47,6 +45,9 @@ export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: Res
     return yield* new Refused(
       `there is no checkpoint of a command in ${folder}; touchstone check … --checkpoint ${folder} keeps a search there`,
     )
+  }
+  if (RUNNER in search) {
+    return yield* new Refused(`${folder} has the part of one runner; give touchstone cluster again, on each machine`)
   }
   const begun = search[FOLDER] ?? process.cwd()
   if (begun !== process.cwd()) return yield* new Refused(`this search was begun in ${begun}; go on with it there`)

@@ -10,7 +10,7 @@ endWhenOutputCloses()
 
 /** Nothing of a user's runs where it is shown what there is, or how it is asked for. */
 const isAboutUs = (words: ReadonlyArray<string>): boolean =>
-  !words.some((word) => ["check", "resume"].includes(word)) ||
+  !words.some((word) => ["check", "resume", "cluster"].includes(word)) ||
   words.some((word) => ["--help", "-h", "--version", "--completions"].includes(word))
 
 if (!isMainThread || isAboutUs(process.argv.slice(2))) await import("./program.ts")

@@ -137,10 +137,13 @@ describe("what the documents show is true (npm test -- -u corrects them)", { tim
     await expect(told).toMatchFileSnapshot(join(root, "docs/judging.md"))
   })
 
-  it.each(["README.md", "docs/command-line.md", "docs/library.md", "docs/liveness.md"])("%s", async (page) => {
-    const told = await transcribe(read(page), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, page))
-  })
+  it.each(["README.md", "docs/command-line.md", "docs/library.md", "docs/liveness.md", "docs/cluster.md"])(
+    "%s",
+    async (page) => {
+      const told = await transcribe(read(page), { folder: await installed(), onChange })
+      await expect(told).toMatchFileSnapshot(join(root, page))
+    },
+  )
 
   it("compiles whenever a reader runs something", async () => {
     const problems = problemsOf(await installed(), written, AS_INITIALIZED, asked)

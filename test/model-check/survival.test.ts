@@ -1,10 +1,11 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, readdirSync, rmSync } from "node:fs"
+import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { models } from "../replay.ts"
+import { freePorts } from "../src/runtime/free-ports.ts"
 import { env, start, touchstone } from "./touchstone.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-survival-"))
@@ -44,18 +45,19 @@ it(`says the same after it was killed ${kills} times at any moment`, async () =>
   expect(found).toEqual(found.map(() => whole.found))
 }, 7_200_000)
 
-it("goes on with a command that was killed", async () => {
+/** Is over when a search has written its first checkpoint. */
+const isKept = (kept: string) =>
+  expect.poll(() => existsSync(join(kept, "run-1/0.1")), { timeout: 300_000, interval: 10 }).toBe(true)
+
+const SEVEN = { verdict: "holds", distinct: 296_448, generated: 2_744_706, depth: 23 }
+
+it("goes on with a command that was killed, and not with one that is only stopped", async () => {
   const kept = join(folder, "command")
   const { child, run } = start("check", "two-phase/3-rms", "--set", "rms=7", "--checkpoint", kept)
-  const isKept = () => {
-    try {
-      return readdirSync(join(kept, "run-1")).includes("0.1")
-    } catch {
-      return false
-    }
-  }
-  while (!isKept()) await new Promise((resolve) => setTimeout(resolve, 10))
-  child.kill("SIGKILL")
+  await isKept(kept)
+  child.kill("SIGSTOP")
+  const second = await touchstone("resume", kept).finally(() => child.kill("SIGKILL"))
+  expect(second).toMatchObject({ status: 2, stderr: expect.stringContaining(`is in use by process ${child.pid}`) })
   await run
   const { status, stdout } = await touchstone("resume", kept, "--json")
   expect(status).toBe(0)
@@ -63,6 +65,26 @@ it("goes on with a command that was killed", async () => {
     suite: "tla/two-phase",
     configuration: "3-rms",
     constants: { rms: 7 },
-    ...{ verdict: "holds", distinct: 296_448, generated: 2_744_706, depth: 23 },
+    ...SEVEN,
   })
+})
+
+it("goes on in a cluster of three when a runner is killed and started again", async () => {
+  const runners = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
+  const keptBy = (runner: number) => join(folder, `runner-${runner}`)
+  const started = (runner: number) =>
+    start(
+      ...["cluster", "two-phase/3-rms", "--set", "rms=7", "--json", "--checkpoint", keptBy(runner)],
+      ...["--runners", runners.join(), "--as", runners[runner] as string],
+    )
+  const [first, killed, third] = [started(0), started(1), started(2)]
+  await isKept(keptBy(1))
+  killed.child.kill("SIGKILL")
+  await killed.run
+  const runs = await Promise.all([first, started(1), third].map(({ run }) => run))
+  for (const { status, stdout } of runs) {
+    expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 0, ...SEVEN })
+  }
+  expect(runs[0]?.stderr).toContain("touchstone: a runner was replaced")
+  expect((await touchstone("resume", keptBy(0))).stderr).toContain("has the part of one runner")
 })

@@ -163,6 +163,11 @@ export class Questions {
     this.#instance = instance
   }
 
+  /** What is asked about: see {@link about}. */
+  get subject(): readonly [state: number, instance: number] {
+    return [this.#state, this.#instance]
+  }
+
   /** The path to what is asked about. */
   trace(): Trace {
     return this.#asker.trace?.(this.#state, this.#instance) ?? { steps: [] }

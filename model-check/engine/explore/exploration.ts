@@ -63,6 +63,8 @@ export class Exploration {
   readonly #isWalk: boolean
   readonly #frontier: Frontier
   readonly #successors: Successors
+  /** How many of them are listed before they are looked up. */
+  readonly #batch: number
   readonly checks: Checks
   readonly #store: TraceStore
   readonly paths: Paths
@@ -157,7 +159,9 @@ export class Exploration {
       : representative === undefined
       ? visited
       : represented(visited, this.#layout, representative(this.#layout))
+    this.#batch = parts.batch ?? BATCH
     this.#successors = new Successors(this.transitions, this.#frontier, {
+      batch: this.#batch,
       choice: choice?.(this.transitions),
       classOf: this.#liveness && ((state) => liveness.classOf(state)),
       everything: exact || reopens || hearsSteps || selection !== undefined || choice !== undefined ||
@@ -326,7 +330,7 @@ export class Exploration {
       // The safe point: what was seen since the last one gets its place, and vectors move. Nobody holds a place here.
       if (!this.#successors.isPaused) this.#layout.settle()
       const isDone = this.stopped !== undefined || this.#record === current.count
-      if (this.#successor >= 0 || this.#successors.count >= (isDone ? 1 : BATCH)) {
+      if (this.#successor >= 0 || this.#successors.count >= (isDone ? 1 : this.#batch)) {
         this.#flush()
         continue
       }
@@ -384,8 +388,9 @@ export class Exploration {
       this.checks.steps()
       representSuccessors(this.transitions, batch)
       batch.dropRecent()
-      this.#visited.insert(batch, (index) => batch.vector(index))
+      // Where the set pauses, the batch has its answers when this goes on.
       this.#successor = 0
+      this.#visited.insert(batch, (index) => batch.vector(index))
     }
     const { found } = batch
     for (let index = this.#successor; index < batch.count; index++) {

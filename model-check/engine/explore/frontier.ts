@@ -125,6 +125,21 @@ export class PagedFrontier implements Frontier {
     }
   }
 
+  /** Removes so many states from the end, and gives them on pages of their own. */
+  pop(states: number): ReadonlyArray<Page> {
+    const popped: Array<Page> = []
+    for (let left = states; left > 0;) {
+      const page = this.#pages.at(-1) as Page
+      const count = Math.min(left, page.count)
+      popped.push({ count, words: page.words.slice((page.count - count) * this.stride, page.count * this.stride) })
+      page.count -= count
+      this.size -= count
+      left -= count
+      if (page.count === 0) this.remove(1)
+    }
+    return popped
+  }
+
   #page(): Page {
     return { words: this.#layout.memory.words(this.#room * this.stride), count: 0 }
   }

@@ -53,6 +53,8 @@ export interface Parts {
   /** Has the limits of JavaScript; the limit of the options is set when the initial states are looked at. */
   readonly memory?: Memory
   readonly stores?: Stores
+  /** How many successors are looked up at once, where the visited set is far away. */
+  readonly batch?: number
   readonly representative?: (layout: Layout) => Representative
   readonly selection?: (transitions: Transitions) => Selection
   /** Which one step is taken out of each state. What is decided is asked again then: see {@link Search.restart}. */

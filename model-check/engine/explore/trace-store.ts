@@ -9,6 +9,9 @@ import type { Memory } from "../memory.ts"
 const LOG2 = 12
 const CHUNK = 1 << LOG2
 
+/** From where a state was reached, and how. */
+export type Step = readonly [parent: number, instance: number]
+
 /** The way to each state, by the parents of all. */
 export interface TraceStore {
   /** Adds the next state. `parent` is -1 for an initial state; `instance` then says which. */
@@ -21,9 +24,12 @@ export interface TraceStore {
 
 /** The parents in memory, in chunks, so that growing copies nothing. */
 export class ChunkedTraceStore implements TraceStore {
-  readonly #chunks: Array<Int32Array> = []
+  readonly #chunks: Array<Int32Array | undefined> = []
   readonly #memory: Memory
   #count = 0
+  /** How many chunks were given up, and who knows what was in them. */
+  #spilled = 0
+  #elsewhere: ((state: number) => Step) | undefined
 
   constructor(memory: Memory) {
     this.#memory = memory
@@ -48,10 +54,22 @@ export class ChunkedTraceStore implements TraceStore {
   }
 
   /** From where a state was reached, and how: as it was {@link push | added}. */
-  step(state: number): readonly [parent: number, instance: number] {
-    const chunk = this.#chunks[state >> LOG2] as Int32Array
+  step(state: number): Step {
+    const chunk = this.#chunks[state >> LOG2]
+    if (chunk === undefined) return this.#elsewhere?.(state) as Step
     const at = 2 * (state & (CHUNK - 1))
     return [chunk[at] as number, chunk[at + 1] as number]
+  }
+
+  /** Where memory is short, gives up the steps to the first so many states, which can be read elsewhere. They are no longer {@link set}. */
+  spill(states: number, elsewhere: (state: number) => Step): void {
+    // The visited set must still be able to double.
+    if (this.#spilled === 0 && this.#memory.fits(2 * this.#memory.held)) return
+    this.#elsewhere = elsewhere
+    for (; this.#spilled < states >> LOG2; this.#spilled++) {
+      this.#memory.free(this.#chunks[this.#spilled] as Int32Array<ArrayBuffer>)
+      this.#chunks[this.#spilled] = undefined
+    }
   }
 
   path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> } {

@@ -34,6 +34,7 @@ export interface VisitedSet {
    * Looks up a batch, and inserts what is new.
    *
    * @param vector - gives the vector of a successor, for sets that store whole vectors.
+   * @throws `Paused` where others have to be asked about successors. Their answers are in the batch before the search goes on.
    */
   insert(batch: Batch, vector: (index: number) => Int32Array): void
 }

@@ -41,6 +41,8 @@ export type Choice = (open: Int32Array, count: number, words: Int32Array, base: 
 
 /** Which successors are listed. */
 export interface Listing {
+  /** How many are listed before they are looked up. */
+  readonly batch?: number
   /** Where one step is taken out of each state, and not all: which. */
   readonly choice?: Choice | undefined
   /** Whether every successor must reach the visited set, also those that were listed a short while ago. */
@@ -89,6 +91,7 @@ export class Successors implements Batch {
   readonly #transitions: Transitions
   readonly #table: TransitionTable
   readonly #frontier: Frontier
+  readonly #batch: number
   readonly #notesStutters: boolean
   readonly #choice: Choice | undefined
   readonly #classOf: ((state: number) => number) | undefined
@@ -108,7 +111,12 @@ export class Successors implements Batch {
   #listed: Listed | undefined
   #rebuildAt = STABLE_LEAST
 
-  constructor(transitions: Transitions, frontier: Frontier, { choice, classOf, everything, steps, stutters }: Listing) {
+  constructor(
+    transitions: Transitions,
+    frontier: Frontier,
+    { batch = BATCH, choice, classOf, everything, steps, stutters }: Listing,
+  ) {
+    this.#batch = batch
     this.#layout = transitions.layout
     this.#questions = transitions.questions
     this.#transitions = transitions
@@ -444,7 +452,7 @@ export class Successors implements Batch {
 
   /** The batch has room for all successors of one state beyond the number at which it is looked up. */
   #makeRoom(): void {
-    const room = BATCH + this.#transitions.instances.length
+    const room = this.#batch + this.#transitions.instances.length
     for (const name of ["lo", "hi", "found", "instances", "outcomes", "parents"] as const) {
       this[name] = this.#layout.memory.grown(this[name], room)
     }

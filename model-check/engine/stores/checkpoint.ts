@@ -1,7 +1,7 @@
 /**
  * Checkpoints: the files from which a search goes on when its process has ended.
  *
- * A folder has `search.json`, which says what is searched, and a folder for each process that has searched. There each thread keeps `N.states`, a file that only grows by
+ * Each process that searches has a folder of its own. There each thread keeps `N.states`, a file that only grows by
  * the states that it finds. At the end of a level it writes all else, in turn into `N.0` and `N.1`; so whoever is killed meanwhile leaves the one before whole. What all
  * threads have written at the end of the same level is a checkpoint.
  *
@@ -10,9 +10,6 @@
 import type { Found } from "../check/checks.ts"
 import type { Parcel } from "./parcel.ts"
 import type { Counts } from "./tally.ts"
-
-/** It changes whenever older files can no longer be read. */
-const FORMAT = 1
 
 /** What is written of a state: the lanes of its fingerprint, the state from which it was reached, and the instance. */
 export const RECORD = 4
@@ -37,6 +34,8 @@ export interface Standing {
   readonly number: number
   /** The threads that have joined the first one, a bit for each; it is the first one that says so. */
   readonly helpers: number
+  /** In a cluster: what tells the checkpoints of runners that have begun together from all others. */
+  readonly session?: string
   /** How many states it has found. */
   readonly states: number
   readonly counts: Counts
@@ -58,12 +57,12 @@ export interface Place {
 }
 
 /** Node's own modules, which this one does not import: it is loaded in browsers too. */
-const node = () => {
+export const node = () => {
   const { process } = globalThis
   return {
     fs: process.getBuiltinModule("node:fs"),
     join: process.getBuiltinModule("node:path").join,
-    modules: process.getBuiltinModule("node:module"),
+    hostname: process.getBuiltinModule("node:os").hostname,
     reasonOf: process.getBuiltinModule("node:util").getSystemErrorMessage,
     v8: process.getBuiltinModule("node:v8"),
     crc32: process.getBuiltinModule("node:zlib").crc32,
@@ -71,7 +70,7 @@ const node = () => {
 }
 
 /** Works with files. What the operating system refuses is said in its words: no space left on device. */
-const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A => {
+export const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A => {
   try {
     return work()
   } catch (error) {
@@ -138,6 +137,18 @@ export class Journal {
     })
   }
 
+  /** Reads a state that was added, also once the journal is closed. */
+  record(state: number): Int32Array {
+    return working(this.#place, () => {
+      const file = new Opened(pathOf(this.#place, this.#thread, "states"))
+      try {
+        return new Int32Array(file.at(4 * RECORD * state, 4 * RECORD).buffer)
+      } finally {
+        file.close()
+      }
+    })
+  }
+
   /** Writes where the thread stands, and the states that wait. */
   keep(standing: Standing, waiting: Iterable<Parcel>): void {
     this.add(new Int32Array(0))
@@ -181,7 +192,7 @@ class Opened {
   }
 
   /** Some bytes; fewer where it ends. */
-  #at(from: number, length: number): Uint8Array<ArrayBuffer> {
+  at(from: number, length: number): Uint8Array<ArrayBuffer> {
     const bytes = new Uint8Array(length)
     for (let at = 0; at < length;) {
       const read = node().fs.readSync(this.#descriptor, bytes, at, length - at, from + at)
@@ -193,14 +204,14 @@ class Opened {
 
   /** The first bytes, some at a time. */
   *bytes(length: number): Generator<Uint8Array<ArrayBuffer>> {
-    for (let at = 0; at < length; at += CHUNK) yield this.#at(at, Math.min(CHUNK, length - at))
+    for (let at = 0; at < length; at += CHUNK) yield this.at(at, Math.min(CHUNK, length - at))
   }
 
   /** The values, one after the other. */
   *values(): Generator<unknown> {
     for (let at = 0; at < this.size - SUM;) {
-      const [length = 0] = new Float64Array(this.#at(at, LENGTH).buffer)
-      yield node().v8.deserialize(this.#at(at + LENGTH, length))
+      const [length = 0] = new Float64Array(this.at(at, LENGTH).buffer)
+      yield node().v8.deserialize(this.at(at + LENGTH, length))
       at += LENGTH + length
     }
   }
@@ -214,12 +225,12 @@ class Opened {
 export class Part {
   readonly thread: number
   readonly standing: Standing
-  readonly #place: Place
+  readonly place: Place
   readonly #rest: Opened
   readonly #states: Opened
 
   private constructor(place: Place, thread: number, rest: Opened) {
-    this.#place = place
+    this.place = place
     this.thread = thread
     this.#rest = rest
     this.#states = new Opened(pathOf(place, thread, "states"))
@@ -253,7 +264,7 @@ export class Part {
       read = node().crc32(bytes, read)
       yield new Int32Array(bytes.buffer, 0, bytes.length >> 2)
     }
-    if (read !== sum) throw new CheckpointFailed(this.#place.folder, "is damaged; delete it to begin anew")
+    if (read !== sum) throw new CheckpointFailed(this.place.folder, "is damaged; delete it to begin anew")
   }
 
   /** The states that waited. */
@@ -271,7 +282,7 @@ export class Part {
 }
 
 /** The last checkpoint of a process that all its threads have written; nothing where there is none. */
-const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
+export const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
   const firsts = [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
     .toSorted((one, other) => other.standing.number - one.standing.number)
   const whole = firsts.map((first) => {
@@ -288,88 +299,12 @@ const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
 const RUN = /^run-\d+$/
 
 /** The folders of processes that have searched, the last one first. */
-const runsIn = (folder: string): ReadonlyArray<string> =>
+export const runsIn = (folder: string): ReadonlyArray<string> =>
   node().fs.readdirSync(folder).filter((name) => RUN.test(name))
     .toSorted((one, other) => Number(other.slice(4)) - Number(one.slice(4)))
 
-const removeOthers = (folder: string, kept: string | undefined): void => {
+/** Removes the folders of all processes but one. */
+export const removeOthers = (folder: string, kept: string | undefined): void => {
   const { fs, join } = node()
   for (const run of runsIn(folder)) if (run !== kept) fs.rmSync(join(folder, run), { recursive: true, force: true })
-}
-
-/** What a search is, by the names of what it depends on: whether any of that is different now is seen by comparing texts. A text that begins so is a digest. */
-export type Searched = { readonly [name: string]: string }
-export const DIGEST = "#"
-
-/** What is different, in words; nothing if nothing is. */
-const difference = (then: Searched, now: Searched): string | undefined => {
-  const name = Object.keys({ ...then, ...now }).find((name) => then[name] !== now[name])
-  if (name === undefined) return undefined
-  const [before, after] = [then[name], now[name]]
-  if (before === undefined) return `${name} is new`
-  if (after === undefined) return `${name} is no longer there`
-  return after.startsWith(DIGEST) ? `${name} is not what it was` : `${name} is ${after}, and was ${before}`
-}
-
-/** A folder in which a search is kept: where this process writes, and the checkpoint from which it goes on, if there is one. */
-export interface Kept {
-  readonly place: Place
-  readonly parts: ReadonlyArray<Part> | undefined
-}
-
-/** What is searched in a folder; nothing where that has no checkpoint. */
-export const searchedIn = (folder: string): Searched | undefined =>
-  working({ folder }, () => {
-    const { fs, join } = node()
-    const path = join(folder, "search.json")
-    if (!fs.existsSync(path)) return undefined
-    const { format, search } = parsed(fs.readFileSync(path, "utf8"))
-    if (format === FORMAT && typeof search === "object") return search as Searched
-    const reason = format === undefined
-      ? "has another search.json"
-      : `is of format ${String(format)}, and this version reads ${FORMAT}`
-    throw new CheckpointFailed(folder, `${reason}; name another folder`)
-  })
-
-const parsed = (text: string): { readonly format?: unknown; readonly search?: unknown } => {
-  try {
-    return Object(JSON.parse(text)) as object
-  } catch {
-    return {}
-  }
-}
-
-/**
- * Opens a folder for a search, and makes it if it is not there.
- *
- * @throws CheckpointFailed where it cannot be written, or is of another search: that names what is different.
- */
-export const openFolder = (folder: string, search: Searched): Kept => {
-  const then = searchedIn(folder)
-  const different = then && difference(then, search)
-  if (different !== undefined) {
-    throw new CheckpointFailed(
-      folder,
-      `is of another search: ${different}; name another folder, or delete this one to begin anew`,
-    )
-  }
-  return working({ folder }, () => {
-    const { fs, join } = node()
-    if (!fs.existsSync(folder)) fs.mkdirSync(folder)
-    if (then === undefined) {
-      const unfinished = "search.json.unfinished"
-      if (fs.readdirSync(folder).some((name) => name !== unfinished)) {
-        throw new CheckpointFailed(folder, "needs a folder of its own, and there are other files; name another one")
-      }
-      fs.writeFileSync(join(folder, unfinished), `${JSON.stringify({ format: FORMAT, search }, undefined, 2)}\n`)
-      fs.renameSync(join(folder, unfinished), join(folder, "search.json"))
-    }
-    const runs = runsIn(folder)
-    let parts: ReadonlyArray<Part> | undefined
-    const kept = runs.find((run) => (parts = lastOf({ folder, run })) !== undefined)
-    removeOthers(folder, kept)
-    const place = { folder, run: `run-${1 + Number(runs[0]?.slice(4) ?? 0)}` }
-    fs.mkdirSync(join(folder, place.run))
-    return { place, parts }
-  })
 }

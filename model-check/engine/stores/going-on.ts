@@ -8,24 +8,23 @@
  */
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Found } from "../check/checks.ts"
-import { FRESH, FULL } from "../explore/visited-set.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import { type Batch, FRESH, FULL } from "../explore/visited-set.ts"
 import { LimitReached } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { CheckpointFailed, type Part, RECORD } from "./checkpoint.ts"
 import { FAR } from "./far-traces.ts"
 import type { Keeper, KeptSearch } from "./keeper.ts"
+import type { LevelFrontier, Numbered } from "./level-frontier.ts"
 import { leadsTo, nameOf } from "./named-way.ts"
 import { knownIn, revived } from "./portable.ts"
 import { enter } from "./tally.ts"
 
 /** The states that are looked up at once. */
-const BATCH = 2 ** 12
+const BATCH = 2 ** 16
 
 /** Of so many pages that wait, some states are reached once more by their ways, to see whether these lead there still. */
 const TRIED = 32
-
-/** Says by which number a state is known here that another thread has known by its own. */
-type Numbered = (thread: number, state: number) => number
 
 /** States have the numbers of the first thread, then those of the second … */
 const numbering = (parts: ReadonlyArray<Part>): Numbered => {
@@ -46,6 +45,9 @@ const numbering = (parts: ReadonlyArray<Part>): Numbered => {
   }
 }
 
+const ofAnother = ({ folder }: Keeper, reason: string): CheckpointFailed =>
+  new CheckpointFailed(folder, `is of another search: ${reason}; delete it to begin anew`)
+
 /** The search that goes on: what has been written is entered there. */
 class Resumption {
   readonly #search: KeptSearch
@@ -53,14 +55,14 @@ class Resumption {
   readonly #parts: ReadonlyArray<Part>
   readonly #numbered: Numbered
 
-  constructor(parts: ReadonlyArray<Part>, search: KeptSearch, keeper: Keeper) {
+  constructor(parts: ReadonlyArray<Part>, search: KeptSearch, keeper: Keeper, numbered: Numbered) {
     this.#parts = parts
     this.#search = search
     this.#keeper = keeper
-    this.#numbered = numbering(parts)
+    this.#numbered = numbered
   }
 
-  all(): void {
+  *all(): Generator<Batch> {
     const { exploration, frontier } = this.#search
     const { checks: { found }, questions, transitions: { layout } } = exploration
     // Elements bring instances.
@@ -72,10 +74,9 @@ class Resumption {
     layout.settle()
     const known = knownIn(layout.slots)
     const instances = this.#parts.map((part) => this.#instancesOf(part))
-    this.#parts.forEach((part, at) => this.#enterStates(part, instances[at] as Int32Array))
+    for (const [at, part] of this.#parts.entries()) yield* this.#enterStates(part, instances[at] as Int32Array)
     frontier.clear()
     for (const part of this.#parts) for (const parcel of part.waiting()) frontier.refill(parcel, this.#numbered)
-    this.#tryWays()
     exploration.distinct = exploration.generated = 0
     found.clear()
     this.#parts.forEach(({ standing, thread }, at) => {
@@ -103,7 +104,7 @@ class Resumption {
   }
 
   /** Enters the states of a part. Those that are known already are the initial ones. */
-  #enterStates(part: Part, instances: Int32Array): void {
+  *#enterStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search
     const initial = part.thread === 0 ? traces.count : 0
     const batch = { count: 0, lo: new Int32Array(BATCH), hi: new Int32Array(BATCH), found: new Int32Array(BATCH) }
@@ -115,7 +116,8 @@ class Resumption {
           batch.lo[index] = records[from + RECORD * index] as number
           batch.hi[index] = records[from + RECORD * index + 1] as number
         }
-        this.#keeper.insert(batch)
+        yield batch
+        this.#keeper.note(batch)
         for (let index = 0; index < batch.count; index++, state++) {
           if (batch.found[index] === FULL) throw new LimitReached()
           const parent = records[from + RECORD * index + 2] as number
@@ -134,24 +136,6 @@ class Resumption {
     }
   }
 
-  /** Functions may do something else than they did though they look the same: they may call others, or depend on constants. */
-  #tryWays(): void {
-    const { exploration, frontier: { coming, stride }, traces } = this.#search
-    const tried = coming.filter((_, page) => page % Math.ceil(coming.length / TRIED) === 0).flatMap((
-      { count, words },
-    ) =>
-      [0, count >> 1, count - 1].map((record) =>
-        Array.from(words.subarray(record * stride, record * stride + 3)) as [lo: number, hi: number, state: number]
-      )
-    )
-    const fingerprint = new Int32Array(2)
-    for (const [lo, hi, state] of tried) {
-      const { initial, instances } = traces.path(state)
-      exploration.transitions.layout.fingerprint(leadsTo(exploration, initial, instances), 0, fingerprint)
-      if (fingerprint[0] !== lo || fingerprint[1] !== hi) this.#refuse("the functions of the model do something else")
-    }
-  }
-
   /** Of several ways to decide a property, a shortest one counts. */
   #enterFound(property: string, one: Found): void {
     const { exploration: { checks: { found } }, traces } = this.#search
@@ -161,25 +145,62 @@ class Resumption {
   }
 
   #refuse(reason: string): never {
-    throw new CheckpointFailed(this.#keeper.folder, `is of another search: ${reason}; delete it to begin anew`)
+    throw ofAnother(this.#keeper, reason)
   }
 }
 
 /**
  * Gives a search that has looked at its initial states all that is in a checkpoint.
  *
+ * @returns the states, in batches: each is to be looked up in the visited set before the next one is asked for.
  * @throws CheckpointFailed where it turns out that this is of another model, or damaged; a ModelError; LimitReached.
  */
-export const goOn = (parts: ReadonlyArray<Part>, search: KeptSearch, keeper: Keeper): void => {
+export function* goOn(
+  parts: ReadonlyArray<Part>,
+  search: KeptSearch,
+  keeper: Keeper,
+  numbered = numbering(parts),
+): Generator<Batch> {
   try {
-    new Resumption(parts, search, keeper).all()
+    yield* new Resumption(parts, search, keeper, numbered).all()
   } catch (error) {
-    if (!(error instanceof OutsideDomain)) throw error
-    throw new CheckpointFailed(
-      keeper.folder,
-      `is of another search: ${error.slot.name}: ${error.message}; delete it to begin anew`,
-    )
-  } finally {
-    for (const part of parts) part.close()
+    throw error instanceof OutsideDomain ? ofAnother(keeper, `${error.slot.name}: ${error.message}`) : error
+  }
+}
+
+/** A state that waits, and the lanes of its fingerprint. */
+export interface Waiting {
+  readonly state: number
+  readonly lo: number
+  readonly hi: number
+}
+
+/** Some of the states with which a search goes on. */
+export const samplesOf = ({ coming, stride }: LevelFrontier): ReadonlyArray<Waiting> =>
+  coming.filter((_, page) => page % Math.ceil(coming.length / TRIED) === 0).flatMap(({ count, words }) =>
+    [0, count >> 1, count - 1].map((record) => {
+      const [lo = 0, hi = 0, state = 0] = words.subarray(record * stride)
+      return { state, lo, hi }
+    })
+  )
+
+/**
+ * Functions may do something else than they did though they look the same: they may call others, or depend on constants.
+ *
+ * @param way - the way to a state; nothing where it has a step that there is not.
+ * @throws CheckpointFailed unless it still leads there.
+ */
+export const refuseOther = (
+  exploration: Exploration,
+  keeper: Keeper,
+  { hi, lo }: Waiting,
+  way: { readonly initial: number; readonly instances: ReadonlyArray<number> } | undefined,
+): void => {
+  const fingerprint = new Int32Array(2)
+  if (way !== undefined) {
+    exploration.transitions.layout.fingerprint(leadsTo(exploration, way.initial, way.instances), 0, fingerprint)
+  }
+  if (way === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
+    throw ofAnother(keeper, "the functions of the model do something else")
   }
 }

@@ -11,7 +11,35 @@ import { slots } from "../../../src/model/slot.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { key } from "../state/fingerprint.ts"
 import { slotEncoder } from "../state/interner.ts"
-import { DIGEST, type Searched } from "./checkpoint.ts"
+
+/** What a search is, by the names of what it depends on: whether any of that is different now is seen by comparing texts. A text that begins so is a digest. */
+export type Searched = { readonly [name: string]: string }
+const DIGEST = "#"
+
+/** How it is said that something is different. */
+export interface Wording {
+  readonly added: string
+  readonly removed: string
+  readonly changed: string
+  readonly both: (before: string, after: string) => string
+}
+
+const IN_TIME: Wording = {
+  added: "is new",
+  removed: "is no longer there",
+  changed: "is not what it was",
+  both: (before, after) => `is ${after}, and was ${before}`,
+}
+
+/** What is different, in words; nothing if nothing is. */
+export const difference = (then: Searched, now: Searched, words = IN_TIME): string | undefined => {
+  const name = Object.keys({ ...then, ...now }).find((name) => then[name] !== now[name])
+  if (name === undefined) return undefined
+  const [before, after] = [then[name], now[name]]
+  if (before === undefined) return `${name} ${words.added}`
+  if (after === undefined) return `${name} ${words.removed}`
+  return `${name} ${after.startsWith(DIGEST) ? words.changed : words.both(before, after)}`
+}
 
 /** A short text for a long one: another one has another. */
 export const digest = (text: string): string =>

@@ -1,20 +1,18 @@
 /**
- * The keeper of a thread: writes down what its search finds, so that another process can go on.
+ * The keeper of a thread, or of a runner: writes down what its search finds, so that another process can go on.
  *
  * @module
  */
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
-import { type Batch, FRESH, type VisitedSet } from "../explore/visited-set.ts"
-import { CheckpointFailed, Journal, type Place, RECORD } from "./checkpoint.ts"
+import { type Batch, FRESH } from "../explore/visited-set.ts"
+import { CheckpointFailed, Journal, type Place, RECORD, type Standing } from "./checkpoint.ts"
 import type { FarTraces } from "./far-traces.ts"
+import type { LevelFrontier } from "./level-frontier.ts"
 import { nameOf } from "./named-way.ts"
 import { pack, type Parcel } from "./parcel.ts"
 import { knownIn, NotPortable, portable } from "./portable.ts"
-import type { SharedFrontier } from "./shared-frontier.ts"
-import { clock, type SharedMemory, Word } from "./shared-memory.ts"
-import type { SharedSet } from "./shared-set.ts"
 import type { Counts } from "./tally.ts"
 
 /** The states that are written at once, and the pages of those that wait. */
@@ -26,39 +24,32 @@ const WITHOUT_SCHEMA = "cannot hold instances of classes that no Schema of the m
 /** The search that is kept. */
 export interface KeptSearch {
   readonly exploration: Exploration
-  readonly frontier: SharedFrontier
+  readonly frontier: LevelFrontier
   readonly traces: FarTraces
   readonly counts: () => Counts
 }
 
-/** A visited set that notes what is new, until that is written. */
-export class Keeper implements VisitedSet {
-  readonly #shared: SharedMemory
+/** Which checkpoint it is. */
+export type Heading = Pick<Standing, "helpers" | "number" | "session">
+
+/** Notes what is new, until that is written. */
+export class Keeper {
   readonly #thread: number
   readonly folder: string
-  readonly #set: SharedSet
   readonly #journal: Journal
   /** The fingerprints of the states that are not written yet: there are so many, after those that are. */
   #lanes = new Int32Array(4 * MANY)
   #noted = 0
   #written = 0
-  /** The checkpoint that was written last. */
-  #number = 0
 
-  constructor(shared: SharedMemory, thread: number, place: Place, set: SharedSet) {
-    this.#shared = shared
+  constructor(place: Place, thread: number) {
     this.#thread = thread
     this.folder = place.folder
-    this.#set = set
     this.#journal = new Journal(place, thread)
   }
 
-  get count(): number {
-    return this.#set.count
-  }
-
-  insert(batch: Batch): void {
-    this.#set.insert(batch)
+  /** Notes the new states of a batch that was looked up. */
+  note(batch: Batch): void {
     const { count, found, hi, lo } = batch
     if (2 * (this.#noted + count) > this.#lanes.length) {
       const longer = new Int32Array(2 * this.#lanes.length + 2 * count)
@@ -73,25 +64,26 @@ export class Keeper implements VisitedSet {
   }
 
   /**
-   * Called before each page, when all is entered that was found: writes what there is to write.
+   * Called when all is entered that was noted: writes it if it is much.
    *
    * @throws CheckpointFailed
    */
-  look(search: KeptSearch): void {
-    // All threads are told the same at the end of a level, and before they expand anything of the next one.
-    const number = Atomics.load(this.#shared.words, Word.checkpoint)
-    const { traces } = search
-    if (this.#noted >= MANY || number !== this.#number) this.add(traces)
-    if (number === this.#number) return
-    this.#number = number
-    const began = clock()
+  look(traces: FarTraces): void {
+    if (this.#noted >= MANY) this.add(traces)
+  }
+
+  /**
+   * Writes a checkpoint, before anything of a level is expanded.
+   *
+   * @throws CheckpointFailed
+   */
+  keep(search: KeptSearch, heading: Heading): void {
+    this.add(search.traces)
     try {
-      this.#keep(search)
+      this.#keep(search, heading)
     } catch (error) {
       throw error instanceof NotPortable ? new CheckpointFailed(this.folder, WITHOUT_SCHEMA) : error
     }
-    const { sizes: { rest }, words } = this.#shared
-    Atomics.store(words, Word.due, clock() + rest * (1 + clock() - began))
   }
 
   /** Writes the states that were noted. */
@@ -106,9 +98,13 @@ export class Keeper implements VisitedSet {
     this.#journal.add(records)
     this.#written += this.#noted
     this.#noted = 0
+    traces.spill(this.#written, (state) => {
+      const [, , parent = -1, instance = 0] = this.#journal.record(state)
+      return [parent, instance]
+    })
   }
 
-  #keep({ counts, exploration, frontier, traces }: KeptSearch): void {
+  #keep({ counts, exploration, frontier, traces }: KeptSearch, heading: Heading): void {
     const { checks: { found }, names, transitions: { actions, instances, layout } } = exploration
     const known = knownIn(layout.slots)
     const { elementFields } = layout
@@ -121,8 +117,7 @@ export class Keeper implements VisitedSet {
       for (let at = 0; at < pages.length; at += PAGES) yield pack(layout, pages.slice(at, at + PAGES), thread)
     }
     this.#journal.keep({
-      number: this.#number,
-      helpers: Atomics.load(this.#shared.words, Word.helpers),
+      ...heading,
       states: this.#written,
       counts: counts(),
       found: new Map(

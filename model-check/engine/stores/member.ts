@@ -11,15 +11,15 @@ import { Memory } from "../memory.ts"
 import type { Progress } from "../report.ts"
 import type { Part } from "./checkpoint.ts"
 import { FarTraces } from "./far-traces.ts"
-import { goOn } from "./going-on.ts"
+import { goOn, refuseOther, samplesOf } from "./going-on.ts"
 import { Keeper, type KeptSearch } from "./keeper.ts"
 import { LevelBarrier } from "./level-barrier.ts"
-import { type NamedWay, nameOf } from "./named-way.ts"
+import { type NamedWay, wayTo } from "./named-way.ts"
 import type { Parcel } from "./parcel.ts"
 import { SharedFrontier } from "./shared-frontier.ts"
-import { type SharedMemory, tell, told, Word } from "./shared-memory.ts"
+import { clock, type SharedMemory, tell, told, Word } from "./shared-memory.ts"
 import { SharedSet } from "./shared-set.ts"
-import type { Counts, Tally } from "./tally.ts"
+import { countsOf, type Tally, tallyOf } from "./tally.ts"
 
 /** Of another model, a thread would find other states. */
 class AnotherModel extends Error {}
@@ -32,7 +32,10 @@ export class Member {
   readonly #shared: SharedMemory
   readonly #thread: number
   readonly #initial: number
+  readonly #set: SharedSet
   #hasBegun = false
+  /** The checkpoint that was written last. */
+  #checkpoint = 0
   /** Writes down what the search finds, if it is kept. */
   readonly #keeper: Keeper | undefined
   /** From what it goes on, until it has. */
@@ -60,15 +63,24 @@ export class Member {
     const barrier = this.barrier = new LevelBarrier(shared, thread)
     const memory = new Memory()
     const traces = this.traces = new FarTraces(memory)
-    const set = new SharedSet(shared, barrier)
-    const keeper = this.#keeper = shared.place && new Keeper(shared, thread, shared.place, set)
+    const set = this.#set = new SharedSet(shared, barrier)
+    const keeper = this.#keeper = shared.place && new Keeper(shared.place, thread)
     this.#parts = parts
     this.search = new Search(model, options, {
       memory,
       stores: {
         ...inMemory,
         traces: () => traces,
-        visited: () => keeper ?? set,
+        visited: () =>
+          keeper === undefined ? set : {
+            get count() {
+              return set.count
+            },
+            insert: (batch) => {
+              set.insert(batch)
+              keeper.note(batch)
+            },
+          },
         frontier: (layout) =>
           this.#frontier ??= new SharedFrontier(layout, {
             thread,
@@ -117,15 +129,30 @@ export class Member {
       exploration,
       frontier: this.#frontier as SharedFrontier,
       traces: this.traces,
-      counts: () => this.#counts(),
+      counts: () => countsOf(exploration, this.progress()),
     }
     const parts = this.#parts
     this.#parts = undefined
     if (parts !== undefined) {
-      exploration.questions.slice.whole(() => goOn(parts, kept, keeper))
+      try {
+        exploration.questions.slice.whole(() => {
+          for (const batch of goOn(parts, kept, keeper)) this.#set.insert(batch)
+          for (const one of samplesOf(kept.frontier)) refuseOther(exploration, keeper, one, this.traces.path(one.state))
+        })
+      } finally {
+        for (const part of parts) part.close()
+      }
       this.before = parts[0]?.standing.counts.seconds ?? 0
     }
-    keeper.look(kept)
+    keeper.look(this.traces)
+    // All threads are told the same at the end of a level, and before they expand anything of the next one.
+    const { sizes: { rest }, words } = this.#shared
+    const number = Atomics.load(words, Word.checkpoint)
+    if (number === this.#checkpoint) return
+    this.#checkpoint = number
+    const began = clock()
+    keeper.keep(kept, { number, helpers: Atomics.load(words, Word.helpers) })
+    Atomics.store(words, Word.due, clock() + rest * (1 + clock() - began))
   }
 
   /** Nothing more is written. */
@@ -135,30 +162,12 @@ export class Member {
 
   /** A way as other threads understand it. */
   way(state: number): NamedWay {
-    const { instances, start } = this.traces.way(state)
-    return { start, steps: instances.map((instance) => nameOf(this.search.exploration, instance)) }
-  }
-
-  #counts(): Counts {
-    const { exploration } = this.search
-    const { checks: { put: { premises, tested } }, outside, stuttering, transitions: { milestones } } = exploration
-    return { ...this.progress(), stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises }
+    return wayTo(this.search.exploration, this.traces, state)
   }
 
   /** What it has found out. */
   tally(): Tally {
-    const { exploration } = this.search
-    return {
-      ...this.#counts(),
-      peakMemoryBytes: exploration.memory.peak,
-      stopped: exploration.stopped,
-      found: Array.from(exploration.checks.found, ([property, { instance, state, ...deciding }]) => ({
-        ...deciding,
-        property,
-        way: this.way(state),
-        ...(instance >= 0 && { step: nameOf(exploration, instance) }),
-      })),
-    }
+    return tallyOf(this.search.exploration, this.traces, this.progress())
   }
 }
 

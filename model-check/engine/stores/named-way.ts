@@ -5,7 +5,7 @@
  */
 import { encode } from "../../../src/model/encoding.ts"
 import type { Exploration } from "../explore/exploration.ts"
-import type { FarWay } from "./far-traces.ts"
+import type { FarTraces, FarWay } from "./far-traces.ts"
 
 /** A way to a state: each step is an action and its arguments, encoded. */
 export interface NamedWay {
@@ -18,6 +18,15 @@ export const nameOf = ({ transitions }: Exploration, instance: number): string =
   const { name = "", parameters = {} } = transitions.instances[instance]?.question.asked ?? {}
   return encode([name, parameters])
 }
+
+/** The way to a state, as far as one search knows it. */
+export const wayTo = (exploration: Exploration, traces: FarTraces, state: number): NamedWay => {
+  const { instances, start } = traces.way(state)
+  return { start, steps: instances.map((instance) => nameOf(exploration, instance)) }
+}
+
+/** A way has a step that there is not. */
+export class NoSuchStep extends Error {}
 
 /** Where a way leads from an initial state. The layout settles: what is new in a state has its place only then, and until then the way ends before it. */
 export const leadsTo = (
@@ -47,7 +56,9 @@ export const retrace = (
       numbers.set(nameOf(exploration, number), number)
     }
     const instance = numbers.get(step)
-    if (instance === undefined) throw new Error("a mistake of Touchstone: a thread has taken a step that there is not")
+    if (instance === undefined) {
+      throw new NoSuchStep("a mistake of Touchstone: a thread has taken a step that there is not")
+    }
     taken.push(instance)
     leadsTo(exploration, initial, taken)
   }

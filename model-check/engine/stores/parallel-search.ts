@@ -12,12 +12,13 @@ import type { Faults } from "../explore/minimal-faults.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Search } from "../explore/search.ts"
 import { symmetricNamesOf } from "../reduce/symmetry.ts"
-import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
-import { CheckpointFailed, type Kept } from "./checkpoint.ts"
+import type { Progress, Report, Stopped } from "../report.ts"
+import { type Kept, release } from "./checkpoint-folder.ts"
+import { CheckpointFailed } from "./checkpoint.ts"
 import { Member } from "./member.ts"
-import { type NamedWay, retrace } from "./named-way.ts"
+import type { NamedWay } from "./named-way.ts"
 import { type Figure, share, type SharedMemory, type Sizes, told } from "./shared-memory.ts"
-import { enter, type FarFound, type Tally } from "./tally.ts"
+import { enter, enterFound, interim, type Tally } from "./tally.ts"
 import type { ModelSource, Threads } from "./threads.ts"
 
 /**
@@ -164,31 +165,14 @@ export class ParallelSearch {
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search
     exploration.memory.lift()
-    this.#enter([this.#member.tally(), ...this.#others].flatMap(({ found }) => found))
+    const found = [this.#member.tally(), ...this.#others].flatMap(({ found }) => found)
+    enterFound(exploration, this.#member.traces, found.map((far) => ({ ...far, way: this.#whole(far.way) })))
     for (const tally of this.#others) enter(exploration, tally)
     return true
   }
 
   get #others(): ReadonlyArray<Tally> {
     return [...this.#tallies.values()].filter((tally) => tally !== undefined)
-  }
-
-  /** Enters what decides each property, by a shortest way. */
-  #enter(found: ReadonlyArray<FarFound>): void {
-    const { search: { exploration }, traces } = this.#member
-    const shortest = new Map<string, FarFound>()
-    const lengthOf = ({ step, way }: FarFound): number => way.steps.length + (step === undefined ? 0 : 1)
-    for (const far of found) {
-      const one = { ...far, way: this.#whole(far.way) }
-      const known = shortest.get(one.property)
-      if (known === undefined || lengthOf(one) < lengthOf(known)) shortest.set(one.property, one)
-    }
-    for (const { property, step, way: { start, steps }, ...deciding } of shortest.values()) {
-      const initial = "initial" in start ? start.initial : 0
-      const instances = retrace(exploration, initial, step === undefined ? steps : [...steps, step])
-      const state = traces.enter(initial, instances.slice(0, steps.length))
-      exploration.checks.found.set(property, { ...deciding, state, instance: instances[steps.length] ?? -1 })
-    }
   }
 
   /** A way from an initial state on: each thread is asked for the part that it knows. */
@@ -208,6 +192,7 @@ export class ParallelSearch {
   end(): void {
     this.#member.barrier.end("stopped")
     this.#member.close()
+    if (this.#help.kept !== undefined) release(this.#help.kept.place.folder)
     void this.#help.threads.end()
   }
 
@@ -245,18 +230,8 @@ export class ParallelSearch {
   report(): Report {
     if (this.#alone !== undefined) return { ...this.#alone.report(), seconds: this.#seconds }
     const { search, traces } = this.#member
+    if (!this.#isOver) return { ...interim(search, traces), ...this.progress() }
     const report = search.report()
-    if (!this.#isOver) {
-      const isKnown = (name: string): boolean => {
-        const state = search.found.get(name)?.state ?? -1
-        return state < 0 || "initial" in traces.way(state).start
-      }
-      const properties = report.properties.map(({ kind, name, ...found }): PropertyResult =>
-        isKnown(name) ? { kind, name, ...found } : { kind, name, verdict: "incomplete" }
-      )
-      const isViolated = properties.some(({ verdict }) => verdict === "violated")
-      return { ...report, ...this.progress(), properties, verdict: isViolated ? "violated" : "incomplete" }
-    }
     const { stopped } = this
     const remarks = this.#refusal === undefined ? [] : [`one thread has searched alone: ${this.#refusal}`]
     return {

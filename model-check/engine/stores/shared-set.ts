@@ -122,7 +122,8 @@ export class SharedSet implements VisitedSet {
   #canGrow(): boolean {
     const { memory, words } = this.#shared
     const places = 2 ** (words[Word.log2] as number)
-    return 2 * (2 * places + BEHIND) <= this.#table.length && 16 * places + told(this.#shared, "memoryBytes") <= memory
+    // It doubles in its place, and what it takes now is among what was told.
+    return 2 * (2 * places + BEHIND) <= this.#table.length && 8 * places + told(this.#shared, "memoryBytes") <= memory
   }
 
   /** Doubles the table, unless somebody else does or has. */

@@ -5,8 +5,10 @@
  */
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
-import type { ActionCoverage, Progress, Stopped } from "../report.ts"
-import type { NamedWay } from "./named-way.ts"
+import type { Search } from "../explore/search.ts"
+import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import type { FarTraces } from "./far-traces.ts"
+import { type NamedWay, nameOf, retrace, wayTo } from "./named-way.ts"
 
 /** What a search has counted, and what it has put to the test. */
 export interface Counts
@@ -33,6 +35,55 @@ export interface Tally extends Counts {
   readonly peakMemoryBytes: number
   readonly stopped: Stopped | undefined
   readonly found: ReadonlyArray<FarFound>
+}
+
+/** What a search has counted. */
+export const countsOf = (exploration: Exploration, progress: Progress): Counts => {
+  const { checks: { put: { premises, tested } }, outside, stuttering, transitions: { milestones } } = exploration
+  return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises }
+}
+
+/** What it has found out. */
+export const tallyOf = (exploration: Exploration, traces: FarTraces, progress: Progress): Tally => ({
+  ...countsOf(exploration, progress),
+  peakMemoryBytes: exploration.memory.peak,
+  stopped: exploration.stopped,
+  found: Array.from(exploration.checks.found, ([property, { instance, state, ...deciding }]) => ({
+    ...deciding,
+    property,
+    way: wayTo(exploration, traces, state),
+    ...(instance >= 0 && { step: nameOf(exploration, instance) }),
+  })),
+})
+
+/** Enters what decides each property, by a shortest way. All ways begin at an initial state. */
+export const enterFound = (exploration: Exploration, traces: FarTraces, found: ReadonlyArray<FarFound>): void => {
+  const shortest = new Map<string, FarFound>()
+  const lengthOf = ({ step, way }: FarFound): number => way.steps.length + (step === undefined ? 0 : 1)
+  for (const one of found) {
+    const known = shortest.get(one.property)
+    if (known === undefined || lengthOf(one) < lengthOf(known)) shortest.set(one.property, one)
+  }
+  for (const { property, step, way: { start, steps }, ...deciding } of shortest.values()) {
+    const initial = "initial" in start ? start.initial : 0
+    const instances = retrace(exploration, initial, step === undefined ? steps : [...steps, step])
+    const state = traces.enter(initial, instances.slice(0, steps.length))
+    exploration.checks.found.set(property, { ...deciding, state, instance: instances[steps.length] ?? -1 })
+  }
+}
+
+/** What one search can say while others go on: what it has decided by a way that it knows whole. */
+export const interim = (search: Search, traces: FarTraces): Report => {
+  const { reached: _, vacuous: __, ...report } = search.report()
+  const isKnown = (name: string): boolean => {
+    const found = search.found.get(name)
+    return found !== undefined && "initial" in traces.way(found.state).start
+  }
+  const properties = report.properties.map(({ kind, name, ...found }): PropertyResult =>
+    isKnown(name) ? { kind, name, ...found } : { kind, name, verdict: "incomplete" }
+  )
+  const isViolated = properties.some(({ verdict }) => verdict === "violated")
+  return { ...report, properties, verdict: isViolated ? "violated" : "incomplete" }
 }
 
 /** Enters what another search has counted, as if this one had. */

@@ -8,18 +8,29 @@ import { check, type CheckOptions } from "../../../../model-check/check.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Search } from "../../../../model-check/engine/explore/search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { openFolder, Part } from "../../../../model-check/engine/stores/checkpoint.ts"
+import { type Kept, openFolder } from "../../../../model-check/engine/stores/checkpoint-folder.ts"
+import { Part } from "../../../../model-check/engine/stores/checkpoint.ts"
 import { identityOf } from "../../../../model-check/engine/stores/identity.ts"
 import { onlyAlone, ParallelSearch } from "../../../../model-check/engine/stores/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/stores/threads.ts"
-import { add, type Model, names, type Properties, record, set, symmetric, variables } from "../../../../src/index.ts"
+import {
+  add,
+  type Model,
+  names,
+  type Properties,
+  range,
+  record,
+  set,
+  symmetric,
+  variables,
+} from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 import { modelDescription } from "../../../random-model.ts"
 import { symmetricDescription } from "../../../random-symmetry.ts"
 import { systemDescription } from "../../../random-system.ts"
 import { valueModelDescription } from "../../../random-value-model.ts"
 import { models, replay } from "../../../replay.ts"
-import { graphDescription, type Kind, load, options } from "./random-source.ts"
+import { graphDescription, type Kind, listsInstances, load, options } from "./random-source.ts"
 import { ended, outcome, said, verdicts } from "./said.ts"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-checkpoint-"))
@@ -108,12 +119,6 @@ const whole = (model: Model<any>, options: SearchOptions): unknown => {
   const one = outcome(search)
   return search.stopped === "max-states" || typeof one === "string" ? undefined : one
 }
-
-/** Whether a variable has a list of instances: no Schema says what these are made of, so they cannot be kept. */
-const listsInstances = (described: any): boolean =>
-  described.kept?.some(({ kind, of }: { readonly kind: string; readonly of: unknown }) =>
-    ["list", "set of", "line of"].includes(kind) && JSON.stringify(of).includes("point")
-  ) === true
 
 it.each<{ readonly kind: Kind; readonly described: fc.Arbitrary<unknown>; readonly runs: number }>([
   { kind: "graphs", described: graphDescription, runs: models(60) },
@@ -284,6 +289,33 @@ it.each<{ readonly options: CheckOptions; readonly properties?: Properties; read
     `this search cannot be kept in a checkpoint: ${reason}`,
   )
   expect(fs.existsSync(checkpoint.folder)).toBe(false)
+})
+
+it("reads the ways to states from the disk where memory is short", () => {
+  const { action, model, reachable } = variables({ a: range(0, 63), b: range(0, 63), c: range(0, 127) })
+  const cube = model({
+    name: "cube",
+    initial: { a: 0, b: 0, c: 0 },
+    actions: {
+      up: action({ of: ["a", "b", "c"] }, (s, { of }) => s[of] < (of === "c" ? 127 : 63) && { [of]: s[of] + 1 }),
+    },
+    properties: { corner: reachable((s) => s.a === 63 && s.b === 63 && s.c === 127) },
+  })
+  const searched = (memory: number, checkpoint?: Kept) =>
+    ended(
+      new ParallelSearch(cube, { memory }, {
+        threads: alone,
+        source: { module: "", model: "" },
+        ...checkpoint && { kept: checkpoint },
+      }),
+    )
+  const all = searched(Infinity)
+  // The steps to all states take 4 MiB.
+  const memory = all.memoryBytes - 2 ** 21
+  expect(searched(memory).stopped).toBe("memory")
+  const report = searched(memory, openFolder(join(root, "cube"), {}))
+  expect(said(report)).toEqual(said(all))
+  expect(report.properties[0]?.trace?.steps.at(-1)?.state).toEqual({ a: 63, b: 63, c: 127 })
 })
 
 it("knows which lists of names stand for sets, and whom an example is about, where names are alike", () => {

@@ -66,3 +66,9 @@ export type Kind = keyof typeof kinds
 /** Makes the model of a description. */
 export const load = ({ described, kind }: { readonly kind: Kind; readonly described: any }): Model<any> =>
   kinds[kind](described) as Model<any>
+
+/** Whether a variable has a list of instances: no Schema says what these are made of, so they cannot be kept. */
+export const listsInstances = (described: any): boolean =>
+  described.kept?.some(({ kind, of }: { readonly kind: string; readonly of: unknown }) =>
+    ["list", "set of", "line of"].includes(kind) && JSON.stringify(of).includes("point")
+  ) === true

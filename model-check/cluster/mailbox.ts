@@ -1,0 +1,94 @@
+/**
+ * Mailboxes: each runner has one, an entity of Effect Cluster, in which the others leave what they tell it.
+ *
+ * A runner holds its part of the states in memory, so its mailbox must never move. Each is in a shard group of its own, and the list of runners is given: no database is
+ * needed to agree on it.
+ *
+ * @module
+ */
+import { Effect, Layer, Option, Schema } from "effect"
+import {
+  ClusterSchema,
+  Entity,
+  HttpRunner,
+  MachineId,
+  MessageStorage,
+  Runner,
+  RunnerAddress,
+  RunnerHealth,
+  RunnerStorage,
+  ShardingConfig,
+} from "effect/cluster"
+import { FetchHttpClient, HttpEffect } from "effect/http"
+import { Rpc, RpcSerialization } from "effect/rpc"
+import { type Address, LARGEST, serve } from "./http-server.ts"
+
+/** Who a runner is: a process that takes the place of another one is another incarnation. */
+export const Identity = Schema.Struct({ incarnation: Schema.String, runners: Schema.Array(Schema.String) })
+
+/** What one runner tells another in an exchange. The view says among which incarnations that is. */
+export const Letter = Schema.Struct({
+  view: Schema.String,
+  exchange: Schema.Int,
+  from: Schema.Int,
+  bytes: Schema.Uint8Array,
+})
+
+const groupOf = (name: string): string => encodeURIComponent(name)
+
+const Mailbox = Entity.make("Mailbox", [Rpc.make("Who", { success: Identity }), Rpc.make("Leave", { payload: Letter })])
+  .annotate(ClusterSchema.ShardGroup, groupOf)
+  .annotateRpcs(ClusterSchema.ClientTracingEnabled, false)
+
+/** All runners are there for ever, and each has the shard of its own group. */
+const givenRunners = (runners: ReadonlyArray<Address>, self: Address) =>
+  Layer.succeed(RunnerStorage.RunnerStorage, {
+    getRunners: Effect.succeed(runners.map(({ host, name, port }) =>
+      [Runner.make({ address: RunnerAddress.make(host, port), groups: [groupOf(name)], weight: 1 }), true] as const
+    )),
+    register: () =>
+      Effect.succeed(MachineId.make(runners.indexOf(self))),
+    acquire: (_, shards) => Effect.succeed([...shards]),
+    refresh: (_, shards) => Effect.succeed([...shards]),
+    unregister: () => Effect.void,
+    setRunnerHealth: () => Effect.void,
+    release: () => Effect.void,
+    releaseAll: () => Effect.void,
+  })
+
+/**
+ * Opens the mailbox of a runner, until the scope ends.
+ *
+ * @returns the mailboxes of all, by their names.
+ */
+export const openMailbox = Effect.fnUntraced(function*(
+  runners: ReadonlyArray<Address>,
+  self: Address,
+  identity: typeof Identity.Type,
+  receive: (letter: typeof Letter.Type) => void,
+) {
+  const own = Mailbox.toLayer({
+    Who: () => Effect.succeed(identity),
+    Leave: ({ payload }) => Effect.sync(() => receive(payload)),
+  })
+  const services = yield* Layer.build(own.pipe(
+    Layer.provideMerge(HttpRunner.layerClient),
+    Layer.provide([HttpRunner.layerClientProtocolHttpDefault, givenRunners(runners, self), RunnerHealth.layerNoop]),
+    Layer.provideMerge(
+      Layer.mergeAll(MessageStorage.layerNoop, RpcSerialization.layerSchemaBinary({ maxFrameSize: LARGEST })),
+    ),
+    Layer.provide([
+      FetchHttpClient.layer,
+      ShardingConfig.layer({
+        runnerAddress: Option.some(RunnerAddress.make(self.host, self.port)),
+        availableShardGroups: runners.map(({ name }) => groupOf(name)),
+        assignedShardGroups: [groupOf(self.name)],
+        shardsPerGroup: 1,
+        entityTerminationTimeout: 0,
+      }),
+    ]),
+  ))
+  const answer = yield* Effect.provideContext(HttpRunner.toHttpEffect, services)
+  yield* serve(self, HttpEffect.toWebHandler(answer))
+  return yield* Effect.provideContext(Mailbox.client, services)
+})

@@ -1,0 +1,275 @@
+/**
+ * A search by several processes, on several machines. Each keeps the states that it has found; only fingerprints travel. A level is a barrier, so counts, depths, verdicts and
+ * the lengths of traces are the same for any number of runners, and each of them reports all of it.
+ *
+ * When a runner dies, the others wait. Once another is there in its place, all go back to their last checkpoint.
+ *
+ * @module
+ */
+import { isModelError } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { Found } from "../check/checks.ts"
+import type { Sample } from "../explore/levels.ts"
+import type { Faults } from "../explore/minimal-faults.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import type { Progress, Report, Stopped } from "../report.ts"
+import { collisionProbability } from "../state/fingerprint.ts"
+import { placeIn, release, takeFolder } from "../stores/checkpoint-folder.ts"
+import type { Part } from "../stores/checkpoint.ts"
+import { difference, identityOf, type Searched, type Wording } from "../stores/identity.ts"
+import { Keeper } from "../stores/keeper.ts"
+import { retrace, wayTo } from "../stores/named-way.ts"
+import { knownIn, portable, revived } from "../stores/portable.ts"
+import { enter, enterFound, type FarFound, interim, type Tally, tallyOf } from "../stores/tally.ts"
+import { checkpointsIn, inCommon } from "./common-checkpoint.ts"
+import { type ClusterSizes, Runner } from "./runner.ts"
+import { ClusterFailed, Regrouped, type Runners } from "./runners.ts"
+import { Session } from "./session.ts"
+
+/** Who searches, and where this runner keeps its part. */
+export interface Cluster {
+  readonly runners: Runners
+  readonly checkpoint?: { readonly folder: string; readonly given?: Searched } | undefined
+  readonly sizes?: ClusterSizes
+}
+
+/** A round takes some milliseconds whatever is sent, so it is for many states. */
+const SIZES: ClusterSizes = { page: 2 ** 15, batch: 2 ** 19, gift: [2 ** 10, 2 ** 16], rest: 10 }
+
+/** By this name, a checkpoint says whose it is. */
+export const RUNNER = "the runner"
+
+const BETWEEN_RUNNERS: Wording = {
+  added: "is only here",
+  removed: "is only there",
+  changed: "is not the same",
+  both: (there, here) => `is ${there} there, and ${here} here`,
+}
+
+/** Nobody waits for the search any more. */
+class Left extends Error {}
+
+/** One search of a model, as one of its runners does it. */
+export class ClusterSearch {
+  readonly #model: Model<any>
+  readonly #options: SearchOptions
+  readonly #cluster: Required<Pick<Cluster, "runners" | "sizes">> & Cluster
+  #runner: Runner
+  #session: Session
+  #hasBegun = false
+  #thrown: { readonly error: unknown } | undefined
+  #isOver = false
+  /** Ends the wait of who has asked whether it is. */
+  #wake = (): void => {}
+  /** What the others have found out, once that is entered. */
+  #others: ReadonlyArray<Tally> | undefined
+  readonly #began = performance.now()
+
+  /** @throws a ModelError; CheckpointFailed. */
+  constructor(model: Model<any>, options: SearchOptions, { checkpoint, runners, sizes = SIZES }: Cluster) {
+    this.#model = model
+    this.#options = options
+    const exchange: Runners["exchange"] = async (messages) => this.#unlessLeft(await runners.exchange(messages))
+    this.#cluster = { checkpoint, runners: { ...runners, exchange }, sizes }
+    ;[this.#runner, this.#session] = this.#anew()
+    if (checkpoint === undefined) return
+    const whose = { [RUNNER]: `number ${runners.self + 1} of ${runners.names.length}` }
+    takeFolder(checkpoint.folder, identityOf(model, options, { ...whose, ...checkpoint.given }))
+  }
+
+  #unlessLeft<A>(result: A): A {
+    if (this.#isOver) throw new Left()
+    return result
+  }
+
+  #anew(): readonly [Runner, Session] {
+    const { runners, sizes } = this.#cluster
+    const { maxSeconds: _, maxStates: __, ...options } = this.#options
+    const runner = new Runner(this.#model, options, runners, sizes)
+    const breathe = async () => this.#unlessLeft(await new Promise<void>((resolve) => setTimeout(resolve)))
+    return [runner, new Session(runner, runners, sizes, breathe)]
+  }
+
+  /**
+   * Waits until the search is over, or `milliseconds` have passed. It goes on meanwhile, and afterwards, until it is over or {@link end | ended}.
+   *
+   * @returns a promise of whether it is over, rejected with a ModelError, CheckpointFailed or {@link ClusterFailed}.
+   */
+  async run(milliseconds: number): Promise<boolean> {
+    if (this.#seconds >= (this.#options.maxSeconds ?? Infinity)) this.stop("max-seconds")
+    if (!this.#isOver) {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      const timer = setTimeout(resolve, Math.min(milliseconds, 1_000))
+      this.#wake = resolve
+      if (!this.#hasBegun) void this.#search().finally(() => this.#wake())
+      this.#hasBegun = true
+      await promise
+      clearTimeout(timer)
+    }
+    if (this.#thrown !== undefined) throw this.#thrown.error
+    return this.#isOver
+  }
+
+  async #search(): Promise<void> {
+    while (!this.#isOver) {
+      try {
+        await this.#together()
+        this.#isOver = true
+      } catch (error) {
+        if (this.#isOver) return
+        if (error instanceof Regrouped) [this.#runner, this.#session] = this.#anew()
+        else {
+          this.#runner.search.stop("error")
+          this.#thrown = { error }
+          this.#isOver = true
+        }
+      }
+    }
+  }
+
+  /** One session. */
+  async #together(): Promise<void> {
+    const [session, { exploration, set }] = [this.#session, this.#runner]
+    const { checkpoint } = this.#cluster
+    const parts = checkpoint === undefined ? [] : checkpointsIn(checkpoint.folder)
+    try {
+      const { name, part } = await this.#greet(parts)
+      set.keeper = checkpoint && session.locally(() => new Keeper(placeIn(checkpoint.folder, part), 0))
+      for (const [key, areSets] of part?.standing.areSets ?? []) exploration.names?.areSets.set(key, areSets)
+      await session.begin()
+      if (part !== undefined) await session.goOn(part)
+      await this.#conclude(await session.explore(name, this.#options.maxStates ?? Infinity))
+    } finally {
+      for (const part of parts) part.close()
+      set.keeper?.close()
+    }
+  }
+
+  /** Makes sure that all search the same; gives the name of the session, and the checkpoint from which this runner goes on. */
+  async #greet(parts: ReadonlyArray<Part>): Promise<{ readonly name: string; readonly part: Part | undefined }> {
+    const { checkpoint, runners: { exchange, given, names, self } } = this.#cluster
+    const { maxDepth = Infinity, maxStates = Infinity } = this.#options
+    const searched = identityOf(this.#model, this.#options, {
+      ...given,
+      "the limit of depth": String(maxDepth),
+      "the limit of states": String(maxStates),
+      "a folder for checkpoints": checkpoint === undefined ? "not given" : "given",
+    })
+    const checkpoints = parts.map(({ standing: { number, session } }) => ({ number, session }))
+    const own = { searched, checkpoints, name: crypto.randomUUID() }
+    const all = await exchange(names.map(() => own))
+    for (const [runner, other] of all.entries()) {
+      const different = difference(other.searched, searched, BETWEEN_RUNNERS)
+      if (different !== undefined) throw new ClusterFailed(`${names[runner]} does another search: ${different}`)
+    }
+    const positions = inCommon(all.map(({ checkpoints }) => checkpoints), names)
+    return { name: all[0]?.name as string, part: parts[positions?.[self] ?? -1] }
+  }
+
+  /** All have ended: what the others have found out is entered as if this runner had. */
+  async #conclude(ending: Stopped | undefined): Promise<void> {
+    const { exploration, frontier, search, traces } = this.#runner
+    const { exchange, names, self } = this.#cluster.runners
+    const session = this.#session
+    frontier.isClosed = true
+    if (ending !== undefined) search.stop(ending)
+    session.locally(() => search.run(Infinity))
+    exploration.memory.lift()
+    const known = knownIn(exploration.transitions.layout.slots)
+    const withArguments = (convert: typeof portable) => (found: FarFound): FarFound => ({
+      ...found,
+      parameters: convert(found.parameters, known) as Found["parameters"],
+    })
+    const tally = session.locally(() => {
+      const own = tallyOf(exploration, traces, search.progress())
+      return { ...own, found: own.found.map(withArguments(portable)) }
+    })
+    const { failure } = session
+    const reason = failure && (failure.error instanceof Error ? failure.error.message : String(failure.error))
+    const all = await exchange(names.map(() => ({ tally, reason })))
+    const found = all.flatMap(({ tally }) => tally?.found.map(withArguments(revived)) ?? [])
+    const [state = -1, instance = -1] = isModelError(failure?.error) ? failure?.subject ?? [] : []
+    const ways = await session.whole([
+      ...found.map(({ way }) => way),
+      ...state < 0 ? [] : [wayTo(exploration, traces, state)],
+    ])
+    enterFound(exploration, traces, found.map((one, at) => ({ ...one, way: ways[at] ?? one.way })))
+    this.#others = all.flatMap(({ tally }, runner) => runner === self ? [] : tally ?? [])
+    for (const other of this.#others) {
+      enter(exploration, other)
+      if (other.stopped !== undefined) search.stop(other.stopped)
+    }
+    const wrong = ways[found.length]
+    if (wrong !== undefined && "initial" in wrong.start) {
+      // Until now, only the end of the way to the error was known here.
+      const { initial } = wrong.start
+      const whole = traces.enter(initial, retrace(exploration, initial, wrong.steps))
+      Object.assign(failure?.error as object, { trace: exploration.paths.to(whole, instance) })
+    }
+    if (failure !== undefined) throw failure.error
+    const failed = all.findIndex(({ reason }) => reason !== undefined)
+    if (failed >= 0) throw new ClusterFailed(`${names[failed]} cannot go on: ${all[failed]?.reason}`)
+  }
+
+  /** Ends the search where it stands. Where memory is the reason, all end; else the others wait until this runner is back. */
+  stop(why: Stopped): void {
+    if (this.#isOver) return
+    this.#runner.search.stop(why)
+    this.#isOver = why !== "memory"
+  }
+
+  /** Nothing more is explored, or written. */
+  end(): void {
+    this.stop("interrupted")
+    if (this.#cluster.checkpoint !== undefined) release(this.#cluster.checkpoint.folder)
+  }
+
+  /** Why the search ended before everything was explored, if it did. */
+  get stopped(): Stopped | undefined {
+    return this.#runner.search.stopped
+  }
+
+  get #seconds(): number {
+    return (performance.now() - this.#began) / 1000
+  }
+
+  /** Where all runners together stand. */
+  progress(): Progress {
+    const own = this.#runner.search.progress()
+    const all = [own, ...this.#session.told.filter((_, runner) => runner !== this.#cluster.runners.self)]
+    const sum = (figure: Exclude<keyof Progress, "walks">) => all.reduce((sum, told) => sum + told[figure], 0)
+    const counts = this.#others !== undefined
+      ? own
+      : { distinct: sum("distinct"), generated: sum("generated"), depth: Math.max(...all.map(({ depth }) => depth)) }
+    return {
+      ...counts,
+      queue: sum("queue"),
+      userCalls: sum("userCalls"),
+      memoryBytes: sum("memoryBytes"),
+      seconds: this.#seconds,
+    }
+  }
+
+  /** What has been found so far. While others search too, it says nothing of what is decided by a way that they know. */
+  report(): Report {
+    const { search, traces } = this.#runner
+    const report = this.#others === undefined ? interim(search, traces) : search.report()
+    const progress = this.progress()
+    return {
+      ...report,
+      ...progress,
+      collisionProbability: collisionProbability(progress.distinct),
+      peakMemoryBytes: (this.#others ?? []).reduce((sum, other) => sum + other.peakMemoryBytes, report.peakMemoryBytes),
+    }
+  }
+
+  /** States of some levels. */
+  samples(): ReadonlyArray<Sample> {
+    return this.#runner.search.samples()
+  }
+
+  /** What goes wrong on the way to what has decided a property. */
+  faults(property: string): Faults {
+    return this.#runner.search.faults(property)
+  }
+}

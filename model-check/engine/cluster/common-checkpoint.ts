@@ -1,0 +1,49 @@
+/**
+ * The checkpoints of a cluster. Each runner writes its own, into a folder of its own, and all go on from the last one that each of them has.
+ *
+ * A runner keeps two. It begins a third only after an exchange, and so after all have written the second: whoever dies, and whenever, they have one in common.
+ *
+ * @module
+ */
+import { Part, runsIn, working } from "../stores/checkpoint.ts"
+import { ClusterFailed } from "./runners.ts"
+
+/** A checkpoint, as a runner names it to the others. */
+export interface Named {
+  readonly session: string | undefined
+  readonly number: number
+}
+
+/** What a runner has in its folder, the last one first. They are to be closed. */
+export const checkpointsIn = (folder: string): ReadonlyArray<Part> =>
+  working(
+    { folder },
+    () =>
+      runsIn(folder).flatMap((run) =>
+        [0, 1].flatMap((parity) => Part.read({ folder, run }, 0, parity) ?? [])
+          .toSorted((one, other) => other.standing.number - one.standing.number)
+      ),
+  )
+
+/**
+ * Which of its checkpoints each runner goes on from; nothing where they begin anew.
+ *
+ * @param all - per runner: those that it has, the last one first.
+ * @throws ClusterFailed where a runner has lost its folder: to begin anew would remove the work of the others.
+ */
+export const inCommon = (
+  all: ReadonlyArray<ReadonlyArray<Named>>,
+  names: ReadonlyArray<string>,
+): ReadonlyArray<number> | undefined => {
+  const positionsOf = ({ number, session }: Named) =>
+    all.map((own) => own.findIndex((one) => one.session === session && one.number === number))
+  const common = all[0]?.map(positionsOf).find((positions) => !positions.includes(-1))
+  const second = all.flat().find(({ number }) => number > 1)
+  if (common !== undefined || second === undefined) return common
+  const lacking = names.filter((_, runner) => all[runner]?.every(({ session }) => session !== second.session))
+  throw new ClusterFailed(
+    `${
+      lacking.join(", ") || "a runner"
+    } lacks the checkpoints that the others have; give each runner the folder that it had, or delete all folders to begin anew`,
+  )
+}

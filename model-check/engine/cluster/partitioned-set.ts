@@ -1,0 +1,101 @@
+/**
+ * The visited set of a cluster: each runner owns the fingerprints that begin with some bits. Eight bytes go to the owner, and one bit comes back.
+ *
+ * @module
+ */
+import { type Batch, FingerprintSet, FRESH, FULL, KNOWN, type VisitedSet } from "../explore/visited-set.ts"
+import type { Memory } from "../memory.ts"
+import { Paused } from "../slice.ts"
+import type { Keeper } from "../stores/keeper.ts"
+import { BATCH } from "../thresholds.ts"
+
+/** Fingerprints for one owner: their first lanes, and then their second ones. */
+export type Lanes = Int32Array
+
+/** A bit for each, which is set if it is new; nothing where the owner has no room. */
+export type Fresh = Uint8Array | undefined
+
+/** The set, as one of the runners has it. */
+export class PartitionedSet implements VisitedSet {
+  /** Whether it is asked about initial states. All runners look at all of them, and each is new to its owner alone. */
+  isBeginning = true
+  /** The batch for which the search waits. */
+  asked: Batch | undefined
+  /** Notes what this runner has found, if the search is kept. */
+  keeper: Keeper | undefined
+  readonly #own: FingerprintSet
+  readonly #runners: number
+  readonly #self: number
+  readonly #found = new Int32Array(BATCH)
+
+  constructor(memory: Memory, runners: number, self: number) {
+    this.#own = new FingerprintSet(memory, false)
+    this.#runners = runners
+    this.#self = self
+  }
+
+  get count(): number {
+    return this.#own.count
+  }
+
+  insert(batch: Batch): void {
+    if (batch.count === 0) return
+    if (!this.isBeginning) {
+      this.asked = batch
+      throw new Paused()
+    }
+    if (this.#ownerOf(batch.lo[0] as number) === this.#self) this.#own.insert(batch)
+    else batch.found[0] = KNOWN
+    this.keeper?.note(batch)
+  }
+
+  /** The batch for which the search waits has its answers. */
+  answered(): void {
+    if (this.asked !== undefined) this.keeper?.note(this.asked)
+    this.asked = undefined
+  }
+
+  /** By the first lane: the second one gives the place in the owner's table. */
+  #ownerOf(lo: number): number {
+    return ((lo >>> 12) * this.#runners) >>> 20
+  }
+
+  /** The fingerprints of a batch, by their owners. */
+  split({ count, hi, lo }: Batch): ReadonlyArray<Lanes> {
+    const [counts, filled] = [new Int32Array(this.#runners), new Int32Array(this.#runners)]
+    for (let index = 0; index < count; index++) (counts[this.#ownerOf(lo[index] as number)] as number)++
+    const all = Array.from(counts, (count) => new Int32Array(2 * count))
+    for (let index = 0; index < count; index++) {
+      const owner = this.#ownerOf(lo[index] as number)
+      const [lanes, at] = [all[owner] as Lanes, (filled[owner] as number)++]
+      lanes[at] = lo[index] as number
+      lanes[at + (counts[owner] as number)] = hi[index] as number
+    }
+    return all
+  }
+
+  /** Looks up fingerprints that this runner owns. */
+  answer(lanes: Lanes): Fresh {
+    const all = lanes.length / 2
+    const [fresh, found] = [new Uint8Array(Math.ceil(all / 8)), this.#found]
+    for (let from = 0; from < all; from += BATCH) {
+      const count = Math.min(BATCH, all - from)
+      this.#own.insert({ count, lo: lanes.subarray(from), hi: lanes.subarray(all + from), found })
+      for (let index = 0; index < count; index++) {
+        if (found[index] === FULL) return undefined
+        if (found[index] === FRESH) (fresh[(from + index) >> 3] as number) |= 1 << ((from + index) & 7)
+      }
+    }
+    return fresh
+  }
+
+  /** Enters what the owners have said of a batch. */
+  join({ count, found, lo }: Batch, answers: ReadonlyArray<Fresh>): void {
+    const read = new Int32Array(this.#runners)
+    for (let index = 0; index < count; index++) {
+      const owner = this.#ownerOf(lo[index] as number)
+      const [fresh, at] = [answers[owner], (read[owner] as number)++]
+      found[index] = fresh === undefined ? FULL : ((fresh[at >> 3] as number) >> (at & 7)) & 1 ? FRESH : KNOWN
+    }
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * A runner: the search of one process of a cluster. It pauses whenever it needs the others.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import { inMemory } from "../explore/parts.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import { Search } from "../explore/search.ts"
+import { Memory } from "../memory.ts"
+import { Paused } from "../slice.ts"
+import { FarTraces } from "../stores/far-traces.ts"
+import type { KeptSearch } from "../stores/keeper.ts"
+import { LevelFrontier } from "../stores/level-frontier.ts"
+import { pack, type Parcel } from "../stores/parcel.ts"
+import { type Counts, countsOf } from "../stores/tally.ts"
+import { PartitionedSet } from "./partitioned-set.ts"
+import type { Runners } from "./runners.ts"
+
+/** How much goes from runner to runner at once. Tests make all of this so small that models with few states are shared too. */
+export interface ClusterSizes {
+  /** The states that are expanded between two exchanges, and the successors that are listed, at most. */
+  readonly page: number
+  readonly batch: number
+  /** The fewest and the most states that one runner gives to another at once. */
+  readonly gift: readonly [fewest: number, most: number]
+  /** How much more time there is between two checkpoints than the last one has taken; and so many seconds at least. */
+  readonly rest: number
+}
+
+/** The states that a runner has found, or was given. */
+class RunnerFrontier extends LevelFrontier {
+  /** Whether the runner has nothing left to expand in this level; and whether no runner has, in any level. */
+  isResting = false
+  isClosed = false
+
+  /** @throws Paused at the end of a level. */
+  take(): boolean {
+    if (this.now.take()) return true
+    if (this.isClosed) return false
+    this.isResting = true
+    throw new Paused()
+  }
+
+  override turn(): void {
+    super.turn()
+    this.isResting = false
+  }
+
+  /**
+   * Takes so many states out of the next level, for another runner.
+   *
+   * @throws NotPortable
+   */
+  give(states: number, from: number): Parcel {
+    return pack(this.layout, this.next.pop(states), from)
+  }
+}
+
+/** One of the searches of a cluster. */
+export class Runner implements KeptSearch {
+  readonly search: Search
+  readonly set: PartitionedSet
+  readonly traces: FarTraces
+  #frontier: RunnerFrontier | undefined
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, options: SearchOptions, { names, self }: Runners, { batch, page }: ClusterSizes) {
+    const memory = new Memory()
+    const traces = this.traces = new FarTraces(memory)
+    const set = this.set = new PartitionedSet(memory, names.length, self)
+    this.search = new Search(model, options, {
+      memory,
+      batch,
+      stores: {
+        ...inMemory,
+        traces: () => traces,
+        visited: () => set,
+        frontier: (layout) =>
+          this.#frontier = new RunnerFrontier(layout, page, (...state) => this.exploration.checks.see(...state)),
+      },
+    })
+  }
+
+  get exploration(): Search["exploration"] {
+    return this.search.exploration
+  }
+
+  get frontier(): RunnerFrontier {
+    return this.#frontier as RunnerFrontier
+  }
+
+  readonly counts = (): Counts => countsOf(this.exploration, this.search.progress())
+
+  /**
+   * Explores for a slice at most.
+   *
+   * @returns whether it can do no more without the others.
+   * @throws a ModelError.
+   */
+  run(milliseconds: number): boolean {
+    const isWaiting = (): boolean => this.set.asked !== undefined || this.frontier.isResting
+    return this.search.stopped !== undefined || isWaiting() || this.search.run(milliseconds) || isWaiting()
+  }
+}

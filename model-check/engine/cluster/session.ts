@@ -1,0 +1,234 @@
+/**
+ * A session: what a runner does together with the others, from their first exchange until the search is over or one of them is replaced.
+ *
+ * All go in step. In a *round* each expands some states, sends the fingerprints of their successors to the owners, and is told which are new. With these it tells where it
+ * stands, so all know the same, and each decides for itself what all do next: there is no coordinator. Whatever goes wrong with one runner, it takes part in the exchanges
+ * until all know of it.
+ *
+ * @module
+ */
+import type { Batch } from "../explore/visited-set.ts"
+import { LimitReached } from "../memory.ts"
+import type { Progress, Stopped } from "../report.ts"
+import type { Part } from "../stores/checkpoint.ts"
+import { FAR } from "../stores/far-traces.ts"
+import { goOn, refuseOther, samplesOf } from "../stores/going-on.ts"
+import type { Keeper } from "../stores/keeper.ts"
+import { type NamedWay, NoSuchStep, retrace, wayTo } from "../stores/named-way.ts"
+import type { Parcel } from "../stores/parcel.ts"
+import { NotPortable } from "../stores/portable.ts"
+import { movesFor } from "./balance.ts"
+import type { Fresh, Lanes } from "./partitioned-set.ts"
+import type { ClusterSizes, Runner } from "./runner.ts"
+import { ClusterFailed, type Runners } from "./runners.ts"
+
+/** What each runner tells all others in each round. */
+interface Told extends Progress {
+  readonly stopped: Stopped | undefined
+  readonly isViolated: boolean
+  /** Whether it has a batch to look up. Who has none is done with the level. */
+  readonly asks: boolean
+  /** Whether its last checkpoint is long ago. */
+  readonly isDue: boolean
+  /** Where names are alike: which lists of them stand for sets. Fingerprints depend on that. */
+  readonly areSets: ReadonlyMap<string, boolean> | undefined
+}
+
+const NO_BATCH: Batch = { count: 0, lo: new Int32Array(0), hi: new Int32Array(0), found: new Int32Array(0) }
+
+/** The states that one runner may find: the numbers of those that it is given lie above. */
+const MOST_STATES = FAR - 2 ** 24
+
+/** Milliseconds for which a runner explores before it looks at the world. */
+const SLICE = 50
+
+/** The rounds of one runner. */
+export class Session {
+  /** What all have told in the last round. */
+  told: ReadonlyArray<Told> = []
+  /** What was thrown here, and what was asked about then. */
+  failure: { readonly error: unknown; readonly subject: readonly [state: number, instance: number] } | undefined
+  readonly #runner: Runner
+  readonly #runners: Runners
+  readonly #sizes: ClusterSizes
+  readonly #breathe: () => Promise<void>
+  #rounds = 0
+  #checkpoints = 0
+  #due = 0
+
+  /** @param breathe - lets the rest of the process have its turn; its promise is rejected once nobody waits for the search. */
+  constructor(runner: Runner, runners: Runners, sizes: ClusterSizes, breathe: () => Promise<void>) {
+    this.#breathe = breathe
+    this.#runner = runner
+    this.#runners = runners
+    this.#sizes = sizes
+  }
+
+  /** Does something that may go wrong with this runner alone. Then its search is over, which the others hear in the next round. */
+  locally<A>(work: () => A): A | undefined {
+    const { exploration, search } = this.#runner
+    try {
+      return work()
+    } catch (cause) {
+      search.stop(cause instanceof LimitReached ? "memory" : "error")
+      if (cause instanceof LimitReached) return undefined
+      const error = cause instanceof NotPortable
+        ? new ClusterFailed(
+          "runners cannot send instances of classes that no Schema of the model's variables describes",
+        )
+        : cause
+      this.failure ??= { error, subject: exploration.questions.subject }
+      return undefined
+    }
+  }
+
+  /** Explores until the others are needed. */
+  async #explore(): Promise<void> {
+    while (this.locally(() => this.#runner.run(SLICE)) === false) await this.#breathe()
+  }
+
+  /** Looks at the initial states. */
+  async begin(): Promise<void> {
+    await this.#explore()
+    this.#runner.set.isBeginning = false
+    if (this.#runners.self > 0) this.#runner.exploration.generated = 0
+  }
+
+  /** Takes what is in a checkpoint in the place of the initial states. The owners are told once more of all states that this runner has found. */
+  async goOn(part: Part): Promise<void> {
+    const { exploration, frontier, search, set, traces } = this.#runner
+    const keeper = set.keeper as Keeper
+    for (const origin of part.standing.far) traces.origins.push(origin)
+    const batches = goOn([part], this.#runner, keeper, (_, state) => state)
+    const next = () => search.stopped === undefined ? this.locally(() => batches.next().value) : undefined
+    while (await this.#round(next()));
+    const samples = this.#stopped === undefined ? samplesOf(frontier) : []
+    const ways = await this.whole(samples.map(({ state }) => wayTo(exploration, traces, state)))
+    this.locally(() => samples.forEach((one, at) => refuseOther(exploration, keeper, one, this.#retraced(ways[at]))))
+  }
+
+  #retraced(way: NamedWay | undefined): Parameters<typeof refuseOther>[3] {
+    if (way === undefined || !("initial" in way.start)) return undefined
+    try {
+      return { ...way.start, instances: retrace(this.#runner.exploration, way.start.initial, way.steps) }
+    } catch (error) {
+      if (error instanceof NoSuchStep) return undefined
+      throw error
+    }
+  }
+
+  /**
+   * Explores level by level.
+   *
+   * @param name - what all runners call this session.
+   * @returns why it has ended before all was explored, if it has.
+   */
+  async explore(name: string, maxStates: number): Promise<Stopped | undefined> {
+    const { exploration, frontier, search, set, traces } = this.#runner
+    const { keeper } = set
+    for (;;) {
+      await this.#explore()
+      if (exploration.distinct > MOST_STATES) search.stop("memory")
+      if (search.stopped === undefined) this.locally(() => keeper?.look(traces))
+      const hasAsked = await this.#round(set.asked)
+      if (this.#stopped !== undefined) return this.#stopped
+      set.answered()
+      if (this.told.reduce((sum, { distinct }) => sum + distinct, 0) > maxStates) return "max-states"
+      if (hasAsked) continue
+      if (this.told.every(({ queue }) => queue === 0)) return undefined
+      if (this.told.some(({ isViolated }) => isViolated)) return "violation"
+      await this.#balance()
+      frontier.turn()
+      if (keeper !== undefined && this.told.every(({ isDue }) => isDue)) this.#keep(keeper, name)
+    }
+  }
+
+  /** Why a runner has said that it cannot go on. */
+  get #stopped(): Stopped | undefined {
+    return this.told.find(({ stopped }) => stopped !== undefined)?.stopped
+  }
+
+  /** Looks a batch up, if there is one. Says whether any runner had one, and all can go on. */
+  async #round(batch: Batch | undefined): Promise<boolean> {
+    const { exploration: { checks, names }, search, set } = this.#runner
+    const own: Told = {
+      ...search.progress(),
+      stopped: search.stopped,
+      isViolated: checks.stopDepth < Infinity,
+      asks: batch !== undefined,
+      isDue: performance.now() >= this.#due,
+      areSets: names?.areSets,
+    }
+    const asked = await this.#runners.exchange(set.split(batch ?? NO_BATCH).map((lanes) => ({ lanes, told: own })))
+    this.told = asked.map(({ told }) => told)
+    if (this.#stopped !== undefined) return false
+    this.locally(() => this.#learnSets())
+    if (!this.told.some(({ asks }) => asks)) return false
+    // Of two that find a state in the same round it stays with the first, so they take turns at being that.
+    const first = this.#rounds++ % asked.length
+    const answers = asked.map((): Fresh => undefined)
+    for (const turn of asked.keys()) {
+      const runner = (first + turn) % asked.length
+      answers[runner] = this.locally(() => set.answer(asked[runner]?.lanes as Lanes))
+    }
+    set.join(batch ?? NO_BATCH, await this.#runners.exchange(answers))
+    return true
+  }
+
+  #learnSets(): void {
+    const known = this.#runner.exploration.names?.areSets
+    for (const [key, areSets] of this.told.flatMap(({ areSets = [] }) => [...areSets])) {
+      if (known?.get(key) === !areSets) {
+        throw new ClusterFailed(
+          `one runner takes the lists of names in ${key} for sets, and another does not; search without symmetry`,
+        )
+      }
+      known?.set(key, areSets)
+    }
+  }
+
+  /** Moves states of the next level to those who have few. */
+  async #balance(): Promise<void> {
+    const { frontier, search, traces } = this.#runner
+    const { names, self } = this.#runners
+    const sizes = this.told.map(({ queue }) => queue)
+    for (let moves = movesFor(sizes, this.#sizes.gift); moves.length > 0; moves = movesFor(sizes, this.#sizes.gift)) {
+      const parcels = names.map((): Parcel | undefined => undefined)
+      for (const { from, states, to } of moves) {
+        if (from === self && search.stopped === undefined) parcels[to] = this.locally(() => frontier.give(states, self))
+        ;(sizes[from] as number) -= states
+        ;(sizes[to] as number) += states
+      }
+      for (const parcel of await this.#runners.exchange(parcels)) {
+        if (parcel !== undefined) this.locally(() => frontier.refill(parcel, (from, state) => traces.far(from, state)))
+      }
+    }
+  }
+
+  #keep(keeper: Keeper, session: string): void {
+    // One that has failed may have lost states. Without its checkpoint, those of the others count for nothing.
+    if (this.#runner.search.stopped !== undefined) return
+    const began = performance.now()
+    this.locally(() => keeper.keep(this.#runner, { number: ++this.#checkpoints, helpers: 0, session }))
+    this.#due = performance.now() + this.#sizes.rest * (1_000 + performance.now() - began)
+  }
+
+  /** Ways from an initial state on: each runner is asked for the parts that it knows. */
+  async whole(ways: ReadonlyArray<NamedWay>): Promise<ReadonlyArray<NamedWay>> {
+    const { exploration, traces } = this.#runner
+    const { exchange, names } = this.#runners
+    for (let known = ways;;) {
+      const far = known.flatMap(({ start }) => "initial" in start ? [] : [start])
+      const asked = await exchange(names.map((_, runner) => far.filter(({ thread }) => thread === runner)))
+      const isOpen = asked.some(({ length }) => length > 0)
+      const parts = await exchange(
+        asked.map((starts) => ({ isOpen, ways: starts.map(({ state }) => wayTo(exploration, traces, state)) })),
+      )
+      if (!parts.some(({ isOpen }) => isOpen)) return known
+      known = known.map(({ start, steps }) => {
+        const before = "initial" in start ? undefined : parts[start.thread]?.ways.shift()
+        return before === undefined ? { start, steps } : { start: before.start, steps: [...before.steps, ...steps] }
+      })
+    }
+  }
+}

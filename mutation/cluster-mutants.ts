@@ -1,0 +1,91 @@
+/**
+ * Mutants of a search on several machines. Each of them must be noticed by random models whose runners are killed.
+ *
+ * @module
+ */
+
+const SESSION = "cluster/session.ts"
+const SEARCH = "cluster/cluster-search.ts"
+const SET = "cluster/partitioned-set.ts"
+const COMMON = "cluster/common-checkpoint.ts"
+
+const mutant = (name: string, file: string, from: string, to = "") => ({ name: `cluster: ${name}`, file, from, to })
+
+/** The mistakes. */
+export const clusterMutants = [
+  mutant(
+    "an initial state is new to all runners",
+    SET,
+    "if (this.#ownerOf(batch.lo[0] as number) === this.#self) ",
+    "if (this.#self >= 0) ",
+  ),
+  mutant(
+    "the bits of an answer are those of its first byte",
+    SET,
+    "(fresh[at >> 3] as number) >> (at & 7)",
+    "(fresh[at >> 3] as number)",
+  ),
+  mutant(
+    "what was found is not noted for a checkpoint",
+    SET,
+    "if (this.asked !== undefined) this.keeper?.note(this.asked)",
+  ),
+  mutant(
+    "the initial states count once for each runner",
+    SESSION,
+    "if (this.#runners.self > 0) this.#runner.exploration.generated = 0",
+  ),
+  mutant(
+    "a level is over while another runner still asks",
+    SESSION,
+    "if (hasAsked) continue",
+    "if (hasAsked && !frontier.isResting) continue",
+  ),
+  mutant(
+    "all is explored when one runner has no states",
+    SESSION,
+    "this.told.every(({ queue }) => queue === 0)",
+    "this.told.some(({ queue }) => queue === 0)",
+  ),
+  mutant(
+    "a violation ends the search only where all have one",
+    SESSION,
+    "this.told.some(({ isViolated })",
+    "this.told.every(({ isViolated })",
+  ),
+  mutant(
+    "states that were given keep the numbers of the giver",
+    SESSION,
+    "(from, state) => traces.far(from, state)",
+    "(_, state) => state + 0 * traces.count",
+  ),
+  mutant(
+    "a checkpoint forgets from whom states were given",
+    SESSION,
+    "for (const origin of part.standing.far) traces.origins.push(origin)",
+  ),
+  mutant(
+    "a way is put together in the wrong order",
+    SESSION,
+    "[...before.steps, ...steps]",
+    "[...steps, ...before.steps]",
+  ),
+  mutant("what the others have counted is left out", SEARCH, "      enter(exploration, other)\n"),
+  mutant(
+    "that another runner was cut off at a depth is no reason to be incomplete",
+    SEARCH,
+    "if (other.stopped !== undefined) search.stop(other.stopped)",
+  ),
+  mutant(
+    "each runner goes on from its own last checkpoint",
+    COMMON,
+    "own.findIndex((one) => one.session === session && one.number === number)",
+    "own.findIndex(() => session !== `${number}`)",
+  ),
+  mutant(
+    "checkpoints of two sessions are taken for one",
+    COMMON,
+    "one.session === session && one.number",
+    "one.number",
+  ),
+]

@@ -1,0 +1,89 @@
+import { Effect, Exit, Scope } from "effect"
+import { afterEach, describe, expect, it } from "vitest"
+import { check } from "../../../model-check/check.ts"
+import { type ClusterOptions, joinCluster } from "../../../model-check/cluster/index.ts"
+import { Regrouped } from "../../../model-check/engine/cluster/runners.ts"
+import { TwoPhase } from "../../../spec/tla/index.ts"
+import { freePorts } from "../../src/runtime/free-ports.ts"
+
+const addresses = async (count: number) => (await freePorts(count)).map((port) => `127.0.0.1:${port}`)
+
+const leaving: Array<() => Promise<void>> = []
+afterEach(() => Promise.all(leaving.splice(0).map((leave) => leave())))
+
+/** A runner that stays until it leaves, or the test ends. */
+const joined = async (options: ClusterOptions) => {
+  const scope = Effect.runSync(Scope.make())
+  const leave = () => Effect.runPromise(Scope.close(scope, Exit.void))
+  leaving.push(leave)
+  return { ...await Effect.runPromise(Scope.provide(joinCluster(options), scope)), leave }
+}
+
+it("tells each what is for him, and lets all begin again when one is replaced", async () => {
+  const runners = await addresses(3)
+  const notices: Array<string> = []
+  const runner = (self: number) =>
+    joined({ runners, self: runners[self]!, onNotice: (notice) => self === 0 && notices.push(notice) })
+  const all = await Promise.all([0, 1, 2].map(runner))
+  const tell = (round: number, from: number) => all[from]!.exchange([0, 1, 2].map((to) => `${round}: ${from} to ${to}`))
+  const told = (round: number) => [0, 1, 2].map((to) => [0, 1, 2].map((from) => `${round}: ${from} to ${to}`))
+  expect(await Promise.all([0, 1, 2].map((from) => tell(1, from)))).toEqual(told(1))
+
+  await all[2]!.leave()
+  const inVain = [0, 1].map((from) => tell(2, from).catch((error) => error))
+  all[2] = await runner(2)
+  const early = tell(3, 2)
+  expect(await Promise.all(inVain)).toEqual([new Regrouped(), new Regrouped()])
+  expect(await Promise.all([tell(3, 0), tell(3, 1), early])).toEqual(told(3))
+  expect(notices).toContain("a runner was replaced; all go back to their last checkpoint, or to the beginning")
+})
+
+it("goes on after somebody has sent what is no message", async () => {
+  const runners = await addresses(2)
+  const all = await Promise.all(runners.map((self) => joined({ runners, self })))
+  const url = `http://${runners[0]}/`
+  expect(await (await fetch(url)).text()).toBe("a runner of touchstone listens here\n")
+  await (await fetch(url, { method: "POST", body: "nonsense" })).arrayBuffer()
+  expect(await Promise.all(all.map(({ exchange, self }) => exchange([self, self])))).toEqual([[0, 1], [0, 1]])
+})
+
+describe("refuses", () => {
+  it.each([
+    [{ runners: ["a"], self: "a" }, "\"a\" is no address of a runner; give a host and a port, like 10.0.0.1:7700"],
+    [{ runners: ["a:70000"], self: "a:70000" }, "\"a:70000\" is no address of a runner"],
+    [{ runners: "a:1,b:1", self: "a:1" }, "the runners of a cluster are a list"],
+    [{ runners: ["a:1", "a:1"], self: "a:1" }, "a:1 is among the runners twice; give each a port of its own"],
+    [{ runners: ["a:1"], self: "b:1" }, "this runner, b:1, is none of a:1; write it as it stands there"],
+    [{ runners: ["a:1"], self: "a:1", as: "a:1" }, "as"],
+    [{ runners: ["127.0.0.1:10080"], self: "127.0.0.1:10080" }, "cannot listen at 127.0.0.1:10080: bad port"],
+  ])("%j", async (options, message) => {
+    await expect(joined(options as ClusterOptions)).rejects.toMatchObject({
+      _tag: "ClusterFailed",
+      message: expect.stringContaining(message),
+    })
+  })
+
+  it("a port that is taken", async () => {
+    const runners = await addresses(1)
+    await joined({ runners, self: runners[0]! })
+    await expect(joined({ runners, self: runners[0]! })).rejects.toThrow("address already in use")
+  })
+
+  it("a runner with another list", async () => {
+    const runners = await addresses(2)
+    const first = await joined({ runners, self: runners[0]! })
+    await joined({ runners: runners.toReversed(), self: runners[1]! })
+    await expect(first.exchange([0, 0])).rejects.toThrow("give all the same list, in the same order")
+  })
+
+  it.each([
+    [{ search: "dfs" as const }, "search is \"dfs\", and not \"bfs\""],
+    [{ threads: { count: 2, module: "" } }, "each runner has one thread; start one for each core"],
+  ])("a check with %j", async (options, reason) => {
+    const runners = await addresses(1)
+    const cluster = await joined({ runners, self: runners[0]! })
+    await expect(Effect.runPromise(check(TwoPhase({ rms: 2 }), { ...options, cluster }))).rejects.toThrow(
+      `a cluster cannot do this search: ${reason}`,
+    )
+  })
+})

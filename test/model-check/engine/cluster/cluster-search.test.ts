@@ -1,0 +1,215 @@
+import { Schema } from "effect"
+import * as fc from "fast-check"
+import fs from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
+import { movesFor } from "../../../../model-check/engine/cluster/balance.ts"
+import type { Runners } from "../../../../model-check/engine/cluster/runners.ts"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import { Search } from "../../../../model-check/engine/explore/search.ts"
+import type { Report } from "../../../../model-check/engine/report.ts"
+import { onlyAlone } from "../../../../model-check/engine/stores/parallel-search.ts"
+import { TwoPhase } from "../../../../spec/tla/index.ts"
+import { type Model, range, variables } from "../../../../src/index.ts"
+import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
+import { modelDescription } from "../../../random-model.ts"
+import { symmetricDescription } from "../../../random-symmetry.ts"
+import { systemDescription } from "../../../random-system.ts"
+import { valueModelDescription } from "../../../random-value-model.ts"
+import { models, replay } from "../../../replay.ts"
+import { graphDescription, type Kind, listsInstances, load, options } from "../stores/random-source.ts"
+import { ended, outcome, said, verdicts } from "../stores/said.ts"
+import { type Kill, runnersInMemory, searched } from "./runners-in-memory.ts"
+
+const root = fs.mkdtempSync(join(tmpdir(), "touchstone-cluster-"))
+afterAll(() => fs.rmSync(root, { recursive: true }))
+const folderOf = ({ self }: Pick<Runners, "self">) => join(root, `runner-${self}`)
+const forget = () => range(0, 3).forEach((self) => fs.rmSync(folderOf({ self }), { recursive: true, force: true }))
+
+beforeEach(() => {
+  forget()
+  vi.spyOn(fs, "fsyncSync").mockReturnValue()
+})
+afterEach(() => void vi.restoreAllMocks())
+
+/** What each runner says. */
+const together = (model: Model<any>, options: SearchOptions, all: ReadonlyArray<Runners>, isKept = false) =>
+  Promise.all(all.map((runners) => searched(model, options, runners, isKept ? folderOf(runners) : undefined)))
+
+/** Larger models take the twin too long. */
+const MOST = 200
+
+const kills = fc.array(fc.tuple(fc.nat(3), fc.oneof(fc.nat(20), fc.nat(150)), fc.boolean()), { maxLength: 3 })
+
+it.each<{ readonly kind: Kind; readonly described: fc.Arbitrary<unknown>; readonly runs: number }>([
+  { kind: "graphs", described: graphDescription, runs: models(140) },
+  { kind: "models", described: modelDescription, runs: models(20) },
+  { kind: "models with a constraint", described: fc.tuple(modelDescription, fc.nat()), runs: models(5) },
+  { kind: "models of rich values", described: valueModelDescription, runs: models(5) },
+  { kind: "systems", described: systemDescription, runs: models(5) },
+  { kind: "symmetric models", described: symmetricDescription, runs: models(25) },
+])("says the same of $runs random $kind, however many runners there are and die", async ({ described, kind, runs }) => {
+  const count = fc.constantFrom(2, 3, 3, 4, 1)
+  await fc.assert(
+    fc.asyncProperty(described, options, count, kills, fc.nat(3), async (described, options, count, kills, kept) => {
+      const model: Model<any> = load({ kind, described })
+      fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
+      const alone = new Search(model, { ...options, maxStates: MOST })
+      const one = outcome(alone)
+      fc.pre(alone.stopped !== "max-states")
+      forget()
+      const reports = await together(model, options, runnersInMemory(count, kills), kept > 0)
+      // Of several errors in one level, any may come first.
+      const told = reports.map((report) =>
+        !(report instanceof Error) ? said(report) : typeof one === "string" ? one : report
+      )
+      expect(told).toEqual(reports.map(() => one))
+      if (typeof one === "string") return
+      const report = reports.at(-1) as Report
+      const wrong = report.properties.flatMap(({ name, parameters, trace }) =>
+        (trace && naiveReplay(model, trace, name, parameters)) ?? []
+      )
+      expect(wrong).toEqual([])
+      if (report.stopped !== undefined || report.symmetric !== undefined) return
+      expect(naiveTwin(model)).toMatchObject({ distinct: report.distinct, properties: verdicts(report) })
+    }),
+    { numRuns: runs, ...replay },
+  )
+}, 7_200_000)
+
+const model = TwoPhase({ rms: 3 })
+const whole = said(ended(new Search(model)))
+
+/** Runners whose messages are looked at. */
+const overheard = (all: ReadonlyArray<Runners>, hear: (self: number, messages: ReadonlyArray<any>) => void) =>
+  all.map((runners): Runners => ({
+    ...runners,
+    exchange: (messages) => {
+      hear(runners.self, messages)
+      return runners.exchange(messages)
+    },
+  }))
+
+it("shares the work", async () => {
+  const generated = [0, 0, 0]
+  const runners = overheard(runnersInMemory(3), (self, [message]) => {
+    generated[self] = message?.told?.generated ?? generated[self]
+  })
+  await together(model, {}, runners)
+  expect(Math.min(...generated)).toBeGreaterThan(whole.generated / 4)
+})
+
+it("goes back to the last checkpoint when a runner is replaced, and not to the beginning", async () => {
+  const exchanges = async (kills: ReadonlyArray<Kill>, isKept: boolean) => {
+    let count = 0
+    const reports = await together(model, {}, overheard(runnersInMemory(3, kills), () => count++), isKept)
+    expect(reports.map((report) => said(report as Report))).toEqual([whole, whole, whole])
+    return count / 3
+  }
+  const undisturbed = await exchanges([], false)
+  const late: Kill = [1, undisturbed - 20, false]
+  expect(await exchanges([late], false)).toBeGreaterThan(1.8 * undisturbed)
+  expect(await exchanges([late], true)).toBeLessThan(1.3 * undisturbed)
+})
+
+it("ends at a limit with no verdict, and goes on without it", async () => {
+  for (const report of await together(model, { maxStates: 100 }, runnersInMemory(2), true)) {
+    expect(report).toMatchObject({ verdict: "incomplete", stopped: "max-states" })
+    expect((report as Report).properties.filter(({ verdict }) => verdict === "holds")).toEqual([])
+  }
+  const [report] = await together(model, {}, runnersInMemory(2), true)
+  expect(said(report as Report)).toEqual(whole)
+})
+
+it("ends everywhere when one runner has no memory left", async () => {
+  const [first, second] = runnersInMemory(2) as [Runners, Runners]
+  const reports = await Promise.all([searched(model, {}, first), searched(model, { memory: 1 }, second)])
+  for (const report of reports) expect(report).toMatchObject({ verdict: "incomplete", stopped: "memory" })
+})
+
+/** Two counters, of which the sum is at fault when it is 12. */
+const counters = (step = 1) => {
+  const { action, model } = variables({ a: Schema.Int, b: Schema.Int })
+  const add = (to: "a" | "b") =>
+    action((s) => {
+      if (s.a + s.b === 12) throw new Error("twelve")
+      return { [to]: s[to] + step }
+    })
+  return model({ name: "counters", initial: { a: 0, b: 0 }, actions: { a: add("a"), b: add("b") } })
+}
+
+it("tells the whole way to an error, whoever has found its parts", async () => {
+  const errors = await together(counters(), {}, runnersInMemory(4)) as ReadonlyArray<any>
+  const traced = errors.filter(({ trace }) => trace !== undefined)
+  expect(traced.length).toBeGreaterThan(1)
+  for (const { trace } of traced) {
+    expect(trace.steps.map(({ state: { a, b } }: any) => a + b)).toEqual(range(0, 12))
+  }
+})
+
+describe("refuses", () => {
+  const messages = (all: ReadonlyArray<Report | Error>) => all.map((one) => (one as Error).message)
+
+  it("runners that search something else", async () => {
+    const [first, second] = runnersInMemory(2) as [Runners, Runners]
+    expect(messages(await Promise.all([searched(model, {}, first), searched(model, { seed: 7 }, second)]))).toEqual([
+      "r2 does another search: the seed is 7 there, and 0 here",
+      "r1 does another search: the seed is 0 there, and 7 here",
+    ])
+  })
+
+  it("to throw away the work of all where one has lost its folder", async () => {
+    await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
+    fs.renameSync(folderOf({ self: 1 }), folderOf({ self: 2 }))
+    expect(messages(await together(model, {}, runnersInMemory(2), true))[0]).toBe(
+      "r2 lacks the checkpoints that the others have; give each runner the folder that it had, or delete all folders to begin anew",
+    )
+    fs.rmSync(folderOf({ self: 1 }), { recursive: true })
+    fs.renameSync(folderOf({ self: 2 }), folderOf({ self: 1 }))
+    expect(said((await together(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
+  })
+
+  it("the folder of another runner", async () => {
+    await together(model, { maxDepth: 3 }, runnersInMemory(2), true)
+    await expect(searched(model, {}, runnersInMemory(2)[0] as Runners, folderOf({ self: 1 }))).rejects.toThrow(
+      "the runner is number 1 of 2, and was number 2 of 2",
+    )
+  })
+
+  it("checkpoints of functions that do something else now", async () => {
+    await together(counters(), { maxDepth: 8 }, runnersInMemory(3), true)
+    for (const message of messages(await together(counters(-1), {}, runnersInMemory(3), true))) {
+      expect(message).toContain("the functions of the model do something else")
+    }
+  })
+
+  it("to go on where a disk is full, and each runner says whose", async () => {
+    const { writeSync } = fs
+    let writes = 0
+    vi.spyOn(fs, "writeSync").mockImplementation((...given: ReadonlyArray<any>) => {
+      if (++writes === 60) throw Object.assign(new Error("full"), { code: "ENOSPC", errno: -28 })
+      return (writeSync as any)(...given)
+    })
+    const said = messages(await together(model, {}, runnersInMemory(2), true))
+    for (const message of said) expect(message).toContain("no space left on device")
+    expect(said.filter((message) => /^r\d cannot go on: /.test(message))).toHaveLength(1)
+    expect((await together(model, {}, runnersInMemory(2), true))[0]).toMatchObject({ distinct: whole.distinct })
+  })
+})
+
+it("comes to an end of moving states, when nobody has much more than the mean", () => {
+  fc.assert(
+    fc.property(fc.array(fc.nat(5_000), { minLength: 1, maxLength: 9 }), (sizes) => {
+      const mean = sizes.reduce((sum, size) => sum + size) / sizes.length
+      for (let moves = movesFor(sizes, [1, 700]); moves.length > 0; moves = movesFor(sizes, [1, 700])) {
+        for (const { from, states, to } of moves) {
+          ;[sizes[from], sizes[to]] = [sizes[from]! - states, sizes[to]! + states]
+        }
+      }
+      expect(Math.min(...sizes)).toBeGreaterThanOrEqual(0)
+      expect(Math.max(...sizes)).toBeLessThanOrEqual(Math.max(1.1 * mean, mean + 1))
+    }),
+    { numRuns: 200, ...replay },
+  )
+})

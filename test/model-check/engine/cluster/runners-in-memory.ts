@@ -1,0 +1,83 @@
+/**
+ * Runners within one process, which can be killed at any exchange.
+ *
+ * @module
+ */
+import { ClusterSearch } from "../../../../model-check/engine/cluster/cluster-search.ts"
+import type { ClusterSizes } from "../../../../model-check/engine/cluster/runner.ts"
+import { Regrouped, type Runners } from "../../../../model-check/engine/cluster/runners.ts"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import type { Report } from "../../../../model-check/engine/report.ts"
+import type { Model } from "../../../../src/index.ts"
+
+/** States move in the smallest model, and there is a checkpoint at the end of each level. */
+export const TINY: ClusterSizes = { page: 2, batch: 3, gift: [1, 2], rest: 0 }
+
+class Killed extends Error {}
+
+/** Who dies, after so many more exchanges; and whether the others still get what it has sent last. */
+export type Kill = readonly [runner: number, exchanges: number, isSent: boolean]
+
+/** So many runners. A killed one is in the exchanges again as soon as it asks. */
+export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []): ReadonlyArray<Runners> => {
+  const names = Array.from({ length: count }, (_, runner) => `r${runner + 1}`)
+  const left = [...kills]
+  let exchanges = 0
+  let waiting = new Map<number, readonly [ReadonlyArray<any>, PromiseWithResolvers<any>]>()
+  /** Those who have not heard yet that one has died. */
+  const stale = new Set<number>()
+  const deliver = () => {
+    const all = waiting
+    waiting = new Map()
+    const [dead = -1, after = Infinity, isSent = true] = left[0] ?? []
+    // Who dies in the last exchange may find nobody left to search with.
+    const isLast = [...all.values()].every(([[message]]) => message?.isOpen === false)
+    const isKill = ++exchanges > after && !(isLast && isSent)
+    for (const [to, [, { reject, resolve }]] of all) {
+      if (isKill && to === dead % count) reject(new Killed())
+      else if (isKill && !isSent) reject(new Regrouped())
+      else {
+        if (isKill) stale.add(to)
+        resolve(names.map((_, from) => structuredClone(all.get(from)?.[0][to])))
+      }
+    }
+    if (!isKill) return
+    exchanges = 0
+    left.shift()
+  }
+  return names.map((_, self) => ({
+    names,
+    self,
+    exchange: async (messages) => {
+      if (stale.delete(self)) throw new Regrouped()
+      const answer = Promise.withResolvers<any>()
+      waiting.set(self, [structuredClone(messages), answer])
+      if (waiting.size === count) deliver()
+      return answer.promise
+    },
+  }))
+}
+
+/** What comes of the search of one runner: its report, or its error. One that is killed is started again. */
+export const searched = async (
+  model: Model<any>,
+  options: SearchOptions,
+  runners: Runners,
+  folder?: string,
+): Promise<Report | Error> => {
+  for (;;) {
+    const search = new ClusterSearch(model, options, {
+      runners,
+      sizes: TINY,
+      checkpoint: folder === undefined ? undefined : { folder },
+    })
+    try {
+      while (!await search.run(Infinity));
+      return search.report()
+    } catch (error) {
+      if (!(error instanceof Killed)) return error as Error
+    } finally {
+      search.end()
+    }
+  }
+}
