@@ -12,6 +12,7 @@ import { fileURLToPath } from "node:url"
 import { columns } from "../model-check/report/text.ts"
 import type { Measurement } from "./measure.ts"
 import { type Checked, type Measured, measured } from "./models.ts"
+import { besideSpin } from "./spin.ts"
 
 const measure = (by: "engine" | "twin" | "nothing", checked: Checked, name: string): Measurement => {
   const script = fileURLToPath(new URL("measure.ts", import.meta.url))
@@ -64,7 +65,7 @@ const head = [
   "naive twin",
   "target",
 ]
-// Names, or parts of names, of the models to measure; all of them unless given.
+// Names, or parts of names, of the models to measure, or SPIN; all of them unless given.
 const wanted = process.argv.slice(2)
 const chosen = measured.filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))
 const rows = chosen.flatMap((measured) => {
@@ -77,3 +78,4 @@ console.log(`bytes/state: the peak memory of the process beyond one that checks 
 engine's own: what of that the engine accounts for
 generated/cpu s: per second of processor time, which other programs on the machine disturb less
 naive twin: how many times as much processor time it takes for the same`)
+if (wanted.length === 0 || wanted.includes("SPIN")) console.log(`\n${besideSpin()}`)

@@ -193,7 +193,13 @@ export class Checks {
    */
   see(words: Int32Array, base: number, number: number): void {
     this.#questions.about(number, -1)
-    for (const predicate of this.#predicates.states) this.#deciding(predicate, words, base)
+    for (const { hold, predicates } of this.#predicates.all) {
+      const at = hold === undefined ? 0 : hold.at(words, base)
+      if (hold?.cells[at] === 1) continue
+      for (const predicate of predicates) this.#deciding(predicate, words, base)
+      // Here the table says only that the answers are known: who has found the state has judged them.
+      if (hold !== undefined) hold.cells[at] = 1
+    }
     for (const refinement of this.#refinements) refinement.see(words, base)
     this.#questions.slice.done(this.work)
   }

@@ -109,6 +109,7 @@ export class Predicates {
   #dependents: Array<Array<number>> = []
   #everywhere: Array<number> = []
   #affected: Array<ReadonlyArray<PredicateGroup> | undefined> = []
+  #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
   /** The bytes that these take. */
   #bytes = 0
@@ -199,6 +200,12 @@ export class Predicates {
     return this.#affected[outcome] ?? this.#find(outcome, writes)
   }
 
+  /** All state predicates. */
+  get all(): ReadonlyArray<PredicateGroup> {
+    if (this.stale) this.#index()
+    return this.#all ??= this.#group(this.states.keys())
+  }
+
   #find(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
     const found = new Set(this.#everywhere)
     for (let at = 0; at < writes.length; at += 2) {
@@ -250,6 +257,7 @@ export class Predicates {
     this.#dependents = []
     this.#everywhere = []
     this.#affected = []
+    this.#all = undefined
     this.#groups = new Map()
     this.states.forEach(({ question }, index) => {
       if (question.direct || trees.paths(question.tree) === 0) this.#everywhere.push(index)

@@ -120,8 +120,7 @@ export class Refinement {
 
   /** Looks at a state that was reached without this. */
   see(words: Int32Array, base: number): void {
-    this.#before.vector = words.slice(base, base + this.#questions.layout.stride)
-    this.#map(this.#before, this.#parts.keys())
+    for (const { question } of this.#parts) if (!question.direct) this.#questions.answer(question, words, base)
   }
 
   /**
