@@ -12,7 +12,7 @@ import { deserialize, serialize } from "node:v8"
 import { withKnownKeys } from "../../src/model/definition.ts"
 import { show } from "../../src/model/show.ts"
 import { ClusterFailed, Regrouped, type Runners } from "../engine/cluster/runners.ts"
-import type { Address } from "./http-server.ts"
+import { type Address, LARGEST } from "./http-server.ts"
 import { type Letter, openMailbox } from "./mailbox.ts"
 
 /** Which cluster to join. */
@@ -162,10 +162,11 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     const exchange = known.exchanges++
     const swap = Effect.fnUntraced(function*(name: string, runner: number) {
       if (runner === self) return messages[runner] as A
-      yield* insisting(
-        mailboxOf(name).Leave({ view, exchange, from: self, bytes: serialize(messages[runner]) }),
-        SEND_AGAIN,
-      )
+      const sent = serialize(messages[runner])
+      if (sent.length > LARGEST / 2) {
+        return yield* Effect.fail(new ClusterFailed(`the states of this model are too large to send them to ${name}`))
+      }
+      yield* insisting(mailboxOf(name).Leave({ view, exchange, from: self, bytes: sent }), SEND_AGAIN)
       const bytes = yield* Effect.promise(() => inbox.read({ view, exchange, from: runner }))
       return yield* Effect.try({
         try: () => deserialize(bytes) as A,

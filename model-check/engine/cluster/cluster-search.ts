@@ -57,6 +57,8 @@ export class ClusterSearch {
   #runner: Runner
   #session: Session
   #hasBegun = false
+  /** How many exchanges there were in this session. */
+  #exchanges = 0
   #thrown: { readonly error: unknown } | undefined
   #isOver = false
   /** Ends the wait of who has asked whether it is. */
@@ -69,7 +71,15 @@ export class ClusterSearch {
   constructor(model: Model<any>, options: SearchOptions, { checkpoint, runners, sizes = SIZES }: Cluster) {
     this.#model = model
     this.#options = options
-    const exchange: Runners["exchange"] = async (messages) => this.#unlessLeft(await runners.exchange(messages))
+    const exchange: Runners["exchange"] = async (messages) => {
+      const number = this.#exchanges++
+      const all = this.#unlessLeft(await runners.exchange(messages.map((message) => ({ number, message }))))
+      const other = all.findIndex((one) => one.number !== number)
+      if (other < 0) return all.map(({ message }) => message)
+      throw new ClusterFailed(
+        `${runners.names[other]} is in another check; after one that was broken off, join the cluster anew`,
+      )
+    }
     this.#cluster = { checkpoint, runners: { ...runners, exchange }, sizes }
     ;[this.#runner, this.#session] = this.#anew()
     if (checkpoint === undefined) return
@@ -85,6 +95,7 @@ export class ClusterSearch {
   #anew(): readonly [Runner, Session] {
     const { runners, sizes } = this.#cluster
     const { maxSeconds: _, maxStates: __, ...options } = this.#options
+    this.#exchanges = 0
     const runner = new Runner(this.#model, options, runners, sizes)
     const breathe = async () => this.#unlessLeft(await new Promise<void>((resolve) => setTimeout(resolve)))
     return [runner, new Session(runner, runners, sizes, breathe)]

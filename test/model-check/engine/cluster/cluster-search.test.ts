@@ -93,7 +93,7 @@ const overheard = (all: ReadonlyArray<Runners>, hear: (self: number, messages: R
 
 it("shares the work", async () => {
   const generated = [0, 0, 0]
-  const runners = overheard(runnersInMemory(3), (self, [message]) => {
+  const runners = overheard(runnersInMemory(3), (self, [{ message }]) => {
     generated[self] = message?.told?.generated ?? generated[self]
   })
   await together(model, {}, runners)
@@ -157,6 +157,19 @@ describe("refuses", () => {
       "r2 does another search: the seed is 7 there, and 0 here",
       "r1 does another search: the seed is 0 there, and 7 here",
     ])
+  })
+
+  it("a runner that has left its check, and begun another one", async () => {
+    const [first, second] = runnersInMemory(2) as [Runners, Runners]
+    let exchanges = 0
+    const leaving: Runners = {
+      ...second,
+      exchange: (all) => ++exchanges > 5 ? Promise.reject(new Error("left")) : second.exchange(all),
+    }
+    const again = searched(model, {}, leaving).then(() => searched(model, {}, second))
+    expect(messages(await Promise.all([searched(model, {}, first), again]))[0]).toBe(
+      "r2 is in another check; after one that was broken off, join the cluster anew",
+    )
   })
 
   it("to throw away the work of all where one has lost its folder", async () => {

@@ -31,7 +31,7 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
     waiting = new Map()
     const [dead = -1, after = Infinity, isSent = true] = left[0] ?? []
     // Who dies in the last exchange may find nobody left to search with.
-    const isLast = [...all.values()].every(([[message]]) => message?.isOpen === false)
+    const isLast = [...all.values()].every(([[{ message }]]) => message?.isOpen === false)
     const isKill = ++exchanges > after && !(isLast && isSent)
     for (const [to, [, { reject, resolve }]] of all) {
       if (isKill && to === dead % count) reject(new Killed())
