@@ -1,5 +1,5 @@
 /**
- * Mutants of a search on several machines. Each of them must be noticed by random models whose runners are killed.
+ * Mutants of a search on several machines. Random models, whose runners are killed, notice all but the last two.
  *
  * @module
  */

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { movesFor } from "../../../../model-check/engine/cluster/balance.ts"
+import { inCommon } from "../../../../model-check/engine/cluster/common-checkpoint.ts"
 import type { Runners } from "../../../../model-check/engine/cluster/runners.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Search } from "../../../../model-check/engine/explore/search.ts"
@@ -111,6 +112,11 @@ it("goes back to the last checkpoint when a runner is replaced, and not to the b
   const late: Kill = [1, undisturbed - 20, false]
   expect(await exchanges([late], false)).toBeGreaterThan(1.8 * undisturbed)
   expect(await exchanges([late], true)).toBeLessThan(1.3 * undisturbed)
+})
+
+it("goes on from a checkpoint of the same session, where one has died before its first of the next", () => {
+  const before = [{ session: "first", number: 2 }, { session: "first", number: 1 }]
+  expect(inCommon([[{ session: "second", number: 1 }, ...before], before], ["r1", "r2"])).toEqual([1, 0])
 })
 
 it("ends at a limit with no verdict, and goes on without it", async () => {
