@@ -9,7 +9,7 @@
 import { andThen, ignore } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import { holds, type Suite, suite, violated } from "../../suite.ts"
-import { type Change, changed, type Instead, next, without } from "../sabotage.ts"
+import { changed, type Instead, next, without } from "../sabotage.ts"
 import { viewstampedReplicationPage } from "./viewstamped-replication/page.ts"
 import {
   answers,
@@ -23,6 +23,7 @@ import {
   crashing,
   knows,
   learns,
+  lemmas,
   noticed,
   repeated,
   safe,
@@ -30,6 +31,7 @@ import {
   silent,
   supersedes,
   violating,
+  watched,
 } from "./viewstamped-replication/service.ts"
 
 const slow = { ...base, suspicions: 1 }
@@ -37,26 +39,33 @@ const twoCrashes = { ...slow, crashes: 2 }
 /** The same, and nobody asks for anything. */
 const idleCrashes = { ...twoCrashes, writers: 0 }
 
+/** So many other replicas as make a majority with this one. */
+const fOthers = (self: string, all: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const others = all.filter((name) => name.startsWith("r") && name !== self)
+  return others.slice(0, others.length / 2)
+}
+
 /** A replica that leaves its view gives its log to the new primary at once, whoever else has left it. */
 const withoutRound = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess => {
-  const other = all.find((name) => name.startsWith("r") && name !== self)!
-  const atOnce: Instead = (usual) =>
-    andThen(usual(), (state: any) =>
-      state.status._tag === "ViewChange" && state.status.started.length === 0
-        ? process.receive["StartViewChange"]!(state, { view: state.view }, { now: 0, from: other })
-        : ignore)
+  const hearsOf = (other: string) => (state: any) =>
+    state.status._tag === "ViewChange"
+      ? process.receive["StartViewChange"]!(state, { view: state.view }, { now: 0, from: other })
+      : ignore
+  const atOnce: Instead = (usual) => andThen(usual(), ...fOthers(self, all).map(hearsOf))
   return changed(process, { timers: atOnce, receive: { StartViewChange: atOnce, DoViewChange: atOnce } })
 }
 
-/** Who recovers takes the first log that it is given, as if somebody else had answered, too. */
-const oneAnswer: Change = {
-  receive: {
-    RecoveryResponse: (usual, state, message) =>
-      state.status._tag === "Recovering"
-        ? usual({ ...state, status: { ...state.status, responses: { nobody: { ...message, state: null } } } })
-        : ignore,
-  },
-}
+/** Who recovers takes the first log that it is given, as if enough others had answered, too. */
+const oneAnswer = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess =>
+  changed(process, {
+    receive: {
+      RecoveryResponse: (usual, state, message) => {
+        if (state.status._tag !== "Recovering") return ignore
+        const responses = fOthers(self, all).map((_, index) => [`nobody${index + 1}`, { ...message, state: null }])
+        return usual({ ...state, status: { ...state.status, responses: Object.fromEntries(responses) } })
+      },
+    },
+  })
 
 /** Whoever speaks from another view is heard. */
 const asOfNow: Instead = (usual, state, message) => usual(state, { ...message, view: state.view })
@@ -96,10 +105,27 @@ export const viewstampedReplicationSuite: Suite = suite({
   ),
   configurations: [
     holds("undisturbed", { ...base, readers: 1 }, claiming({}, safe, answers, learns), 6482, 26301, 20),
-    holds("stops", { ...base, stops: 1 }, claiming({}, safe, answers, learns), 2470, 12004, 20),
+    holds("stops", { ...base, stops: 1 }, claiming(watched({}), safe, lemmas, answers, learns), 2470, 12004, 20),
     violating("majority-stops", { ...base, stops: 2 }, "answers", 4, {}),
-    holds("only-slow", slow, claiming({ timers: silent }, safe, answers), 136504, 788958, 22),
-    holds("restarts", { ...base, crashes: 1 }, claiming(noticed, safe, answers, knows), 9760, 39457, 25),
+    holds("writes-again", base, claiming(watched({ writes: 2 }), safe, lemmas, answers, learns), 714, 2531, 20),
+    holds("next-view", slow, claiming(watched({ ...repeated, timers: secondBegins }), safe, lemmas), 1403, 4544, 16),
+    holds(
+      "two-views",
+      { ...base, writers: 0, suspicions: 2 },
+      claiming(watched(repeated), safe, lemmas),
+      1359,
+      4610,
+      14,
+    ),
+    holds("only-slow", slow, claiming({ timers: silent }, safe, answers), 135361, 784410, 21),
+    holds(
+      "restarts",
+      { ...base, crashes: 1 },
+      claiming(watched(noticed), safe, lemmas, answers, knows),
+      9760,
+      39457,
+      25,
+    ),
     holds(
       "restarts-view-on-disk",
       { ...base, crashes: 1, recovery: "viewOnDisk" },
@@ -108,11 +134,25 @@ export const viewstampedReplicationSuite: Suite = suite({
       39457,
       25,
     ),
-    holds("backups-restart", { ...base, crashes: 2 }, claiming(backupsRestart, safe, answers), 1842, 5120, 19),
+    holds(
+      "backups-restart",
+      { ...base, crashes: 2 },
+      claiming(watched(backupsRestart), safe, lemmas, answers),
+      1842,
+      5120,
+      19,
+    ),
     holds("read-while-slow", { ...slow, readers: 1 }, claiming(repeated, safe), 149431, 674800, 24),
-    holds("slow-again", { ...base, suspicions: 2 }, claiming({ network: repeated.network }, safe), 571839, 2520037, 28),
+    holds("slow-again", { ...base, suspicions: 2 }, claiming({ network: repeated.network }, safe), 538120, 2348728, 28),
     holds("three-views", { ...base, writers: 0, suspicions: 3 }, claiming(repeated, safe), 22681, 83925, 20),
-    holds("five-undisturbed", { ...base, replicas: 5 }, claiming({}, safe, answers, learns), 772, 2894, 17),
+    holds(
+      "five-undisturbed",
+      { ...base, replicas: 5 },
+      claiming(watched({}), safe, lemmas, answers, learns),
+      772,
+      2894,
+      17,
+    ),
     holds(
       "five-next-view",
       { ...base, replicas: 5, writers: 0, stops: 1 },
@@ -151,7 +191,7 @@ export const viewstampedReplicationSuite: Suite = suite({
     holds(
       "views-on-disk",
       { ...idleCrashes, recovery: "viewOnDisk" },
-      claiming(crashing, safe, supersedes),
+      claiming(watched(crashing), safe, lemmas, supersedes),
       15657,
       52843,
       34,
@@ -159,7 +199,7 @@ export const viewstampedReplicationSuite: Suite = suite({
     holds(
       "crashes-known",
       { ...idleCrashes, recovery: "crashVectors" },
-      claiming(crashing, safe, supersedes),
+      claiming(watched(crashing), safe, lemmas, supersedes),
       22325,
       80086,
       35,

@@ -213,6 +213,8 @@ export const viewstampedReplica = ({ clients, heartbeats, object, recovery, repl
     execute(
       inView({ ...state, log }, view, { _tag: "Normal", prepared: {} }),
       committed,
+      // A primary may hear of a later view only when that has begun. Others would take what it goes on to say for a sign of life of theirs.
+      cancelTimer("commit"),
       waiting(view),
       log.length > committed ? [send(primaryOf(view), { _tag: "PrepareOk", view, number: log.length })] : [],
     )

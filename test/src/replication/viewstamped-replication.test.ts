@@ -97,6 +97,17 @@ describe("Viewstamped Replication", () => {
     },
   )
 
+  it("has a former primary say nothing more, also if it hears of the next view only when that has begun", () => {
+    const { ask, at, run } = service(3)
+    ask("c1", write("v1"))
+    run.settle()
+    expect([...run.timers].filter((timer) => timer.startsWith("r1"))).toEqual(["r1: commit"])
+    run.timeout("r2", "r1")
+    run.deliverAll((envelope) => envelope.to === "r1" && tagOf(envelope) !== "StartView")
+    expect(at("r1")).toEqual([2, "Normal", 1, 1])
+    expect([...run.timers].filter((timer) => timer.startsWith("r1"))).toEqual(["r1: r2"])
+  })
+
   it("takes the log of the last view, and not the longest one", () => {
     const { ask, at, run } = service(3)
     // Two requests that nobody but r1 hears of.

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
+import { conduct, keeping } from "../../../../spec/replication/conduct.ts"
 import {
   nobodyWaits,
   replicatedService,
@@ -15,6 +16,7 @@ import {
   viewstampedLearns,
   viewstampedProperties,
 } from "../../../../spec/replication/index.ts"
+import { viewstampedLemmas, viewstampedRules } from "../../../../spec/replication/viewstamped-lemmas.ts"
 import {
   type CommonVariables,
   type Detector,
@@ -27,6 +29,7 @@ import {
   register,
   type State,
   type StateOf,
+  system,
   unordered,
   variant,
 } from "../../../../src/index.ts"
@@ -61,24 +64,31 @@ interface Circumstances extends Timing {
   readonly detector?: Partial<Detector>
   readonly crashing?: (replicas: ReadonlyArray<string>) => ReadonlyArray<string>
   readonly network?: Network<"unordered">
+  /** How often each writer writes; once unless given. */
+  readonly writes?: number
+  /** Whether it is remembered which rules replicas break. */
+  readonly isWatched?: boolean
 }
 
 const object = register("v0")
 
 const services = (
   { crashes, readers, recovery, replicas, stops, suspicions, writers }: Constants,
-  { crashing = (all) => all, detector = {}, network = unordered() }: Circumstances,
+  { crashing = (all) => all, detector = {}, isWatched = false, network = unordered(), writes = 1 }: Circumstances,
 ) => {
   const all = names("r", replicas)
   const faults: Faults = {
     crashRecovery: { total: crashes, each: 1, of: crashing(all) },
     crashStop: { total: stops, of: all },
   }
-  return viewstampedReplication({
+  const service = viewstampedReplication({
     object,
     replicas: all,
     clients: [
-      ...range(1, writers).map((writer) => ({ operations: [{ _tag: "Write", value: `v${writer}` }], requests: 1 })),
+      ...range(1, writers).map((writer) => ({
+        operations: [{ _tag: "Write", value: `v${writer}` }],
+        requests: writes,
+      })),
       ...range(1, readers).map(() => ({ operations: [{ _tag: "Read" }], requests: 1 })),
     ],
     recovery,
@@ -90,6 +100,8 @@ const services = (
     faults,
     recording: askedAndReplied,
   })
+  if (!isWatched) return service
+  return system({ ...service.definition, ghosts: { conduct: conduct(all, viewstampedRules) } }) as never
 }
 
 type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
@@ -97,10 +109,23 @@ type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
 /** What holds whatever arrives, and when. */
-export const safe: Claims = (system, constants) => ({
-  ...replicatedService(system, { object, requests: constants.writers + constants.readers }),
+export const safe: Claims = (system, constants, { writes = 1 }) => ({
+  ...replicatedService(system, { object, requests: writes * constants.writers + constants.readers }),
   ...viewstampedProperties(system, names("r", constants.replicas)),
 })
+
+/** Why it is safe, where replicas are watched. */
+export const lemmas: Claims = (system, { recovery, replicas }) => ({
+  ...viewstampedLemmas(system, { recovery, replicas: names("r", replicas) }),
+  ...keeping(system as any, viewstampedRules),
+})
+
+/** The same circumstances, and replicas are watched. */
+export const watched =
+  (under: Circumstances | ((constants: Constants) => Circumstances)) => (constants: Constants): Circumstances => ({
+    ...typeof under === "function" ? under(constants) : under,
+    isWatched: true,
+  })
 
 /** Who has left a view does not go back to it, whatever arrives, and when. */
 export const supersedes: Claims = (system, { replicas }) => ({
