@@ -34,14 +34,19 @@ type Log = ReadonlyArray<RaftLogEntry>
 export const isPrefixOfLog = (one: Log, other: Log): boolean =>
   one.length <= other.length && one.every((entry, index) => encode(entry) === encode(other[index]))
 
-const lastIndex = ({ log, snapshot }: Server): number => snapshot.lastIncludedIndex + log.length
-const entryAt = ({ log, snapshot }: Server, index: number) => log[index - snapshot.lastIncludedIndex - 1]
+/** The index of the last entry of a server. */
+export const lastIndex = ({ log, snapshot }: Server): number => snapshot.lastIncludedIndex + log.length
 
-const membersOf = ({ log, snapshot }: Pick<Server, "log" | "snapshot">): ReadonlyArray<string> =>
+/** The entry at an index, unless that is in the snapshot or beyond the log. */
+export const entryAt = ({ log, snapshot }: Server, index: number): RaftLogEntry | undefined =>
+  log[index - snapshot.lastIncludedIndex - 1]
+
+/** The members, as the last change in a log has them. */
+export const membersOf = ({ log, snapshot }: Pick<Server, "log" | "snapshot">): ReadonlyArray<string> =>
   log.findLast(({ members }) => members !== null)?.members ?? snapshot.members
 
 /** Whether two logs are the same up to an index. What is in a snapshot cannot be compared any more. */
-const isSameUpTo = (last: number, one: Server, other: Server): boolean =>
+export const isSameUpTo = (last: number, one: Server, other: Server): boolean =>
   range(1 + Math.max(one.snapshot.lastIncludedIndex, other.snapshot.lastIncludedIndex), last)
     .every((index) => encode(entryAt(one, index) ?? null) === encode(entryAt(other, index) ?? null))
 

@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
+import { conduct, keeping } from "../../../spec/replication/conduct.ts"
 import {
   achievesWhileLed,
   catchUp,
@@ -18,6 +19,8 @@ import {
   simulatedRaft,
   simulatingRaft,
 } from "../../../spec/replication/index.ts"
+import { lastIndex } from "../../../spec/replication/raft-cluster.ts"
+import { clientRules, raftLemmas, raftRules, settles } from "../../../spec/replication/raft-lemmas.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
   type Faults,
@@ -32,14 +35,16 @@ import {
   unordered,
   variant,
 } from "../../../src/index.ts"
-import { type HeartbeatClock, raftCluster, type raftServer } from "../../../src/replication/index.ts"
+import { type HeartbeatClock, raftCluster, type RaftSeeking, type raftServer } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../constant.ts"
 import { holds, type Suite, suite } from "../../suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { timersWhen } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
+import { type Past, withPast } from "./raft-cluster/past.ts"
 import { raftSabotage } from "./raft-cluster/sabotage.ts"
+import { stepsWhen } from "./raft-cluster/steps-when.ts"
 
 const constants = {
   terms: Schema.Array(Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))).annotate({
@@ -58,11 +63,15 @@ interface Circumstances extends Timing {
   readonly network?: Network
   readonly takesSnapshots?: boolean
   readonly clock?: HeartbeatClock
-  /** Whether clients find the leader themselves. */
-  readonly seeking?: boolean
+  /** How clients find the leader themselves, if they do. */
+  readonly seeking?: RaftSeeking & { readonly numbers: number }
   /** Who is a member at first, and how many changes of that there are. */
   readonly members?: ReadonlyArray<string>
   readonly changes?: number
+  /** What servers have on their disks at first; nothing unless given. */
+  readonly past?: Past
+  /** Whether it is remembered which rules are broken: by clients, if they are seeking, and else by servers. */
+  readonly isWatched?: boolean
 }
 
 type Server = StateOf<ReturnType<typeof raftServer>>
@@ -72,8 +81,17 @@ const termsOf = ({ terms }: Constants) => Object.fromEntries(terms.map((last, in
 
 const clusters = (
   constants: Constants,
-  { clock, faults = {}, network = fifo(), takesSnapshots = false, seeking = false, members, changes = 0 }:
-    Circumstances,
+  {
+    clock,
+    faults = {},
+    isWatched = false,
+    network = fifo(),
+    past,
+    seeking,
+    takesSnapshots = false,
+    members,
+    changes = 0,
+  }: Circumstances,
 ) => {
   const { clients, requests } = constants
   const servers = serversOf(constants)
@@ -86,13 +104,22 @@ const clusters = (
     faults,
     takesSnapshots,
     changes,
-    ...clock !== undefined && { clock },
     ...members !== undefined && { members },
-    // What is set aside is used up in a crash: so it is as little as can be.
-    ...seeking && { seeking: { numbers: 1 } },
+    ...clock !== undefined && { clock },
+    ...seeking !== undefined && { seeking },
     recording: askedAndReplied,
   })
-  return system({ ...definition, ghosts: { simulated: simulatedRaft(servers as [string, ...Array<string>]) } })
+  const simulated = simulatedRaft(servers as [string, ...Array<string>])
+  const watching = isWatched && {
+    conduct: seeking === undefined
+      ? conduct(servers, raftRules)
+      : conduct(names("c", clients), clientRules(seeking.numbers)),
+  }
+  return system({
+    ...definition,
+    processes: past === undefined ? definition.processes : withPast(definition.processes, past),
+    ghosts: { simulated, ...watching },
+  })
 }
 
 type Claims = Claim<ReturnType<typeof clusters>, Constants, Circumstances>
@@ -109,6 +136,15 @@ const safe: Claims = (system, constants) => ({
   ...looksLikeOne(system, constants, {}),
   ...raftClusterProperties(system, { object: counter, terms: termsOf(constants) }),
 })
+
+/** Why it is safe, where servers are watched. */
+const lemmas: Claims = (system, constants) => ({
+  ...raftLemmas(system, serversOf(constants)),
+  ...keeping(system as any, raftRules),
+})
+
+/** Where all that is sent arrives, once. */
+const settled: Claims = (system, constants) => settles(system as any, serversOf(constants))
 
 /** Where all that is sent arrives, or is sent again. */
 const achieves: Claims = (system, constants) => ({
@@ -129,6 +165,12 @@ const changes: Claims = (system, constants, { changes = 0, members = serversOf(c
 
 /** How long servers wait, unless they are told otherwise. */
 const inTime: Claims = (system) => lasts(system, "s1", { heartbeat: 1, election: 2 })
+
+/** How long a client waits for an answer, and how it numbers its requests. */
+const patience: Claims = (system, _, { seeking: { numbers, patience = 1 } = { numbers: 1 } }) => ({
+  ...lasts(system, "c1", { retry: patience }),
+  ...keeping(system as any, clientRules(numbers)),
+})
 
 /** Where one server alone may lead. */
 const answers: Claims = (system, { clients }) => ({ answers: serviceAnswers(system, names("c", clients)) })
@@ -158,6 +200,17 @@ const patient = (model: Model<any>): Model<any> =>
           other.currentTerm > currentTerm)
     })
   })
+/** The same, and the client asks when it has heard of a leader. */
+const askingLeaders = (model: Model<any>): Model<any> =>
+  stepsWhen(patient(model), "asking a leader", { "c1.ask": ({ state }) => state.c1.view.number > 0 })
+/** The same, and a client asks again when nothing is on its way. */
+const retrying = (model: Model<any>): Model<any> =>
+  timersWhen(patient(model), "asking again", (s, { timer }) => timer !== "retry" || isQuiet(s))
+/** The same, and members change in the first three entries only: a log that is cut would have room for more and more changes. */
+const changingTwice = (model: Model<any>): Model<any> => {
+  const isEarly = (server: string) => ({ state }: any) => lastIndex(state[server]) < 3
+  return stepsWhen(patient(model), "changing early", { "s1.change": isEarly("s1"), "s2.change": isEarly("s2") })
+}
 /** The same, and it is remembered what the steps of the servers mean to the abstract Raft. */
 const simulated = (model: Model<any>): Model<any> => simulatingRaft(patient(model))
 
@@ -215,6 +268,31 @@ const crashing =
 /** What is sent may arrive again forever. */
 const repeating: Circumstances = { network: unordered({ duplication: "unbounded" }) }
 
+/** What is set aside is used up in a crash: so it is as little as can be. */
+const seeking = { numbers: 1 }
+
+const watched: Circumstances = { isWatched: true, timers: patient }
+
+/**
+ * Like figure 7 of the paper. All have the first entry. The second server has led the second term, and the first one the third, and no other has what they took then. The
+ * third server has voted for both.
+ */
+const diverged: Past = {
+  s1: { term: 3, votedFor: "s1", log: [1, 3] },
+  s2: { term: 2, votedFor: "s2", log: [1, 2, 2] },
+  s3: { term: 3, votedFor: "s1", log: [1] },
+}
+
+/** The first server has committed two entries with the third one, which hears nothing any more, and has taken a snapshot. The second one has others, of the first term. */
+const compacted: Past = {
+  s1: { term: 2, votedFor: "s1", log: [1, 2, 2], compacted: 2 },
+  s2: { term: 1, votedFor: "s2", log: [1, 1, 1] },
+  s3: { term: 2, votedFor: "s1", log: [1, 2], isDeaf: true },
+}
+
+/** The second server has missed two terms. */
+const ahead = { term: 2, votedFor: "s1", log: [] }
+
 /** The suite `replication/raft-cluster`. */
 export const raftClusterSuite: Suite = suite({
   name: "replication/raft-cluster",
@@ -239,7 +317,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-seeks",
       { ...base, terms: [1, 2] },
-      claiming({ ...repeating, seeking: true }, safe, seek),
+      claiming({ ...repeating, seeking }, safe, seek),
       4226,
       34281,
       25,
@@ -248,7 +326,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-asks-another",
       { ...base, terms: [0, 1] },
-      claiming({ ...repeating, seeking: true }, safe, seek),
+      claiming({ ...repeating, seeking }, safe, seek),
       52,
       241,
       14,
@@ -257,7 +335,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-crashes",
       { ...base, terms: [1, 0], requests: 2, crashes: 1 },
-      claiming(crashing({ ...repeating, seeking: true, of: ["c1"] }), looksLikeOne, seek),
+      claiming(crashing({ ...repeating, seeking, of: ["c1"] }), looksLikeOne, seek),
       860,
       4215,
       19,
@@ -270,7 +348,7 @@ export const raftClusterSuite: Suite = suite({
       12,
       "c",
       { forgets: ["reserved"] },
-      crashing({ ...repeating, seeking: true, of: ["c1"] }),
+      crashing({ ...repeating, seeking, of: ["c1"] }),
     ),
     holds("leader-change", changing, claiming({ timers: simulated }, safe, achieves, simulates), 135298, 555773, 40),
     holds(
@@ -290,11 +368,11 @@ export const raftClusterSuite: Suite = suite({
       46,
     ),
     // Nobody asks for anything: a leader that hears of a later term follows, and may lead again.
-    holds("rivals", { ...elections, terms: [2, 2, 0] }, claiming({ timers: patient }, safe), 7522, 24253, 20),
+    holds("rivals", { ...elections, terms: [2, 2, 0] }, claiming(watched, safe, lemmas, settled), 7522, 24253, 20),
     holds(
       "falls-behind",
       { ...changing, requests: 2 },
-      claiming({ timers: fallingBehind(2) }, safe, achieves, catches),
+      claiming({ isWatched: true, timers: fallingBehind(2) }, safe, lemmas, achieves, catches),
       4395,
       15983,
       44,
@@ -302,12 +380,125 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "falls-behind-snapshot",
       { ...changing, requests: 2 },
-      claiming({ takesSnapshots: true, timers: fallingBehind(2) }, safe, achieves, catches),
+      claiming({ isWatched: true, takesSnapshots: true, timers: fallingBehind(2) }, safe, lemmas, achieves, catches),
       13660,
       55011,
       46,
     ),
-    holds("repeated", { ...base, terms: [1, 2] }, claiming(repeating, safe), 2524, 19102, 25),
+    holds(
+      "repeated",
+      { ...base, terms: [1, 2] },
+      claiming({ ...repeating, isWatched: true }, safe, lemmas),
+      2524,
+      19102,
+      25,
+    ),
+    holds(
+      "later-log-leads",
+      { ...base, terms: [4, 0, 0] },
+      claiming({ ...watched, past: diverged, timers: askingLeaders }, safe, lemmas, settled, achieves),
+      591,
+      1457,
+      27,
+    ),
+    holds(
+      "longer-log-leads",
+      { ...base, terms: [0, 4, 0] },
+      claiming({ ...watched, past: diverged, timers: askingLeaders }, safe, lemmas, settled, achieves),
+      876,
+      2072,
+      33,
+    ),
+    holds(
+      "logs-differ",
+      { ...undisturbed, terms: [4, 4, 4] },
+      claiming({ ...watched, past: diverged }, safe, lemmas, settled),
+      2403,
+      7493,
+      23,
+    ),
+    holds(
+      "candidate-behind",
+      { ...undisturbed, terms: [0, 1, 0] },
+      claiming({ ...watched, past: { s1: ahead, s3: ahead } }, safe, lemmas, settled),
+      10,
+      14,
+      6,
+    ),
+    holds(
+      "crash-repeated",
+      { ...base, terms: [2, 0], crashes: 1 },
+      claiming(crashing({ ...repeating, isWatched: true, of: ["s1"], timers: (model) => model }), safe, lemmas),
+      9132,
+      83908,
+      30,
+    ),
+    holds(
+      "answer-lost",
+      { ...base, terms: [1] },
+      claiming({ network: fifo({ loss: 1 }), seeking, timers: retrying }, looksLikeOne, seek, answers),
+      16,
+      23,
+      7,
+    ),
+    holds(
+      "snapshot-repeated",
+      { ...base, terms: [3, 0, 0] },
+      claiming({ ...repeating, isWatched: true, takesSnapshots: true, past: compacted }, safe, lemmas),
+      249,
+      1840,
+      23,
+    ),
+    holds(
+      "snapshot-late",
+      { ...undisturbed, terms: [3, 4, 0] },
+      claiming({ ...repeating, isWatched: true, past: compacted }, safe, lemmas),
+      1120,
+      7669,
+      22,
+    ),
+    holds(
+      "entries-repeated",
+      { ...base, terms: [1, 0], requests: 2 },
+      claiming({ ...repeating, isWatched: true, takesSnapshots: true }, safe, lemmas),
+      266,
+      1934,
+      21,
+    ),
+    holds(
+      "terms-repeated",
+      { ...undisturbed, terms: [3, 2] },
+      claiming({ ...repeating, isWatched: true }, safe, lemmas),
+      3274,
+      18681,
+      19,
+    ),
+    holds(
+      "members-compacted",
+      { ...undisturbed, terms: [2, 2] },
+      claiming(
+        { ...watched, members: ["s1"], changes: 2, takesSnapshots: true, timers: changingTwice },
+        safe,
+        lemmas,
+        changes,
+      ),
+      557,
+      1541,
+      18,
+    ),
+    holds(
+      "client-waits",
+      { ...base, terms: [1], requests: 3 },
+      claiming(
+        { ...repeating, isWatched: true, clock: {}, seeking: { numbers: 2, patience: 3 } },
+        looksLikeOne,
+        seek,
+        patience,
+      ),
+      65,
+      175,
+      17,
+    ),
     holds(
       "crash",
       { ...base, terms: [2, 0, 0], crashes: 1 },
@@ -316,7 +507,7 @@ export const raftClusterSuite: Suite = suite({
       50677,
       37,
     ),
-    holds("lost", { ...base }, claiming({ network: fifo({ loss: 1 }), timers: patient }, safe), 849, 2422, 25),
+    holds("lost", { ...base }, claiming({ ...watched, network: fifo({ loss: 1 }) }, safe, lemmas), 849, 2422, 25),
     holds(
       "snapshots-leader-change",
       changing,
@@ -336,7 +527,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "joins",
       base,
-      claiming({ members: ["s1", "s2"], changes: 1, timers: patient }, safe, changes, achieves),
+      claiming({ ...watched, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, achieves),
       545,
       1139,
       24,
@@ -344,7 +535,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "leaves",
       { ...undisturbed, terms: [1, 0, 0] },
-      claiming({ changes: 2, timers: patient }, safe, changes, achieves),
+      claiming({ ...watched, changes: 2 }, safe, lemmas, changes, achieves),
       470,
       939,
       23,

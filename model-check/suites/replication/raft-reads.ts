@@ -5,7 +5,10 @@
  */
 import { Schema } from "effect"
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
+import { conduct, keeping } from "../../../spec/replication/conduct.ts"
 import { achievesWhileLed, asksOnce, leaseIsExclusive, replicatedService } from "../../../spec/replication/index.ts"
+import { leaseRules, raftLemmas, raftRules, readLemmas } from "../../../spec/replication/raft-lemmas.ts"
+import { lasts } from "../../../spec/timer-discipline.ts"
 import {
   type Budget,
   fifo,
@@ -13,18 +16,22 @@ import {
   type Model,
   names,
   type Network,
+  type Properties,
+  range,
   register,
   type StateOf,
+  system,
   unordered,
   variant,
 } from "../../../src/index.ts"
-import { type HeartbeatClock, raftCluster, type raftServer } from "../../../src/replication/index.ts"
+import { type HeartbeatClock, longestLease, raftCluster, type raftServer } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../constant.ts"
 import { holds, type Suite, suite } from "../../suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { timersWhen } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { changed, type Instead, sabotaged, without } from "../sabotage.ts"
+import { stepsWhen } from "./raft-cluster/steps-when.ts"
 import { raftReadsPage } from "./raft-reads/page.ts"
 import { raftReadsSabotage } from "./raft-reads/sabotage.ts"
 
@@ -44,29 +51,36 @@ interface Circumstances extends Timing {
   readonly network?: Network
   /** The time-out of a follower. */
   readonly election?: number
+  /** How many clients read; one unless given. */
+  readonly readers?: number
+  /** Whether it is remembered which rules servers break. */
+  readonly isWatched?: boolean
 }
 
 type Server = StateOf<ReturnType<typeof raftServer>>
 
 const object = register("v0")
+const isRead = ({ _tag }: { readonly _tag: string }): boolean => _tag === "Read"
+
+const rulesOf = (lease: number | undefined) => ({ ...raftRules, ...leaseRules(lease !== undefined) })
 
 /** A leader that sends no heartbeats: nobody would replace it otherwise, where messages take no longer than they may. */
 const silent: Instead = (usual) => without(usual(), ({ _tag, timer }) => _tag === "SetTimer" && timer === "heartbeat")
 
 const clusters = (
   { reads, terms, writes }: Constants,
-  { clock, election = 2, lease = 0, network = fifo() }: Circumstances,
+  { clock, election = 2, isWatched = false, lease, network = fifo(), readers = 1 }: Circumstances,
 ) => {
   const servers = names("s", terms.length)
-  const cluster = raftCluster({
+  const { definition } = raftCluster({
     object,
     servers,
     terms: Object.fromEntries(terms.map((last, index): [string, Budget] => [`s${index + 1}`, last])),
     clients: [
-      { operations: [{ _tag: "Read" }], requests: reads },
+      ...range(1, readers).map(() => ({ operations: [{ _tag: "Read" }], requests: reads })),
       ...writes > 0 ? [{ operations: [{ _tag: "Write", value: "v1" }], requests: writes }] : [],
     ],
-    reads: { isRead: ({ _tag }) => _tag === "Read", lease },
+    reads: { isRead, ...lease !== undefined && { lease } },
     timing: { heartbeat: 1, election },
     mayBeWrong: true,
     ...clock !== undefined && { clock },
@@ -74,7 +88,9 @@ const clusters = (
     recording: askedAndReplied,
   })
   return sabotaged(
-    cluster,
+    isWatched
+      ? system({ ...definition, ghosts: { conduct: conduct(servers, rulesOf(lease)) } }) as never
+      : { definition },
     "without heartbeats",
     (process, name) => name.startsWith("s") ? changed(process, { receive: silent, timers: silent }) : process,
   )
@@ -82,7 +98,27 @@ const clusters = (
 
 type Claims = Claim<ReturnType<typeof clusters>, Constants, Circumstances>
 
-const safe: Claims = (system, { reads, writes }) => replicatedService(system, { object, requests: reads + writes })
+const safe: Claims = (system, { reads, writes }, { readers = 1 }) =>
+  replicatedService(system, { object, requests: readers * reads + writes })
+
+/** Where the first server is asked again when it leads no more: it cannot answer. */
+const unanswered: Claims = (system, constants, circumstances) => {
+  const { mayAnswerAll: _, ...others } = safe(system, constants, circumstances) as Properties
+  return { ...others, mayBeAskedAgain: system.reachable(({ state }) => (state["s1"] as any).role.asked === 2) }
+}
+
+/** Why it is safe, where servers are watched. */
+const lemmas: Claims = (system, { terms }, { lease }) => {
+  const servers = names("s", terms.length)
+  return {
+    ...raftLemmas(system, servers),
+    ...readLemmas(system, { hasLeases: lease !== undefined, isRead, servers }),
+    ...keeping(system as any, rulesOf(lease)),
+  }
+}
+
+/** How long the first server waits. */
+const inTime: Claims = (system, _, { election = 2, lease = 0 }) => lasts(system, "s1", { election, lease })
 
 const leased: Claims = (system, { terms }) => ({
   leaseIsExclusive: leaseIsExclusive(system, names("s", terms.length)),
@@ -94,9 +130,9 @@ const once: Claims = (system, { reads, terms }) => ({
 })
 
 /** Where one server leads, or several in turn. */
-const achieves: Claims = (system, { terms, writes }) => ({
+const achieves: Claims = (system, { terms, writes }, { readers = 1 }) => ({
   achievesWhileLed: achievesWhileLed(system, {
-    clients: names("c", writes > 0 ? 2 : 1),
+    clients: names("c", readers + Math.min(writes, 1)),
     servers: names("s", terms.length),
   }),
 })
@@ -128,12 +164,40 @@ const writeInTurn = (model: Model<any>): Model<any> => {
   }))
 }
 
+/**
+ * The first server answers a read, and then the second one leads and takes a write. Neither the first server nor its reader ever hears of that, and the reader asks
+ * again.
+ */
+const replaced = (model: Model<any>): Model<any> => {
+  const completed = (s: any, client: string): number => s.history[client]?.completed.length ?? 0
+  return stepsWhen(model, "the first leader is replaced and does not know", {
+    timeout: (s, { timer }) => timer.process !== "s2" || completed(s, "c1") > 0,
+    deliver: ({ state }, { channel: { from, to } }) =>
+      from !== "s2" || (to !== "c1" && (to !== "s1" || state.s2.currentTerm < 2)),
+    "c1.ask": (s) => completed(s, "c1") === 0 ? isQuiet(s) && s.state.s1.commitIndex > 0 : completed(s, "c2") > 0,
+    "c2.ask": ({ state }) => state.c2.view.number === 2 && state.s2.commitIndex === 2,
+  })
+}
+
+/** The second server asks for votes while a read waits at the first one, and that asks again in the term after. */
+const interrupted = (model: Model<any>): Model<any> =>
+  timersWhen(model, "a read is interrupted", ({ state }, { process }) => {
+    const { currentTerm, role } = state["s1"] as Server
+    return process === "s1" ? currentTerm !== 1 : role._tag === "Leader" && role.reads.length > 0
+  })
+
 const base = { terms: [1, 2, 0], writes: 1, reads: 1 }
 /** Nobody writes. */
 const alone = { ...base, writes: 0 }
 
 /** Clocks of which one may run twice as fast as another. */
-const drifting = { clock: { rate: { min: 1, max: 2 } }, lease: 2 }
+const clock = { rate: { min: 1, max: 2 } }
+/** With such clocks, and this time-out: the longest lease. */
+const drifting = { clock, election: 3, lease: longestLease(3, clock) }
+/** With a shorter time-out: a lease that is one tick too long. */
+const tooLong = { clock, election: 2, lease: longestLease(2, clock) + 1 }
+
+const watched = { isWatched: true }
 
 /** The suite `replication/raft-reads`. */
 export const raftReadsSuite: Suite = suite({
@@ -169,8 +233,56 @@ export const raftReadsSuite: Suite = suite({
       67,
       16,
     ),
+    holds(
+      "two-readers",
+      { terms: [1, 0], writes: 0, reads: 1 },
+      claiming({ ...watched, readers: 2 }, safe, lemmas, achieves),
+      126,
+      263,
+      18,
+    ),
+    holds(
+      "takes-over",
+      { ...alone, terms: [1, 2] },
+      claiming({ ...watched, network: unordered() }, safe, lemmas),
+      502,
+      1229,
+      21,
+    ),
+    holds(
+      "leads-again",
+      { ...alone, terms: [3, 2] },
+      claiming({ ...watched, network: unordered(), timers: interrupted }, safe, lemmas),
+      1040,
+      2620,
+      30,
+    ),
+    holds(
+      "replaced",
+      { ...base, reads: 2 },
+      claiming({ ...watched, timers: replaced }, unanswered, lemmas),
+      230,
+      500,
+      33,
+    ),
+    holds(
+      "short-lease",
+      { terms: [1, 0], writes: 0, reads: 2 },
+      claiming({ ...watched, clock: {}, lease: 1, election: 3 }, safe, leased, lemmas, once, inTime),
+      121,
+      236,
+      27,
+    ),
+    holds(
+      "loyal",
+      { ...alone, terms: [2, 3] },
+      claiming({ ...watched, clock: {}, lease: 2 }, safe, leased, lemmas, inTime),
+      906,
+      2435,
+      35,
+    ),
     holds("asks", base, claiming({ timers: inTurn }, safe, achieves), 125710, 493176, 46),
-    holds("lease", alone, claiming({ ...drifting, election: 3, timers: inTurn }, safe, leased), 27440, 266517, 44),
+    holds("lease", alone, claiming({ ...drifting, timers: inTurn }, safe, leased), 27440, 266517, 44),
     {
       ...holds(
         "lease-read",
@@ -183,10 +295,9 @@ export const raftReadsSuite: Suite = suite({
       long: true,
     },
     // The time-out would do for clocks that do not run apart.
-    violating("clocks-apart", alone, "leaseIsExclusive", 21, { ...drifting, election: 2, timers: inTurn }),
+    violating("clocks-apart", alone, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
     violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {
-      ...drifting,
-      election: 2,
+      ...tooLong,
       timers: writeInTurn,
     }),
     broken("sabotage-reads-alone", base, "linearizable", 25, "s", sabotage.readsAlone, { timers: inTurn }),
@@ -207,7 +318,7 @@ export const raftReadsSuite: Suite = suite({
       25,
       "s",
       sabotage.confirmedLate,
-      { ...drifting, election: 3, timers: inTurn },
+      { ...drifting, timers: inTurn },
     ),
   ],
 })
