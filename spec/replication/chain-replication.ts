@@ -12,10 +12,17 @@ import {
   encode,
   type Language,
   type Processes,
+  type Properties,
   type StateOf,
 } from "../../src/index.ts"
 import type { SequentialObject } from "../../src/index.ts"
-import { applyOnce, type chainServer, type ClientRequest, type Sessions } from "../../src/replication/index.ts"
+import {
+  applyOnce,
+  type chainServer,
+  type ClientRequest,
+  type Sessions,
+  type viewService,
+} from "../../src/replication/index.ts"
 
 /** What is looked at: what servers are at, and who is up. */
 export type ChainVariables = Pick<CommonVariables<Processes>, "state" | "status">
@@ -47,3 +54,33 @@ export const updatePropagation = (
         encode(after(after(other.sessions, other.sent), one.sent.slice(one.sent.length - missing)))
   })
 }
+
+/**
+ * What acknowledgements are for.
+ *
+ * | property | meaning |
+ * |---|---|
+ * | `acknowledgedByAll` | what a server takes for acknowledged all behind it have; and two that have as much acknowledged have the same state |
+ * | `forgetsSent` | when nothing can happen any more, no server remembers an update as sent, and all that are up are complete members with the same state |
+ *
+ * @param language - the constructors of properties over the variables of the system, whose view service is `views`.
+ */
+export const chainAcknowledges = (
+  { always, deadlockFree }: Pick<Language<ChainVariables>, "always" | "deadlockFree">,
+  servers: ReadonlyArray<string>,
+): Properties => ({
+  acknowledgedByAll: always({ i: servers, j: servers }, ({ state, status }, { i, j }) => {
+    const [one, other] = [state[i] as Server, state[j] as Server]
+    const { members, number } = one.view
+    if (status[i] !== "up" || status[j] !== "up" || one.sessions === null || other.sessions === null) return true
+    if (number !== other.view.number || members.indexOf(i) >= members.indexOf(j)) return true
+    return one.count < other.count || (one.count === other.count && encode(one.sessions) === encode(other.sessions))
+  }),
+  forgetsSent: deadlockFree(({ state, status }) => {
+    const { complete } = (state["views"] as StateOf<ReturnType<typeof viewService>>).view
+    const up = servers.filter((name) => status[name] === "up")
+    const states = up.map((name) => state[name] as Server)
+    return up.every((name) => complete.includes(name)) && states.every(({ sent }) => sent.length === 0) &&
+      new Set(states.map(({ sessions }) => encode(sessions))).size <= 1
+  }),
+})

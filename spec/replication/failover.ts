@@ -6,8 +6,9 @@
  *
  * @module
  */
-import type { Always, DeadlockFree, Language, Properties, State, StateOf } from "../../src/index.ts"
+import type { Always, DeadlockFree, Language, Properties, Reachable, State, StateOf } from "../../src/index.ts"
 import type { failoverManager, failoverServer } from "../../src/replication/index.ts"
+import type { TimerVariables } from "../timer-discipline.ts"
 import { leads, type PrimaryBackupVariables } from "./primary-backup.ts"
 
 type Server = StateOf<ReturnType<typeof failoverServer>>
@@ -77,3 +78,22 @@ export const leadsUndisturbed = (
   { always }: Pick<Language<PrimaryBackupVariables>, "always">,
   servers: ReadonlyArray<string>,
 ): Always => always((s) => lastView(s).number === 1 || servers.some((server) => s.status[server] !== "up"))
+
+/** A server watches nobody in vain: the primary its replicas alone, a replica the primary, and who has no state nobody. */
+export const watchesItsOwn = (
+  { always }: Pick<Language<PrimaryBackupVariables & TimerVariables>, "always">,
+  servers: ReadonlyArray<string>,
+): Always =>
+  always({ server: servers }, (s, { server }) => {
+    const { sessions, view: { members } } = s.state[server] as Server
+    const own = sessions === null ? [] : members[0] === server ? members.slice(1) : members.slice(0, 1)
+    return s.timers.where({ _tag: "Timer", process: server }).every(({ timer }) =>
+      !servers.includes(timer) || own.includes(timer)
+    )
+  })
+
+/** The lead may move so many times: there is a view for each, and the last one has a primary. */
+export const leadMoves = (
+  { reachable }: Pick<Language<PrimaryBackupVariables>, "reachable">,
+  times: number,
+): Reachable => reachable((s) => lastView(s).number === 1 + times && leads(s, lastView(s).members[0] ?? ""))

@@ -7,7 +7,12 @@ export * from "./abd-register.ts"
 export * from "./chain-replication.ts"
 export * from "./failover.ts"
 export * from "./heartbeat.ts"
-export { primaryBackupProperties, type PrimaryBackupVariables } from "./primary-backup.ts"
+export {
+  backupsAreCopies,
+  primaryBackupProperties,
+  type PrimaryBackupVariables,
+  viewsChange,
+} from "./primary-backup.ts"
 export {
   achievesWhileLed,
   asksOnce,

@@ -4,7 +4,14 @@
  * @module
  */
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
-import { nobodyWaits, replicatedService, serviceAnswers, updatePropagation } from "../../../spec/replication/index.ts"
+import {
+  chainAcknowledges,
+  nobodyWaits,
+  replicatedService,
+  serviceAnswers,
+  updatePropagation,
+  viewsChange,
+} from "../../../spec/replication/index.ts"
 import {
   andThen,
   type Detector,
@@ -47,13 +54,15 @@ interface Circumstances extends Timing {
   readonly faults?: Faults
   readonly network?: Network
   readonly reads?: "anywhere" | "asUpdates"
+  /** Who is in the chain at first; all unless given. */
+  readonly members?: ReadonlyArray<string>
 }
 
 const object = register("v0")
 
 const chains = (
   { readers, servers, writers }: Constants,
-  { detector = "perfect", faults = {}, network = fifo(), reads = "anywhere" }: Circumstances,
+  { detector = "perfect", faults = {}, members, network = fifo(), reads }: Circumstances,
 ) =>
   chainReplication({
     object,
@@ -66,7 +75,8 @@ const chains = (
         readsAt: Math.max(0, servers - reader),
       })),
     ],
-    reads,
+    ...members !== undefined && { members },
+    ...reads !== undefined && { reads },
     network,
     detector,
     faults,
@@ -84,6 +94,11 @@ const safe: Claims = (system, constants) => ({
 })
 
 const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
+
+const acknowledges: Claims = (system, { servers }) => chainAcknowledges(system, names("s", servers))
+
+/** A server that fails costs one view without it, and one to join again. */
+const views: Claims = (system, { failures }) => viewsChange(system, { changes: 2 * failures, views: "views" })
 
 const { broken, claiming, violating } = claims(chains, [safe, answers], {})
 
@@ -107,6 +122,8 @@ const inAnyOrder: Circumstances = { network: unordered() }
 const base = { servers: 3, writers: 1, readers: 1, failures: 1 }
 const pair = { ...base, servers: 2 }
 const writes = { ...base, readers: 0 }
+/** Nobody asks for anything: this is about views alone, so there may be more failures. */
+const idle = { ...pair, writers: 0, readers: 0 }
 
 /** The suite `replication/chain-replication`. */
 export const chainReplicationSuite: Suite = suite({
@@ -119,21 +136,45 @@ export const chainReplicationSuite: Suite = suite({
     "van Renesse and Schneider, Chain replication for supporting high throughput and availability (2004); Terrace and Freedman, Object storage on CRAQ (2009)",
   constants,
   configurations: [
-    holds("in-any-order", { ...base, writers: 2 }, claiming(inAnyOrder, safe, answers), 2941, 7233, 17),
+    holds("in-any-order", { ...base, writers: 2 }, claiming(inAnyOrder, safe, answers, acknowledges), 2941, 7233, 17),
     holds("reads-anywhere", { ...base, readers: 3 }, claiming({}, safe, answers), 23400, 56443, 19),
-    holds("stops", base, claiming(stops, safe, answers), 26104, 101530, 23),
+    holds("stops", base, claiming(stops, safe, answers, acknowledges), 26104, 101530, 23),
     holds("reads-anywhere-stops", { ...pair, readers: 2 }, claiming(stops, safe, answers), 130638, 567531, 23),
-    holds("restarts", { ...writes, servers: 2 }, claiming(restarts, safe, answers), 6122, 20371, 26),
+    holds("restarts", { ...writes, servers: 2 }, claiming(restarts, safe, answers, acknowledges), 6122, 20371, 26),
+    holds(
+      "joins",
+      { ...writes, servers: 2, failures: 0 },
+      claiming({ members: ["s1"] }, safe, answers, acknowledges),
+      344,
+      970,
+      15,
+    ),
+    holds("idle-and-restarts", { ...idle, failures: 2 }, claiming(restarts, safe, views), 1499, 3593, 23),
+    holds(
+      "idle-and-slow",
+      { ...idle, failures: 2 },
+      claiming(slow(unordered()), safe, acknowledges, views),
+      1867,
+      7067,
+      18,
+    ),
     holds("restarts-3", writes, claiming(restarts, safe, answers), 137671, 623865, 38),
     { ...holds("restarts-read", pair, claiming(restarts, safe, answers), 659449, 3242214, 36), long: true },
     // The tail is not in the chain any more, and does not know.
     violating("only-slow", pair, "linearizable", 8, (constants) => ({ ...slow()(constants), reads: "anywhere" })),
-    holds("only-slow-writes", { ...writes, servers: 2 }, claiming(slow(), safe, answers), 4433, 15152, 23),
+    holds(
+      "only-slow-writes",
+      { ...writes, servers: 2 },
+      claiming(slow(), safe, answers, acknowledges),
+      4433,
+      15152,
+      23,
+    ),
     { ...holds("only-slow-ordered-reads", pair, claiming(slow(), safe, answers)), long: true },
     holds(
       "only-slow-in-any-order",
       { ...writes, servers: 2 },
-      claiming(slow(unordered()), safe, answers),
+      claiming(slow(unordered()), safe, answers, acknowledges),
       21627,
       100779,
       24,

@@ -6,7 +6,9 @@
  */
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import {
+  backupsAreCopies,
   failoverProperties,
+  leadMoves,
   leadsUndisturbed,
   mayTakeOver,
   nobodyWaits,
@@ -14,6 +16,8 @@ import {
   regainsCopies,
   replicatedService,
   serviceAnswers,
+  viewsChange,
+  watchesItsOwn,
 } from "../../../spec/replication/index.ts"
 import { type Detector, type DetectorKind, type Faults, fifo, names, range, register } from "../../../src/index.ts"
 import {
@@ -73,7 +77,7 @@ const services = (
       })),
       ...range(1, constants.readers).map(() => ({ operations: [{ _tag: "Read" }], requests: 1 })),
     ],
-    promotions: constants.promotions,
+    ...constants.promotions > 0 && { promotions: constants.promotions },
     safeguards: Object.fromEntries(without.map((safeguard) => [safeguard, false])),
     faults,
     recording: askedAndReplied,
@@ -104,6 +108,18 @@ const copied: Claims = (system, constants, { faults = {} }) => ({
 })
 const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 const undisturbed: Claims = (system, constants) => ({ undisturbed: leadsUndisturbed(system, serversOf(constants)) })
+
+/** A spare and a promotion cost one view each; a server that fails one without it, and one to join again. */
+const orderly: Claims = (system, constants) => ({
+  ...backupsAreCopies(system, serversOf(constants)),
+  ...viewsChange(system, {
+    changes: constants.spares + constants.promotions + 2 * constants.failures,
+    views: "manager",
+  }),
+  watchesItsOwn: watchesItsOwn(system, serversOf(constants)),
+})
+/** Where nobody joins or comes back. */
+const moved: Claims = (system, { failures, promotions }) => ({ leadMoves: leadMoves(system, failures + promotions) })
 
 const { claiming, violating } = claims(services, [safe, copied, answers, undisturbed], {})
 
@@ -144,23 +160,58 @@ export const failoverSuite: Suite = suite({
   constants,
   configurations: [
     holds("stops", reads, claiming(stops(), safe, copied, answers), 3576, 10292, 19),
-    holds("restarts", base, claiming(restarts, safe, copied, answers), 1786, 4659, 22),
+    holds("restarts", base, claiming(restarts, safe, copied, answers, orderly), 1786, 4659, 22),
     holds("only-slow", reads, claiming(slow(), safe, copied, answers), 94770, 368047, 28),
-    holds("two-replicas-stop", { ...base, servers: 3 }, claiming(stops(), safe, copied, answers), 1994, 5952, 18),
+    holds(
+      "two-replicas-stop",
+      { ...base, servers: 3 },
+      claiming(stops(), safe, copied, answers, orderly, moved),
+      1994,
+      5952,
+      18,
+    ),
     holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers), 18684, 62489, 26),
-    holds("two-replicas-slow", { ...base, servers: 3 }, claiming(slow(), safe, copied, answers), 12392, 42524, 25),
-    holds("moved-twice", { ...moves, promotions: 2 }, claiming({}, safe, copied, answers), 1170, 3004, 26),
-    holds("moved-and-stops", { ...moves, failures: 1 }, claiming(stops(), safe, copied, answers), 2934, 7716, 25),
+    holds(
+      "two-replicas-slow",
+      { ...base, servers: 3 },
+      claiming(slow(), safe, copied, answers, orderly),
+      12392,
+      42524,
+      25,
+    ),
+    holds(
+      "moved-twice",
+      { ...moves, promotions: 2 },
+      claiming({}, safe, copied, answers, orderly, moved),
+      1170,
+      3004,
+      26,
+    ),
+    holds(
+      "moved-and-stops",
+      { ...moves, failures: 1 },
+      claiming(stops(), safe, copied, answers, orderly, moved),
+      2934,
+      7716,
+      25,
+    ),
     holds("moved-and-slow", { ...moves, failures: 1 }, claiming(slow(), safe, copied, answers), 12515, 39983, 29),
-    holds("moved-to-joining", movesToSpare, claiming({}, safe, copied, answers), 11281, 38270, 28),
+    holds("moved-to-joining", movesToSpare, claiming({}, safe, copied, answers, orderly), 11281, 38270, 28),
 
-    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied), 1281),
-    holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, claiming(slow(), safe, copied), 456),
+    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, orderly), 1281),
+    holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, claiming(slow(), safe, copied, orderly), 456),
 
     // The operator moves the lead, and the primary has answered for what it had alone: redis/redis#6062.
     violating("moved-behind-its-back", moves, "keepsAcknowledged", 6, { without: ["waitsForCopies", "handsOver"] }),
-    holds("handed-over", moves, claiming({ without: ["waitsForCopies"] }, safe, answers), 145, 302, 16),
-    holds("moved-after-copy", moves, claiming({ without: ["handsOver"] }, safe, copied, answers), 103, 196, 13),
+    holds("handed-over", moves, claiming({ without: ["waitsForCopies"] }, safe, answers, orderly, moved), 145, 302, 16),
+    holds(
+      "moved-after-copy",
+      moves,
+      claiming({ without: ["handsOver"] }, safe, copied, answers, orderly, moved),
+      103,
+      196,
+      13,
+    ),
 
     // The old primary gets the lead back with its old state: patroni/patroni#2787.
     violating("stale-primary-wins", { ...twice, writers: 0 }, "isSuccessor", 5, slow(["comparesViews"])),
@@ -168,7 +219,7 @@ export const failoverSuite: Suite = suite({
 
     // A primary that reaches nobody goes on alone, and answers: elastic/elasticsearch#14252.
     violating("isolated-primary-answers", base, "mayTakeOver", 4, slow(["waitsForManager"])),
-    holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers), 884, 2215, 19),
+    holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers, orderly), 884, 2215, 19),
 
     // The lead goes to a server that has nothing yet: rabbitmq/rabbitmq-server#2749.
     violating("moved-to-empty", { ...movesToSpare, writers: 0 }, "leadsWithState", 3, {
@@ -190,7 +241,7 @@ export const failoverSuite: Suite = suite({
     // A replica that leads the next view still confirms what the old primary copies to it.
     violating("not-fenced", base, "keepsAcknowledged", 8, slow(["fences"])),
 
-    holds("heartbeats", base, claiming(beating, safe, copied, answers, undisturbed), 1404, 3990, 25),
+    holds("heartbeats", base, claiming(beating, safe, copied, answers, undisturbed, orderly, moved), 1404, 3990, 25),
     // A heartbeat comes just too late.
     violating("heartbeats-too-rare", base, "undisturbed", 9, { clock: {}, missing: 1 }),
   ],

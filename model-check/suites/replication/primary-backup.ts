@@ -5,12 +5,14 @@
  */
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import {
+  backupsAreCopies,
   mayTakeOver,
   nobodyWaits,
   primaryBackupProperties,
   regainsCopies,
   replicatedService,
   serviceAnswers,
+  viewsChange,
 } from "../../../spec/replication/index.ts"
 import {
   andThen,
@@ -90,6 +92,12 @@ const safe: Claims = (system, constants, { faults = {} }) => ({
 
 const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 
+/** A server that fails costs one view without it, and one to join again. */
+const copies: Claims = (system, { failures, servers }) => ({
+  ...backupsAreCopies(system, names("s", servers)),
+  ...viewsChange(system, { changes: 2 * failures, views: "views" }),
+})
+
 const { broken, claiming } = claims(services, [safe, answers], {})
 
 /** Servers stop, and the view service finds out. */
@@ -161,7 +169,7 @@ export const primaryBackupSuite: Suite = suite({
     holds(
       "stops-repeated",
       twice,
-      claiming(stops(unordered({ duplication: "unbounded" })), safe, answers),
+      claiming(stops(unordered({ duplication: "unbounded" })), safe, answers, copies),
       12666,
       56184,
       22,
@@ -169,9 +177,9 @@ export const primaryBackupSuite: Suite = suite({
     holds("only-slow", base, claiming(slow(), safe, answers), 94666, 367799, 27),
     holds("only-slow-twice", { ...writes, failures: 2 }, claiming(slow(), safe, answers), 25682, 93233, 28),
     { ...holds("only-slow-unordered", base, claiming(slow(unordered()), safe, answers)), long: true },
-    holds("restarts", writes, claiming(restarts, safe, answers), 1372, 3485, 21),
+    holds("restarts", writes, claiming(restarts, safe, answers, copies), 1372, 3485, 21),
     { ...holds("restarts-read", base, claiming(restarts, safe, answers)), long: true },
-    holds("two-backups-slow", { ...writes, servers: 3 }, claiming(slow(), safe, answers), 8346, 28174, 24),
+    holds("two-backups-slow", { ...writes, servers: 3 }, claiming(slow(), safe, answers, copies), 8346, 28174, 24),
     holds("two-backups-stop", { ...base, servers: 3 }, claiming(stops(), safe, answers), 31162, 112131, 26),
     holds(
       "two-of-three-stop",
@@ -189,8 +197,8 @@ export const primaryBackupSuite: Suite = suite({
       31166,
       20,
     ),
-    holds("idle-and-slow", { ...idle, servers: 3 }, claiming(slow(), safe), 6822),
-    holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe), 385),
+    holds("idle-and-slow", { ...idle, servers: 3 }, claiming(slow(), safe, copies), 6822),
+    holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe, copies), 385),
     broken("sabotage-answers-early-stopped", base, "linearizable", 10, "s", answersEarly, stops()),
     broken("sabotage-answers-early-slow", base, "linearizable", 9, "s", answersEarly, slow()),
     broken("sabotage-reads-alone-stopped", twice, "linearizable", 11, "s", readsAlone, stops()),
