@@ -28,6 +28,7 @@ type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type
  * | `fencesThePast` | what comes from an earlier view changes nothing, and is not answered |
  * | `speaksInItsView` | all that it says bears its view |
  * | `saysWhatItHas` | it confirms no more than its log has, and says how much of it is committed |
+ * | `executesWhatIsTold` | a backup executes what its primary says is committed, as far as it has that, and no more |
  * | `abstains` | who recovers takes part in nothing; and who changes views helps nobody to recover |
  * | `goesForward` | its view never goes back, nor behind the one on its disk; and a time-out leads to the next one |
  * | `newNonce` | each recovery has a greater number than the one before |
@@ -50,6 +51,12 @@ export const viewstampedRules: Rules<Replica> = {
       const told = said._tag === "RecoveryResponse" ? said.state : "committed" in said ? said : null
       return told === null || told.committed === committed
     })
+  },
+  executesWhatIsTold: (step) => {
+    const heard = heardIn<Message>(step)
+    if (heard === undefined || !("committed" in heard) || heard._tag === "DoViewChange") return true
+    const { committed, log } = step.reaction.state
+    return committed === Math.max(step.before.committed, Math.min(heard.committed, log.length))
   },
   abstains: (step) => {
     const { _tag } = step.before.status

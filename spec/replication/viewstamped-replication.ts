@@ -100,7 +100,7 @@ export const viewsSupersede = (
  * | property | formula |
  * |---|---|
  * | `viewIsKnown` | `∀ r : view[r] = 0 ⇔ r` recovers; and where the view is on the disk, it is that of the replica |
- * | `viewsBegin` | when nothing can happen any more, no replica waits for a view to begin |
+ * | `viewsBegin` | when nothing can happen any more, no replica waits for a view to begin, or to be given the state |
  */
 export const viewsAreKnown = (
   { always, deadlockFree }: Pick<Language<ViewstampedVariables>, "always" | "deadlockFree">,
@@ -112,7 +112,7 @@ export const viewsAreKnown = (
     return (view === 0) === (_tag === "Recovering") && (_tag === "Recovering" || forced === (isOnDisk ? view : 0))
   }),
   viewsBegin: deadlockFree(({ state, status }) =>
-    replicas.every((name) => status[name] !== "up" || (state[name] as Replica).status._tag !== "ViewChange")
+    replicas.every((name) => status[name] !== "up" || (state[name] as Replica).status._tag === "Normal")
   ),
 })
 

@@ -93,6 +93,9 @@ const inOrder: Circumstances = { network: fifo() }
 /** Writing is cheap, and reading is dear. */
 const writeToOne = (members: ReadonlyArray<string>) => flexible(members, { phase1: members.length, phase2: 1 })
 
+/** The other way round. */
+const readFromOne = (members: ReadonlyArray<string>) => flexible(members, { phase1: 1, phase2: members.length })
+
 /** Clients believe that nobody else writes. */
 const asSoleWriter = (process: AnyProcess, self: string, all: ReadonlyArray<string>) =>
   abdClient({
@@ -152,6 +155,8 @@ export const abdRegisterSuite: Suite = suite({
     holds("reader-crashes", readerCrashes, claiming({}, safe, answered), 13563, 50378, 26),
     // A write needs one replica, and a read all of them.
     holds("writes-to-one", two, claiming({ quorums: writeToOne }, safe, answered), 474, 1175, 15),
+    // A read asks one replica, and a write needs all of them.
+    holds("reads-from-one", two, claiming({ quorums: readFromOne }, safe, answered), 1126, 3663, 15),
     // One answer is enough, in both phases.
     violating("sabotage-one-answer", base, "linearizable", 8, {
       quorums: (members) => quorumSystem({ members, phase1: members.map((member) => [member]), mayBeDisjoint: true }),

@@ -104,6 +104,7 @@ describe("ABD register", () => {
     expect(isLaterVersion(version, { ...version, writer: "c1" })).toBe(true)
     expect(isLaterVersion({ ...version, writer: "c1" }, version)).toBe(false)
     expect(isLaterVersion(version, version)).toBe(false)
+    expect(isLaterVersion(version, { ...version, number: 4, writer: "c1" })).toBe(false)
     expect(isLaterVersion({ ...version, number: 4, writer: "c1" }, version)).toBe(true)
   })
 

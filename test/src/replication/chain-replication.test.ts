@@ -166,6 +166,23 @@ describe("chain replication", () => {
       })
     })
 
+    it("takes the update after those that it has sent, and none of an earlier view", () => {
+      const update = {
+        _tag: "Update",
+        view: 3,
+        count: 6,
+        update: { client: "c2", sequence: 1, operation: write("v6") },
+      }
+      expect(told(state, update as Message)).toMatchObject({
+        sent: [[expect.any(String), { _tag: "Update", count: 6 }]],
+      })
+      expect(told(state, { ...update, view: 2 } as Message)).toBe("Ignored")
+    })
+
+    it("says nothing again when it hears of its view once more", () => {
+      expect(told(state, { _tag: "NewView", view } as Message, "views")).toBe("Ignored")
+    })
+
     it("takes no state of an earlier view, nor of its own", () => {
       for (const number of [2, 3]) {
         const history = { _tag: "History", view: { ...view, number }, count: 1, sessions: at(1) }

@@ -349,6 +349,33 @@ describe("a server of Raft", () => {
         .toMatchObject({ state: { role: { matchIndex: { s2: 2 } } } })
     })
 
+    it("does not go back for a late answer of a follower", () => {
+      const role = { ...leader, asked: 0, confirmed: [], nextIndex: others(4), matchIndex: { ...others(0), s2: 3 } }
+      const state = { role, log: [entry(3, 1), entry(3, 2), entry(3, 3), entry(3, 4)] }
+      const appended = { _tag: "Appended", term: 3 } as const
+      for (const index of [2, 3]) expect(reacts(state, { ...appended, success: true, index })._tag).toBe("Ignored")
+      for (const index of [2, 4]) {
+        expect(reacts(state, { ...appended, success: false, index }, "s3")._tag).toBe("Ignored")
+      }
+      expect(reacts(state, { ...appended, success: false, index: 3 }, "s3"))
+        .toMatchObject({ state: { role: { nextIndex: { s3: 3 } } } })
+    })
+
+    it("has no lease when the time is over, although its timer has not fired yet", () => {
+      const leased = raftServer({ ...definition, servers, reads: { isRead, lease: 2 } })
+      const late = (role: Server["role"], message: MessageOf<typeof server>, from: string) => {
+        const before = { ...leased.start.state, currentTerm: 3, log: [entry(3, 1)], commitIndex: 1, role }
+        return react("s1", leased, before, { _tag: "Message", message }, { now: 0, from, isDue: () => true })
+      }
+      const request = { _tag: "Request", view: 3, sequence: 2, operation: READ } as const
+      expect(late({ ...asked, reads: [], lease: "held" }, request, "c1"))
+        .toMatchObject({ state: { role: { asked: 2, lease: "asked" } } })
+      expect(
+        late({ ...asked, confirmed: ["s1", "s2"], lease: "asked" }, { _tag: "Confirmed", term: 3, asked: 1 }, "s3"),
+      )
+        .toMatchObject({ state: { role: { reads: [], lease: "over" } } })
+    })
+
     it("changes no members before it has committed something of its own term", () => {
       const role = { ...leader, asked: 0, confirmed: [] }
       const log = [entry(2, 1), entry(3, 2)]
@@ -453,6 +480,7 @@ describe("a server of Raft", () => {
       return state.log
     }
     expect(rest(entry(1, 1), entry(2, 2), entry(2, 3))).toEqual([entry(2, 3)])
+    expect(rest(entry(1, 1), entry(2, 2), entry(3, 3))).toEqual([entry(3, 3)])
     expect(rest(entry(1, 1), entry(1, 2), entry(1, 3))).toEqual([])
     expect(rest(entry(1, 1), entry(3, 2), entry(3, 3))).toEqual([])
   })

@@ -212,6 +212,22 @@ describe("five replicas of Viewstamped Replication", () => {
     expect(given()).toHaveLength(1)
   })
 
+  it.each([["r4", "r5"], ["r5", "r4"]])(
+    "begin a view with the log of the last one, given by %s and then %s",
+    (...order) => {
+      const { run } = service(5)
+      const requests = [1, 2].map((sequence) => ({ client: "c1", sequence, operation: READ }))
+      const logs = { r4: { lastNormal: 1, log: requests }, r5: { lastNormal: 2, log: requests.slice(0, 1) } }
+      for (const from of order as ReadonlyArray<keyof typeof logs>) {
+        const given = { _tag: "DoViewChange", view: 3, committed: 0, crashes: {}, ...logs[from] }
+        for (const message of [{ _tag: "StartViewChange", view: 3 }, given]) {
+          run.happens("r3", { _tag: "Message", message }, from)
+        }
+      }
+      expect(run.states.get("r3")).toMatchObject({ view: 3, status: { _tag: "Normal" }, log: logs.r5.log })
+    },
+  )
+
   it("are the primary in turn", () => {
     expect([1, 2, 5, 6].map((view) => viewstampedView(["r1", ...backups], view).members)).toEqual([
       ["r1", "r2", "r3", "r4", "r5"],

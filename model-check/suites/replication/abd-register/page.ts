@@ -85,6 +85,7 @@ export const abdRegisterPage: ProtocolPage = {
     "replica-crashes": { fails: "A server crashes, and comes back" },
     "writer-crashes": { fails: "A client crashes while it writes" },
     "reader-crashes": { fails: "A client crashes while it reads" },
+    "reads-from-one": { fails: "A read asks one server, and a write needs all of them" },
     "writes-to-one": { fails: "A write needs one server, and a read all of them" },
     "sabotage-no-write-back": {
       fails: "A client reads, and does not store what it has read",
