@@ -17,17 +17,23 @@ export interface Failing {
   readonly walks: number
 }
 
-/** Looks for a violation: makes at most so many walks of at most so many steps. */
-export const search = (model: Model<any>, most: number, steps: number, seed: number): Failing | undefined => {
-  const walk = guidedWalks(model, { slows: true })
+/** Looks for a violation: makes at most so many walks of at most so many steps, in which something is slow, unless they go in `bursts`. */
+export const search = (
+  model: Model<any>,
+  most: number,
+  steps: number,
+  seed: number,
+  bursts = false,
+): Failing | undefined => {
+  const walk = guidedWalks(model, bursts ? { bursts } : { slows: true })
   let failing: Segments = []
   // Small numbers mean nothing in particular, and short walks find less.
   const numbers = fc.noBias(fc.array(fc.nat(), { minLength: steps + 1, maxLength: steps + 1, size: "max" }))
   const { failed, numRuns } = fc.check(
     fc.property(numbers, (choices) => {
-      const { segments, violation } = walk(choices)
-      failing = segments
-      return violation === undefined
+      const walked = walk(choices)
+      if (walked.violation !== undefined) failing = walked.segments
+      return walked.violation === undefined
     }),
     { seed, numRuns: most, endOnFailure: true },
   )

@@ -31,10 +31,14 @@ const FIVE: { readonly [suiteOrConfiguration: string]: { readonly [constant: str
   "replication/redundant-workers": { workers: 5 },
   "replication/raft": { servers: 5 },
   "replication/raft-cluster": {},
+  // The entries of a second client bring a snapshot to a follower.
+  "replication/raft-cluster/sabotage-snapshot-without-answers": { clients: 2 },
   "replication/raft-reads": {},
+  "replication/viewstamped-replication": { replicas: 5 },
   "replication/heartbeat": { servers: 5 },
   "replication/primary-backup": { servers: 5, failures: 4 },
   "replication/primary-backup/sabotage-reads-alone-slow": { failures: 2, reads: 2 },
+  "replication/primary-backup/sabotage-not-fenced": { failures: 1 },
   // All five must be taken for failed, and one of them has joined again.
   "replication/primary-backup/sabotage-promoted-without-state": { failures: 8 },
   "replication/chain-replication": { servers: 5 },

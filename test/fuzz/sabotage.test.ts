@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { walks } from "../../model-check/engine/explore/walk.ts"
 import { all, replay } from "../replay.ts"
 import { search, shrink } from "./fuzz.ts"
-import { amongFive, find, sabotages, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
+import { amongFive, find, type Sabotage, sabotages, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
 
 describe("the fuzzer finds what is wrong", () => {
   it("in two of three sabotaged variants by 300 walks", () => {
@@ -20,18 +20,31 @@ describe("the fuzzer finds what is wrong", () => {
 describe("among five replicas the fuzzer finds", () => {
   // With fewer servers, these are found.
   const beyond = new Set([
-    // These two take a request, four copies and as many answers in each of two views, in one order.
-    "replication/primary-backup/sabotage-not-fenced",
-    "replication/chain-replication/sabotage-history-without-sent",
-    // A server takes a snapshot and crashes, and another request is sent again after that.
-    "replication/raft-cluster/sabotage-snapshot-without-answers",
-    // Two leaders, and a read of each.
-    "replication/raft-reads/clocks-apart-read",
+    // Two replicas leave their view and forget that, one after the other, and no third one may hear of it.
+    "replication/viewstamped-replication/two-crashes",
+    "replication/viewstamped-replication/views-forgotten",
   ])
+  /** These take whole rounds of messages, while others wait. */
+  const takesBursts = ({ name }: Sabotage): boolean =>
+    name.startsWith("replication/viewstamped-replication/") || [
+      "replication/primary-backup/sabotage-not-fenced",
+      "replication/chain-replication/sabotage-history-without-sent",
+      "replication/raft-cluster/sabotage-snapshot-without-answers",
+      "replication/raft-reads/clocks-apart-read",
+    ].includes(name)
   const variants = amongFive().filter(({ name }) => !beyond.has(name))
-  it.each(variants.filter((_, index) => all || index % 8 === 1))("$name", { timeout: 300_000 }, ({ model }) => {
+
+  const bySteps = variants.filter((variant) => !takesBursts(variant))
+  it.each(bySteps.filter((_, index) => all || index % 8 === 1))("$name", { timeout: 300_000 }, ({ model }) => {
     const found = STEPS_AMONG_FIVE.some((steps) => find(model, replay.seed, 50_000, false, steps) !== undefined)
     expect(found).toBe(true)
+  })
+
+  // The hardest take some ten thousand walks.
+  const inBursts = variants.filter(takesBursts).filter(({ name }) => all || name.endsWith("/sabotage-missed-view"))
+  it.each(inBursts)("$name, in bursts", { timeout: 1_800_000 }, ({ model }) => {
+    const { segments = [] } = search(model, 500_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
+    expect(walks(model)(...segments).violation).toBeDefined()
   })
 })
 

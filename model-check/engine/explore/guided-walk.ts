@@ -16,6 +16,7 @@ import type { Model } from "../../../src/model/model.ts"
 import { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Transitions } from "../step/transitions.ts"
+import { BurstWalker } from "./burst-walk.ts"
 import { draw } from "./draw.ts"
 import type { Observer } from "./observer.ts"
 import { type Segments, SLOW, type Walk, Walker } from "./walk.ts"
@@ -204,7 +205,8 @@ export class GuidedWalker {
  *
  * @param model - the model; it may be infinite.
  * @param options - whether something `slows` down in every second walk, as a process or a connection does: single steps are rare then, whatever their action is. That finds
- *   more where many processes do the same. Not unless given.
+ *   more where many processes do the same. Or whether, instead, walks go in `bursts`: a step and all that follows from it, while the rest waits and some
+ *   processes are cut off. That finds what takes whole rounds of messages among many. Neither unless given.
  * @returns a function that makes a walk. It takes no more steps than `choices` has numbers after the first, those of the
  *   earlier walk included, so the last numbers may be of no use; give it as many as a walk should have steps. Where the walk
  *   goes depends on the walks that were made before, so it is by its `segments` that it can be made again. The function throws a
@@ -225,8 +227,8 @@ export class GuidedWalker {
  */
 export const guidedWalks = (
   model: Model<any>,
-  { slows = false }: { readonly slows?: boolean } = {},
+  { bursts = false, slows = false }: { readonly bursts?: boolean; readonly slows?: boolean } = {},
 ): (choices: ReadonlyArray<number>) => GuidedWalk => {
-  const guided = new GuidedWalker(model, Infinity, undefined, false, slows)
+  const guided = bursts ? new BurstWalker(model) : new GuidedWalker(model, Infinity, undefined, false, slows)
   return (choices) => guided.walk(choices)
 }

@@ -78,7 +78,8 @@ const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER 
 /** No step is taken, though one may be possible. */
 const ENOUGH: Chosen = { instance: -1, kinds: CHANGE }
 
-const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
+/** A hash of a value, which is the same on every machine. */
+export const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
 
 /** The numbers of a walk: of each segment the swarm seed, and one for each step. */
 export type Segments = ReadonlyArray<ReadonlyArray<number>>
@@ -87,6 +88,20 @@ export type Segments = ReadonlyArray<ReadonlyArray<number>>
 export interface Course {
   readonly start: number
   readonly taken: ReadonlyArray<number>
+}
+
+/** A state out of which a step is to be taken. It lies at `words[base]`. */
+export interface Junction {
+  /** The instances that may be enabled. */
+  readonly open: Int32Array
+  readonly words: Int32Array
+  readonly base: number
+  /** The hash of the name and the arguments of one. Two walkers of one model agree on it. */
+  readonly hashOf: (instance: number) => number
+  /** Whether a walk may take one. */
+  readonly isEnabled: (instance: number) => boolean
+  /** Whether something goes wrong in one that is enabled. */
+  readonly isFault: (instance: number) => boolean
 }
 
 /** How a walker walks. */
@@ -185,11 +200,31 @@ export class Walker {
       if (at === 1) this.#makeRare(swarmSeed)
       const instance = this.#pick(choice, this.#stutters, open, count, words, base)
       at++
-      // Whoever would take a fault may be where nothing else is possible.
-      const isWayOut = instance >= 0 && !(this.#judgesEnds && this.#isFault(instance, words, base))
-      return { instance, kinds: isWayOut ? CHANGE : this.#kinds(open, count, words, base) }
+      return this.#chosen(instance, open, count, words, base)
     }
     return this.#from(this.#startOf(segments[0]?.[0] ?? 0))
+  }
+
+  /**
+   * Goes from the initial state that a number chooses, by steps that somebody else chooses. {@link numbers} makes the same walk of numbers.
+   *
+   * @param steer - gives the next instance; -1 if none can be taken; nothing if the walk is long enough.
+   * @throws a ModelError.
+   */
+  steered(start: number, steer: (junction: Junction) => number | undefined): Walk {
+    this.#choose = (open, count, words, base) => {
+      this.#hashInstances()
+      const instance = steer({
+        open: open.subarray(0, count),
+        words,
+        base,
+        hashOf: (instance) => this.#hashes[instance] as number,
+        isEnabled: (instance) => this.#mayTake(instance, this.#stutters, words, base),
+        isFault: (instance) => this.#isFault(instance, words, base),
+      })
+      return instance === undefined ? ENOUGH : this.#chosen(instance, open, count, words, base)
+    }
+    return this.#from(this.#startOf(start))
   }
 
   /** The milestones that steps have reached. */
@@ -320,6 +355,12 @@ export class Walker {
     this.#actionHashes.forEach((hash, action) => void (this.#rarities[action] = rarityOf(seed % SLOW, hash)))
   }
 
+  #chosen(instance: number, open: Int32Array, count: number, words: Int32Array, base: number): Chosen {
+    // Whoever would take a fault may be where nothing else is possible.
+    const isWayOut = instance >= 0 && !(this.#judgesEnds && this.#isFault(instance, words, base))
+    return { instance, kinds: isWayOut ? CHANGE : this.#kinds(open, count, words, base) }
+  }
+
   /** The kinds of the steps that can be taken, up to one by which the behaviour goes on in any case. */
   #kinds(open: Int32Array, count: number, words: Int32Array, base: number): number {
     let kinds = 0
@@ -339,10 +380,7 @@ export class Walker {
   /** The instance of highest rank, of those that are enabled and, unless stutters are taken, change something; -1 if there is none. */
   #pick(choice: number, stutters: boolean, open: Int32Array, count: number, words: Int32Array, base: number): number {
     const { instances } = this.#transitions
-    for (let number = this.#hashes.length; number < instances.length; number++) {
-      const { name, parameters } = (instances[number] as Instance).question.asked
-      this.#hashes.push(hashOf(name, parameters))
-    }
+    this.#hashInstances()
     let best = -1
     let highest = -Infinity
     for (let index = 0; index < count; index++) {
@@ -353,15 +391,24 @@ export class Walker {
       // Of ranks drawn like this, the chance to be the highest is in inverse proportion to the rarity.
       const rank = Math.log(uniform) * (this.#rarities[(instances[instance] as Instance).action] as number) *
         rarityOf(this.#slow, this.#hashes[instance] as number)
-      if (rank <= highest) continue
-      const outcome = this.#transitions.outcome(instance, words, base)
-      if (outcome === DISABLED) continue
-      if (stutters || this.#changes(outcome, words, base)) {
-        best = instance
-        highest = rank
-      }
+      if (rank <= highest || !this.#mayTake(instance, stutters, words, base)) continue
+      best = instance
+      highest = rank
     }
     return best
+  }
+
+  #hashInstances(): void {
+    const { instances } = this.#transitions
+    for (let number = this.#hashes.length; number < instances.length; number++) {
+      const { name, parameters } = (instances[number] as Instance).question.asked
+      this.#hashes.push(hashOf(name, parameters))
+    }
+  }
+
+  #mayTake(instance: number, stutters: boolean, words: Int32Array, base: number): boolean {
+    const outcome = this.#transitions.outcome(instance, words, base)
+    return outcome !== DISABLED && (stutters || this.#changes(outcome, words, base))
   }
 
   #changes(outcome: number, words: Int32Array, base: number): boolean {

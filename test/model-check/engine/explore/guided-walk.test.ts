@@ -1,9 +1,9 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { guidedWalks } from "../../../../model-check/engine/explore/guided-walk.ts"
-import { walks } from "../../../../model-check/engine/explore/walk.ts"
-import { encode, NoInitialState, variables, variant } from "../../../../src/index.ts"
+import { guidedWalks, numbersOf } from "../../../../model-check/engine/explore/guided-walk.ts"
+import { type Walk, walks } from "../../../../model-check/engine/explore/walk.ts"
+import { encode, names, NoInitialState, range, record, variables, variant } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { replay } from "../../../replay.ts"
@@ -53,6 +53,38 @@ describe("a guided walk", () => {
     expect(slow).toBeGreaterThan(10)
   })
 
+  it.each([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]])(
+    "in bursts of %s is the walk of its segments, also when these are asked for after other walks",
+    (_, models) => {
+      const seen = ({ length, reached, trace, violation }: Walk) => [length, reached, encode(trace), violation]
+      const walksAlike = fc.property(models, many, (model, choices) => {
+        const [walk, again] = [guidedWalks(model, { bursts: true }), walks(model)]
+        for (const [index, walked] of choices.map(walk).entries()) {
+          expect(walked.length).toBeLessThanOrEqual(Math.max(0, choices[index]!.length - 1))
+          expect(seen(again(...walked.segments))).toEqual(seen(walked))
+        }
+      })
+      fc.assert(walksAlike, { numRuns: 50, ...replay })
+    },
+  )
+
+  it("in bursts finds what takes a long relay while several others wait", () => {
+    const waiting = names("w", 6)
+    const { action, always, model } = variables({ baton: Schema.Int, done: record(waiting, Schema.Boolean) })
+    const relay = model({
+      name: "a relay",
+      initial: { baton: 0, done: () => false },
+      actions: {
+        pass: action({ from: range(0, 39) }, ({ baton }, { from }) => baton === from && { baton: from + 1 }),
+        finish: action({ who: waiting }, ({ done }, { who }) => !done[who] && { done: { [who]: true } }),
+      },
+      properties: { overtaken: always(({ baton, done }) => baton < 40 || waiting.some((who) => done[who])) },
+    })
+    const walk = guidedWalks(relay, { bursts: true })
+    const walked = range(1, 20).map((number) => walk(numbersOf(1, number, 50)))
+    expect(walked.find(({ violation }) => violation !== undefined)?.length).toBe(40)
+  })
+
   const digits = 6
   const { action, always, model } = variables({ digits: Schema.Array(Schema.Int), wrong: Schema.Boolean })
   /** A combination lock: one digit of four is right at a time, and a wrong one is never made good. */
@@ -79,6 +111,7 @@ describe("a guided walk", () => {
   it("finds what takes many steps, each of them one of many", () => {
     expect(opensWithin(1_000, walks(lock))).toBe(false)
     expect(opensWithin(1_000, guidedWalks(lock))).toBe(true)
+    expect(opensWithin(5_000, guidedWalks(lock, { bursts: true }))).toBe(true)
   })
 
   it("goes on when there are more places than it remembers", () => {
