@@ -55,9 +55,15 @@ const started = async (start: typeof nginxServer, weights: Weights) => {
   return {
     /** Who has served a request; `null` if nobody has. */
     ask: async (): Promise<string | null> => {
-      const response = await fetch(`http://127.0.0.1:${port}`)
-      const text = await response.text()
-      return response.ok ? text : null
+      try {
+        const response = await fetch(`http://127.0.0.1:${port}`)
+        const text = await response.text()
+        return response.ok ? text : null
+      } catch (error) {
+        // Where a backend dies with a connection that was used before, HAProxy hangs up, and gives no status.
+        if (Object(error).cause?.code === "UND_ERR_SOCKET") return null
+        throw error
+      }
     },
     kill: async (name: string): Promise<void> => {
       const backend = backends.get(name) as Backend
