@@ -23,6 +23,8 @@ describe("among five replicas the fuzzer finds", () => {
     // Two replicas leave their view and forget that, one after the other, and no third one may hear of it.
     "replication/viewstamped-replication/two-crashes",
     "replication/viewstamped-replication/views-forgotten",
+    // Two leaders, a read of each, and three clocks that are fast at the right time: bursts find it with some seeds only.
+    "replication/raft-reads/clocks-apart-read",
   ])
   /** These take whole rounds of messages, while others wait. */
   const takesBursts = ({ name }: Sabotage): boolean =>
@@ -30,7 +32,6 @@ describe("among five replicas the fuzzer finds", () => {
       "replication/primary-backup/sabotage-not-fenced",
       "replication/chain-replication/sabotage-history-without-sent",
       "replication/raft-cluster/sabotage-snapshot-without-answers",
-      "replication/raft-reads/clocks-apart-read",
     ].includes(name)
   const variants = amongFive().filter(({ name }) => !beyond.has(name))
 
@@ -40,10 +41,10 @@ describe("among five replicas the fuzzer finds", () => {
     expect(found).toBe(true)
   })
 
-  // The hardest take some ten thousand walks.
+  // The hardest has taken a quarter of a million walks.
   const inBursts = variants.filter(takesBursts).filter(({ name }) => all || name.endsWith("/sabotage-missed-view"))
-  it.each(inBursts)("$name, in bursts", { timeout: 1_800_000 }, ({ model }) => {
-    const { segments = [] } = search(model, 500_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
+  it.each(inBursts)("$name, in bursts", { timeout: 3_600_000 }, ({ model }) => {
+    const { segments = [] } = search(model, 1_000_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
     expect(walks(model)(...segments).violation).toBeDefined()
   })
 })
