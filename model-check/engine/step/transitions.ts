@@ -193,12 +193,14 @@ export class Transitions {
     }
   }
 
-  /** Whether there is room in a vector for all that an outcome writes. */
+  /** Whether there is room in a vector for all that an outcome writes. So many copies in a bag may be new: they have room once the layout has settled. */
   #hasRoom(outcome: number, words: Int32Array): boolean {
-    return (this.outcomes[outcome] as Written).every((field, at, writes) =>
-      at % 2 === 1 ||
-      after(this.layout.get(words, 0, field), writes[at + 1] as number) <= (this.layout.mask[field] as number) >>> 0
-    )
+    return (this.outcomes[outcome] as Written).every((field, at, writes) => {
+      if (at % 2 === 1) return true
+      const written = writes[at + 1] as number
+      const number = written < 0 ? this.layout.count(field, after(this.layout.get(words, 0, field), written)) : written
+      return number <= (this.layout.mask[field] as number) >>> 0
+    })
   }
 
   /** Takes these instances, one after the other, from a state. Each of them has been taken from there before. */

@@ -12,7 +12,7 @@ import { Search } from "../../../../model-check/engine/explore/search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { onlyAlone } from "../../../../model-check/engine/stores/parallel-search.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { type Model, range, variables } from "../../../../src/index.ts"
+import { bag, type Model, range, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
 import { modelDescription } from "../../../random-model.ts"
 import { symmetricDescription } from "../../../random-symmetry.ts"
@@ -151,6 +151,19 @@ it("tells the whole way to an error, whoever has found its parts", async () => {
   expect(traced.length).toBeGreaterThan(1)
   for (const { trace } of traced) {
     expect(trace.steps.map(({ state: { a, b } }: any) => a + b)).toEqual(range(0, 12))
+  }
+})
+
+it("tells the whole way to more copies in a bag than a runner has seen itself", async () => {
+  const { action, always, model } = variables({ sent: bag(["hello"]) })
+  const flood = model({
+    name: "flood",
+    initial: { sent: [] },
+    actions: { send: action(() => ({ sent: { add: ["hello"] } })) },
+    properties: { few: always((s) => s.sent.count("hello") < 9) },
+  })
+  for (const report of await together(flood, {}, runnersInMemory(2))) {
+    expect(verdicts(report as Report)).toEqual({ few: { verdict: "violated", steps: 9 } })
   }
 })
 
