@@ -243,7 +243,7 @@ export const leaseRules = (hasLeases: boolean): Rules<Server> => ({
 type Timed = State<Pick<CommonVariables<Processes>, "timers">>
 
 /** The ticks that are left of a timer, on the clock of its server; nothing if it is not set. */
-const leftOf = ({ timers }: Timed, process: string, timer: string): number | undefined =>
+const leftOf = ({ timers }: Timed, process: string, timer: "election" | "heartbeat" | "lease"): number | undefined =>
   timers.where({ _tag: "Timer", process, timer }).map(({ at }) => at ?? Infinity)[0]
 
 /**

@@ -100,7 +100,7 @@ export const viewsSupersede = (
  * | property | formula |
  * |---|---|
  * | `viewIsKnown` | `∀ r : view[r] = 0 ⇔ r` recovers; and where the view is on the disk, it is that of the replica |
- * | `viewsBegin` | when nothing can happen any more, no replica waits for a view to begin, or to be given the state |
+ * | `viewsBegin` | when nothing can happen any more, no replica waits for a view to begin, or to be given the state; unless the view has changed since it was answered, for it asks only once |
  */
 export const viewsAreKnown = (
   { always, deadlockFree }: Pick<Language<ViewstampedVariables>, "always" | "deadlockFree">,
@@ -112,7 +112,13 @@ export const viewsAreKnown = (
     return (view === 0) === (_tag === "Recovering") && (_tag === "Recovering" || forced === (isOnDisk ? view : 0))
   }),
   viewsBegin: deadlockFree(({ state, status }) =>
-    replicas.every((name) => status[name] !== "up" || (state[name] as Replica).status._tag === "Normal")
+    replicas.every((name) => {
+      const own = (state[name] as Replica).status
+      const isOld = ({ view }: { readonly view: number }) =>
+        replicas.some((other) => (state[other] as Replica).view > view)
+      const isOvertaken = own._tag === "Recovering" && Object.values(own.responses).some(isOld)
+      return status[name] !== "up" || own._tag === "Normal" || isOvertaken
+    })
   ),
 })
 

@@ -39,7 +39,7 @@
  * With `viewOnDisk`, each replica also forces the number of each new view. If nobody asks for a while, *n* − 1 messages tell the backups what is committed.
  *
  * **It does not offer** what the paper has besides: state transfer to a replica that has missed messages (here they wait until it can take them), checkpoints, other replicas, and reads that cost less than a
- * write.
+ * write. A replica that recovers asks once: where the view changes while it is being answered, it may wait for ever.
  *
  * **Not in the paper**, whose clients ask all replicas if they are not answered: a new primary tells the clients of its view, and who waits asks again there. A replica that
  * is asked for the state by the primary of its own view waits with the answer until another one leads.

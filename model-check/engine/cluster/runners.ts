@@ -26,7 +26,7 @@ export interface Runners {
    * Tells each runner something, this one too, and waits for what each of them tells this one, however long that takes.
    *
    * @param messages - one for each runner: what `structuredClone` can copy.
-   * @returns a promise of one message from each, rejected with a {@link Regrouped} or a {@link ClusterFailed}.
+   * @returns a promise of one message from each, rejected where a runner was replaced, or with a {@link ClusterFailed}.
    */
   readonly exchange: <A>(messages: ReadonlyArray<A>) => Promise<ReadonlyArray<A>>
 }

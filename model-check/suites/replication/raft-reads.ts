@@ -104,7 +104,11 @@ const safe: Claims = (system, { reads, writes }, { readers = 1 }) =>
 /** Where the first server is asked again when it leads no more: it cannot answer. */
 const unanswered: Claims = (system, constants, circumstances) => {
   const { mayAnswerAll: _, ...others } = safe(system, constants, circumstances) as Properties
-  return { ...others, mayBeAskedAgain: system.reachable(({ state }) => (state["s1"] as any).role.asked === 2) }
+  const mayBeAskedAgain = system.reachable(({ state }) => {
+    const { role } = state["s1"] as Server
+    return role._tag === "Leader" && role.asked === 2
+  })
+  return { ...others, mayBeAskedAgain }
 }
 
 /** Why it is safe, where servers are watched. */
