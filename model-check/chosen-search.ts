@@ -15,7 +15,7 @@ import { type WalkOptions, WalkSearch } from "./engine/explore/walk-search.ts"
 import type { Progress, Report } from "./engine/report.ts"
 import { openFolder } from "./engine/stores/checkpoint-folder.ts"
 import { identityOf } from "./engine/stores/identity.ts"
-import { isForThreads, onlyAlone, ParallelSearch } from "./engine/stores/parallel-search.ts"
+import { onlyAlone, ParallelSearch } from "./engine/stores/parallel-search.ts"
 import { MOST_THREADS } from "./engine/stores/shared-memory.ts"
 import { Threads } from "./engine/stores/threads.ts"
 
@@ -54,8 +54,8 @@ export interface CheckOptions
   readonly search?: "bfs" | "dfs" | "dfid" | "walk"
   /**
    * Lets several threads search a large state space together: in less time, and with the same verdicts, counts and lengths of traces. The first million states are found by
-   * one thread; of several shortest traces that lead further, another one may be found each time. One thread searches alone where `search` is not `bfs`, with
-   * `exact`, where processes are alike unless `symmetry` is false, and where something must happen in the end or a property is about the whole state graph.
+   * one thread. One thread also looks again for a counterexample that lies further, so that it is always the same one, unless there are more than 50 million states. One thread
+   * searches alone where `search` is not `bfs`, with `exact`, and where something must happen in the end or a property is about the whole state graph.
    */
   readonly threads?: ThreadOptions
   /**
@@ -204,7 +204,9 @@ export const searchOf = (
       return new DeepeningSearch(model, options)
     default: {
       const how = { ...options, search }
-      const together = threads !== undefined && threads.count > 1 && isForThreads(model, how) ? threads : ALONE
+      const together = threads !== undefined && threads.count > 1 && onlyAlone(model, how) === undefined
+        ? threads
+        : ALONE
       return together === ALONE && checkpoint === undefined
         ? new Search(model, how)
         : parallelSearch(model, how, together, checkpoint)

@@ -86,7 +86,7 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
   threads: natural("threads").pipe(
     Flag.filter((value) => value <= MOST_THREADS, (value) => `at most ${MOST_THREADS}, not ${value}`),
     Flag.withDescription(
-      "how many threads search a large state space together; one unless given, and with --search other than bfs, with --exact, and for what must happen in the end",
+      "how many threads search a large state space together; unless given, one for each core up to 8; one with --search other than bfs, with --exact, and for what must happen in the end",
     ),
     Flag.optional,
   ),

@@ -25,10 +25,11 @@ import { expressionsOf } from "./expressions.ts"
 import { filesIn, nothingIn, withFiles } from "./found-files.ts"
 import { givenOf, resumable } from "./kept-command.ts"
 import { suitesFor } from "./loaded-suites.ts"
-import { loadedFiles } from "./module-loader.ts"
+import { loadedFiles, loadedTexts } from "./module-loader.ts"
 import { console, publish, Publisher, skip, stopping } from "./publisher.ts"
 import { Refused } from "./refusal.ts"
 import { select, type Selected } from "./selection.ts"
+import { threadsFor } from "./thread-count.ts"
 import type { Position } from "./thread-model.ts"
 import { write } from "./written-file.ts"
 
@@ -292,14 +293,14 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   for (const [position, configuration] of selected.entries()) {
     if (stopping.aborted) break
     if (position < skip) continue
-    const given: Position = { targets: flags.targets, set: flags.set, all: flags.all, position }
-    const threads = Option.map(flags.threads, (count) => ({ count, module: THREAD_MODEL, given }))
+    const given: Position = { targets: flags.targets, set: flags.set, all: flags.all, position, texts: loadedTexts }
+    const count = threadsFor(flags, configuration.expected)
     const searched = () => givenOf(configuration, flags.set)
     const outcome = yield* outcomeOf(
       configuration,
       {
         ...how,
-        ...(Option.isSome(threads) && { threads: threads.value }),
+        threads: { count, module: THREAD_MODEL, given },
         ...(Option.isSome(flags.checkpoint) && {
           checkpoint: { folder: flags.checkpoint.value, given: cluster ? searched() : resumable(searched()) },
         }),

@@ -37,7 +37,7 @@ export const asCheck = (
   const none = Option.none()
   return {
     ...flags,
-    ...{ targets: [target], all: false, search: "bfs", exact: false, threads: none, verbose: false },
+    ...{ targets: [target], all: false, search: "bfs", exact: false, threads: Option.some(1), verbose: false },
     ...{ walks: none, depth: none, replay: none, dot: none, mermaid: none, typecheck: false, watch: false },
   }
 }

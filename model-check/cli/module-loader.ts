@@ -70,6 +70,8 @@ const syntaxError = (path: string, error: unknown): unknown => {
   return new SyntaxError(`${place}: ${error.message}`)
 }
 
+const hashOf = (text: string): string => Buffer.from(sha256(Buffer.from(text))).toString("hex")
+
 /**
  * A text without its types, as it was kept when it was last asked for: to start the compiler takes longer than anything else that a
  * small model needs. Node keeps what V8 has compiled in the same folder.
@@ -77,7 +79,7 @@ const syntaxError = (path: string, error: unknown): unknown => {
 const stripped = (text: string): string => {
   const folder = getCompileCacheDir()
   if (folder === undefined) return stripTypeScriptTypes(text)
-  const file = join(folder, `${Buffer.from(sha256(Buffer.from(text))).toString("hex")}.js`)
+  const file = join(folder, `${hashOf(text)}.js`)
   try {
     return readFileSync(file, "utf8")
   } catch {
@@ -148,10 +150,15 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
 /** The files of a user's own that have been loaded, or were to be: what depends on them. */
 export const loadedFiles = new Set<string>()
 
+/** A digest of the text that each of them had when it was loaded. */
+export const loadedTexts = new Map<string, string>()
+
 const load: LoadHookSync = (url, context, next) => {
   if (!OF_A_USER.test(url)) return next(url, context)
   const path = fileURLToPath(url)
   loadedFiles.add(path)
+  const text = readFileSync(path, "utf8")
+  loadedTexts.set(path, hashOf(text))
   const extension = extname(path)
   // Up to Node 24.4 it is a set, whatever the documentation says.
   const isRequired = new Set(context.conditions).has("require")
@@ -159,7 +166,6 @@ const load: LoadHookSync = (url, context, next) => {
     if (isRequired || "type" in context.importAttributes) return next(url, context)
     return { format: "module", source: asModule(path), shortCircuit: true }
   }
-  const text = readFileSync(path, "utf8")
   const isTypeScript = extension.includes("ts")
   const source = isTypeScript ? compiled(path, text) : text
   if (isModule(source)) {

@@ -8,7 +8,6 @@
  */
 import { isModelError } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { Found } from "../check/checks.ts"
 import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
@@ -19,8 +18,8 @@ import type { Part } from "../stores/checkpoint.ts"
 import { difference, identityOf, type Searched, type Wording } from "../stores/identity.ts"
 import { Keeper } from "../stores/keeper.ts"
 import { retrace, wayTo } from "../stores/named-way.ts"
-import { knownIn, portable, revived } from "../stores/portable.ts"
-import { enter, enterFound, type FarFound, interim, type Tally, tallyOf } from "../stores/tally.ts"
+import { portable, revived } from "../stores/portable.ts"
+import { enter, enterFound, interim, type Tally, tallyOf, withArguments } from "../stores/tally.ts"
 import { checkpointsIn, inCommon } from "./common-checkpoint.ts"
 import { type ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, Regrouped, type Runners } from "./runners.ts"
@@ -186,19 +185,15 @@ export class ClusterSearch {
     if (ending !== undefined) search.stop(ending)
     session.locally(() => search.run(Infinity))
     exploration.memory.lift()
-    const known = knownIn(exploration.transitions.layout.slots)
-    const withArguments = (convert: typeof portable) => (found: FarFound): FarFound => ({
-      ...found,
-      parameters: convert(found.parameters, known) as Found["parameters"],
-    })
-    const tally = session.locally(() => {
-      const own = tallyOf(exploration, traces, search.progress())
-      return { ...own, found: own.found.map(withArguments(portable)) }
-    })
+    const tally = session.locally(() =>
+      withArguments(exploration, tallyOf(exploration, traces, search.progress()), portable)
+    )
     const { failure } = session
     const reason = failure && (failure.error instanceof Error ? failure.error.message : String(failure.error))
     const all = await exchange(names.map(() => ({ tally, reason })))
-    const found = all.flatMap(({ tally }) => tally?.found.map(withArguments(revived)) ?? [])
+    const found = all.flatMap(({ tally }) =>
+      tally === undefined ? [] : withArguments(exploration, tally, revived).found
+    )
     const [state = -1, instance = -1] = isModelError(failure?.error) ? failure?.subject ?? [] : []
     const ways = await session.whole([
       ...found.map(({ way }) => way),

@@ -56,7 +56,7 @@ export class SymmetricNames {
   readonly kin: ReadonlyArray<ReadonlyArray<number>>
   readonly #word: RegExp
   /** Per key: whether the lists of names under it stand for sets. Nothing is decided as long as it makes no difference. */
-  readonly areSets = new Map<string, boolean>()
+  areSets = new Map<string, boolean>()
 
   constructor(lists: ReadonlyArray<ReadonlyArray<string>>, trials: Trials = { most: 50_000, areAll: true }) {
     this.lists = lists

@@ -6,7 +6,10 @@
 import { type MessagePort, workerData } from "node:worker_threads"
 import { isModel, type Model } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
+import { difference, identityOf } from "./identity.ts"
 import { Member } from "./member.ts"
+import { portable } from "./portable.ts"
+import { type Tally, withArguments } from "./tally.ts"
 import type { Answer, ModelSource, Request } from "./threads.ts"
 
 const port = workerData as MessagePort
@@ -22,6 +25,8 @@ const loaded = async ({ given, model, module }: ModelSource): Promise<Model<any>
   throw new Error(`${module} exports neither the model ${model} nor a function load that makes it`)
 }
 
+const sent = (member: Member): Tally => withArguments(member.search.exploration, member.tally(), portable)
+
 /** Milliseconds between two looks at whether the search is broken off. */
 const SLICE = 50
 
@@ -33,10 +38,13 @@ port.on("message", async (request: Request) => {
     if (member !== undefined) answer({ way: member.way(request.state) })
     return
   }
-  const { options, search, shared, source, thread } = request
+  const { identity, options, search, shared, source, thread } = request
   member = undefined
   try {
-    member = new Member(await loaded(source), options, shared, thread)
+    const model = await loaded(source)
+    const other = difference(identity, identityOf(model, options))
+    if (other !== undefined) throw new Error(`when the model is loaded again, ${other}`)
+    member = new Member(model, options, shared, thread)
   } catch (error) {
     return answer({ search, reason: error instanceof Error ? error.message : String(error) })
   }
@@ -46,11 +54,11 @@ port.on("message", async (request: Request) => {
     // entered into the set is counted.
     while (!member.search.run(SLICE) && !["disk", "memory", "stopped"].includes(member.barrier.ending));
     if (member.search.stopped === "memory") member.barrier.end("memory")
-    answer({ search, tally: member.tally() })
+    answer({ search, tally: sent(member) })
   } catch (error) {
     if (error instanceof CheckpointFailed) {
       member.barrier.end("disk")
-      return answer({ search, tally: member.tally(), reason: error.reason })
+      return answer({ search, tally: sent(member), reason: error.reason })
     }
     // One thread alone comes to the same, and says what it is.
     member.barrier.end("error")

@@ -135,7 +135,8 @@ export class LevelBarrier {
     Atomics.add(words, Word.level, 1)
     for (let at = Word.threads; at < words.length; at++) {
       const stands = Atomics.load(words, at)
-      if (stands === WAITS && distinct < this.#alone) continue
+      // Who waits when all is over may have left already.
+      if (stands === WAITS && (distinct < this.#alone || this.ending !== "")) continue
       if (stands === WAITS) {
         Atomics.add(words, Word.members, 1)
         Atomics.or(words, Word.helpers, 1 << (at - Word.threads))

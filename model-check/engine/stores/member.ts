@@ -16,6 +16,7 @@ import { Keeper, type KeptSearch } from "./keeper.ts"
 import { LevelBarrier } from "./level-barrier.ts"
 import { type NamedWay, wayTo } from "./named-way.ts"
 import type { Parcel } from "./parcel.ts"
+import { SharedDecisions } from "./shared-decisions.ts"
 import { SharedFrontier } from "./shared-frontier.ts"
 import { clock, type SharedMemory, tell, told, Word } from "./shared-memory.ts"
 import { SharedSet } from "./shared-set.ts"
@@ -43,6 +44,8 @@ export class Member {
   #frontier: SharedFrontier | undefined
   /** The seconds that it took until the checkpoint from which it goes on. */
   before = 0
+  /** How many properties were decided before anybody came to help. */
+  decidedAlone = 0
 
   /**
    * @param thread - its number: that of the one which begins is 0.
@@ -99,7 +102,10 @@ export class Member {
     })
     // By these, fingerprints are what they were.
     const { names } = this.search.exploration
-    for (const [key, areSets] of parts?.[0]?.standing.areSets ?? []) names?.areSets.set(key, areSets)
+    if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
+    for (const [key, areSets] of parts?.flatMap(({ standing }) => [...standing.areSets]) ?? []) {
+      names?.areSets.set(key, areSets)
+    }
   }
 
   /** Where this thread stands. The one that begins has the table; who comes late has looked at the initial states for the second time. */
@@ -117,6 +123,7 @@ export class Member {
     if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
     this.#hasBegun = true
     if (this.#keeper !== undefined) this.#keep(this.#keeper)
+    if (this.#shared.words[Word.helpers] === 0) this.decidedAlone = this.search.found.size
     const progress = this.progress()
     tell(this.#shared, this.#thread, progress)
     memory.limit = this.#shared.memory - told(this.#shared, "memoryBytes") + memory.held
@@ -177,11 +184,12 @@ const v8 = () => globalThis.process.getBuiltinModule("node:v8")
 /** The bytes before a parcel: its length. */
 const LENGTH = 8
 
-/** Leaves a parcel for a thread; nothing, and false, where it is too large. */
-const leave = ({ parcels }: SharedMemory, thread: number, parcel: Parcel): boolean => {
+/** Leaves a parcel for a thread; nothing, and false, where there is none or it is too large. */
+const leave = ({ parcels }: SharedMemory, thread: number, parcel: Parcel | undefined): boolean => {
   const place = parcels[thread] as Uint8Array<SharedArrayBuffer>
   const length = new Float64Array(place.buffer, 0, 1)
   length[0] = 0
+  if (parcel === undefined) return false
   const written = v8().serialize(parcel)
   if (written.length > place.length - LENGTH) return false
   place.set(written, LENGTH)

@@ -2,7 +2,7 @@
  * A search by several threads. One begins, and where there are many states, others join it at the end of a level.
  *
  * Each thread keeps the states that it has found, with numbers of its own; they share the visited set alone. A level is a barrier, so counts, depths,
- * verdicts and the lengths of traces are the same for any number of threads.
+ * verdicts and the lengths of traces are the same for any number of threads. Which of several shortest counterexamples they find is chance, so in the end one thread looks for it again.
  *
  * @module
  */
@@ -11,23 +11,17 @@ import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Search } from "../explore/search.ts"
-import { symmetricNamesOf } from "../reduce/symmetry.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { type Kept, release } from "./checkpoint-folder.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
+import { FirstCounterexamples } from "./first-counterexamples.ts"
+import { identityOf } from "./identity.ts"
 import { Member } from "./member.ts"
 import type { NamedWay } from "./named-way.ts"
+import { revived } from "./portable.ts"
 import { type Figure, share, type SharedMemory, type Sizes, told } from "./shared-memory.ts"
-import { enter, enterFound, interim, type Tally } from "./tally.ts"
+import { enter, enterFound, interim, type Tally, withArguments } from "./tally.ts"
 import type { ModelSource, Threads } from "./threads.ts"
-
-/**
- * Whether several threads can search a model: nothing may be claimed of its whole state graph, which none of them knows; nor may states count as one up to names, for
- * each thread finds out by itself which lists of names stand for sets.
- */
-export const isForThreads = (model: Model<any>, options: SearchOptions): boolean =>
-  onlyAlone(model, options) === undefined &&
-  symmetricNamesOf(model, { symmetry: options.symmetry, isByState: false }).names === undefined
 
 /** What keeps a search from being done by several threads, or by one process after the other: each knows a part of the states. Nothing if it can be. */
 export const onlyAlone = (
@@ -54,7 +48,16 @@ export interface Help {
 }
 
 /** The numbers of places are integers of 32 bits, and each has two lanes. */
-const SIZES: Sizes = { alone: 1_000_000, page: 1_024, gift: 64, log2: 16, most: 29, parcel: 2 ** 24, rest: 10 }
+const SIZES: Sizes = {
+  alone: 1_000_000,
+  again: 50_000_000,
+  page: 1_024,
+  gift: 64,
+  log2: 16,
+  most: 29,
+  parcel: 2 ** 24,
+  rest: 10,
+}
 
 /** One search of a model, by several threads. */
 export class ParallelSearch {
@@ -69,6 +72,8 @@ export class ParallelSearch {
   readonly #tallies = new Map<number, Tally | undefined>()
   /** Does everything again where a thread comes upon an error: alone, it comes upon the same one each time. */
   #alone: Search | undefined
+  /** The counterexamples that one thread finds, where several have found others. */
+  #first: FirstCounterexamples | undefined
   /** Why the search can no longer be kept. What it has found is entered first. */
   #failed: CheckpointFailed | undefined
   /** Why nobody has helped, if that should not be. */
@@ -90,7 +95,9 @@ export class ParallelSearch {
   run(milliseconds: number): boolean {
     const began = performance.now()
     try {
-      return this.#isOver ||= this.#alone?.run(milliseconds) ?? this.#run(milliseconds)
+      if (this.#first !== undefined) return this.#first.run(milliseconds)
+      this.#isOver ||= this.#alone?.run(milliseconds) ?? this.#run(milliseconds)
+      return this.#isOver && this.#first === undefined
     } finally {
       this.#seconds += (performance.now() - began) / 1000
     }
@@ -123,7 +130,7 @@ export class ParallelSearch {
       if (this.#tallies.has(thread) || threads.isLost(thread)) continue
       const result = threads.result(thread)
       if (result === undefined) return this.#wait()
-      this.#tallies.set(thread, result.tally)
+      this.#tallies.set(thread, result.tally && withArguments(search.exploration, result.tally, revived))
       if (result.reason !== undefined) {
         this.#failed ??= new CheckpointFailed(this.#shared.place?.folder ?? "", result.reason)
       }
@@ -139,7 +146,7 @@ export class ParallelSearch {
     this.#isAsked = true
     const { source, threads } = this.#help
     const { maxSeconds: _, maxStates: __, onCall: ___, ...options } = this.#options
-    threads.help(source, options, this.#shared)
+    threads.help({ source, identity: identityOf(this.#model, options), options, shared: this.#shared })
   }
 
   /** The threads that have joined this one. */
@@ -155,20 +162,40 @@ export class ParallelSearch {
   /** All threads have ended: what the others have found out is entered as if this one had. */
   #conclude(): boolean {
     const { barrier, search } = this.#member
-    if (barrier.ending === "error") {
-      const { maxSeconds = Infinity } = this.#options
-      this.#alone = new Search(this.#model, { ...this.#options, maxSeconds: Math.max(0, maxSeconds - this.#seconds) })
+    const { stopped } = this
+    const isWhole = stopped === undefined || stopped === "violation" || stopped === "max-depth"
+    // Without what one of them has found, the others would say that all is well.
+    if (barrier.ending === "error" || (isWhole && this.#others.length < this.#helpers.length)) {
+      this.#alone = new Search(this.#model, this.#left)
       return false
     }
     if (this.#isAsked && this.#helpers.length === 0) this.#refusal = this.#help.threads.result(1)?.reason
-    const { stopped } = this
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search
+    const decidedAlone = [...search.found.keys()].slice(0, this.#member.decidedAlone)
     exploration.memory.lift()
     const found = [this.#member.tally(), ...this.#others].flatMap(({ found }) => found)
     enterFound(exploration, this.#member.traces, found.map((far) => ({ ...far, way: this.#whole(far.way) })))
     for (const tally of this.#others) enter(exploration, tally)
+    const byChance = [...search.found.keys()].filter((name) =>
+      this.#helpers.length > 0 && this.#model.properties[name]?.sought === "counterexample" &&
+      !decidedAlone.includes(name)
+    )
+    if (byChance.length > 0) {
+      const isWorthIt = isWhole && exploration.distinct <= this.#shared.sizes.again
+      this.#first = new FirstCounterexamples(byChance, isWorthIt ? new Search(this.#model, this.#left) : undefined)
+    }
     return true
+  }
+
+  /** The options of a search that begins now, with the time and the memory that are left. */
+  get #left(): SearchOptions {
+    const { maxSeconds = Infinity, memory = Infinity } = this.#options
+    return {
+      ...this.#options,
+      maxSeconds: Math.max(0, maxSeconds - this.#seconds),
+      memory: Math.max(1, memory - told(this.#shared, "memoryBytes")),
+    }
   }
 
   get #others(): ReadonlyArray<Tally> {
@@ -185,7 +212,7 @@ export class ParallelSearch {
 
   /** As {@link Search.stop}. */
   stop(why: Stopped): void {
-    ;(this.#alone ?? this.#member.search).stop(why)
+    ;(this.#first ?? this.#alone ?? this.#member.search).stop(why)
   }
 
   /** Ends all other threads. */
@@ -231,7 +258,7 @@ export class ParallelSearch {
     if (this.#alone !== undefined) return { ...this.#alone.report(), seconds: this.#seconds }
     const { search, traces } = this.#member
     if (!this.#isOver) return { ...interim(search, traces), ...this.progress() }
-    const report = search.report()
+    const report = this.#first?.enteredIn(search.report()) ?? search.report()
     const { stopped } = this
     const remarks = this.#refusal === undefined ? [] : [`one thread has searched alone: ${this.#refusal}`]
     return {
@@ -250,6 +277,6 @@ export class ParallelSearch {
 
   /** What goes wrong on the way to what has decided a property. */
   faults(property: string): Faults {
-    return (this.#alone ?? this.#member.search).faults(property)
+    return this.#first?.faults(property) ?? (this.#alone ?? this.#member.search).faults(property)
   }
 }

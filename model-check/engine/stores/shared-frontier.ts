@@ -4,11 +4,13 @@
  *
  * @module
  */
+import type { Page } from "../explore/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import type { FarTraces } from "./far-traces.ts"
 import type { LevelBarrier } from "./level-barrier.ts"
 import { LevelFrontier, type See } from "./level-frontier.ts"
 import { pack, type Parcel } from "./parcel.ts"
+import { NotPortable } from "./portable.ts"
 import type { Sizes } from "./shared-memory.ts"
 
 /** What a frontier asks of the thread that it belongs to. */
@@ -20,8 +22,8 @@ export interface Host {
   readonly look: () => void
   /** Whether this thread has found a counterexample that ends the search. */
   readonly isViolated: () => boolean
-  /** Leaves a parcel for another thread; false if it is too large. */
-  readonly leave: (thread: number, parcel: Parcel) => boolean
+  /** Leaves a parcel for another thread; false if there is none, or it is too large. */
+  readonly leave: (thread: number, parcel: Parcel | undefined) => boolean
   /** Takes the parcel that was left here, if there is one. */
   readonly receive: () => Parcel | undefined
   readonly see: See
@@ -31,6 +33,7 @@ export interface Host {
 export class SharedFrontier extends LevelFrontier {
   readonly #host: Host
   readonly #gift: number
+  #canSend = true
 
   /** @param sizes - how many states are on a page, and how many pages are given away at least. */
   constructor(layout: Layout, host: Host, { gift, page }: Pick<Sizes, "gift" | "page">) {
@@ -63,17 +66,26 @@ export class SharedFrontier extends LevelFrontier {
 
   /** Gives half of the pages that wait to each thread that has none. */
   #share(): void {
-    const { barrier, leave, thread } = this.#host
-    // Instances of classes cannot be sent.
-    if (this.layout.holdsInstances) return
-    for (;;) {
+    const { barrier, leave } = this.#host
+    while (this.#canSend) {
       const { half } = this.now
       if (half.length < this.#gift) return
       const other = barrier.claim()
       if (other < 0) return
-      const sent = [half, half.slice(-1)].find((pages) => leave(other, pack(this.layout, pages, thread))) ?? []
+      const sent = [half, half.slice(-1)].find((pages) => leave(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
       barrier.feed(other)
+    }
+  }
+
+  /** Nothing where states hold instances of classes that no Schema describes. */
+  #packed(pages: ReadonlyArray<Page>): Parcel | undefined {
+    try {
+      return pack(this.layout, pages, this.#host.thread)
+    } catch (error) {
+      if (!(error instanceof NotPortable)) throw error
+      this.#canSend = false
+      return undefined
     }
   }
 

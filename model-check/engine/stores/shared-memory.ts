@@ -44,6 +44,9 @@ const FIGURES = 5
 /** There are at most so many threads: each has a bit in a word. */
 export const MOST_THREADS = 32
 
+/** Under so many keys there may be lists of symmetric names. */
+const DECISIONS = 2 ** 12
+
 /** What finds no place at the end of the table lies behind it. */
 export const BEHIND = 2 ** 12
 
@@ -51,6 +54,8 @@ export const BEHIND = 2 ** 12
 export interface SharedMemory {
   readonly words: Int32Array<SharedArrayBuffer>
   readonly figures: Float64Array<SharedArrayBuffer>
+  /** What is decided about symmetric names. */
+  readonly decisions: Int32Array<SharedArrayBuffer>
   /** Per thread: the states that it is given. */
   readonly parcels: ReadonlyArray<Uint8Array<SharedArrayBuffer>>
   /** For the table of fingerprints: room for the largest one that there may be. (An array of so many bytes arrives as a shorter one.) */
@@ -79,10 +84,11 @@ const reserve = (log2: number): SharedArrayBuffer => {
 /** When threads share, and how much. Tests make all of this so small that models with few states are shared too. */
 export interface Sizes {
   /**
-   * The states that one thread finds before others join it. So a short search is as fast as ever, and of several shortest traces it is always the same one
-   * that is found. Where this is 0, the search begins when all have come.
+   * The states that one thread finds before others join it, so that a short search is as fast as ever. Where this is 0, the search begins when all have come.
    */
   readonly alone: number
+  /** Where there are no more states than this, one thread looks again for a counterexample that several have found. */
+  readonly again: number
   /** The states on a page of a frontier: a thread gives whole pages away. */
   readonly page: number
   /** The fewest pages that it gives away: to expand a few takes less time than to send them. */
@@ -116,6 +122,7 @@ export const share = (
   return {
     words,
     figures: new Float64Array(new SharedArrayBuffer(8 * FIGURES * threads)),
+    decisions: new Int32Array(new SharedArrayBuffer(4 * DECISIONS)),
     parcels: Array.from({ length: threads }, () => new Uint8Array(new SharedArrayBuffer(parcel))),
     table: reserve(Math.max(log2, Math.min(most, Math.floor(Math.log2(memory / 8))))),
     sizes,

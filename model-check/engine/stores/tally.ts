@@ -9,6 +9,7 @@ import type { Search } from "../explore/search.ts"
 import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import type { FarTraces } from "./far-traces.ts"
 import { type NamedWay, nameOf, retrace, wayTo } from "./named-way.ts"
+import { knownIn, type portable } from "./portable.ts"
 
 /** What a search has counted, and what it has put to the test. */
 export interface Counts
@@ -55,6 +56,17 @@ export const tallyOf = (exploration: Exploration, traces: FarTraces, progress: P
     ...(instance >= 0 && { step: nameOf(exploration, instance) }),
   })),
 })
+
+/**
+ * A tally with other arguments of properties: `portable` ones before it is sent, and `revived` ones where it arrives.
+ *
+ * @throws NotPortable
+ */
+export const withArguments = ({ transitions }: Exploration, tally: Tally, convert: typeof portable): Tally => {
+  const known = knownIn(transitions.layout.slots)
+  const converted = (one: FarFound) => ({ ...one, parameters: convert(one.parameters, known) as Found["parameters"] })
+  return { ...tally, found: tally.found.map(converted) }
+}
 
 /** Enters what decides each property, by a shortest way. All ways begin at an initial state. */
 export const enterFound = (exploration: Exploration, traces: FarTraces, found: ReadonlyArray<FarFound>): void => {

@@ -5,6 +5,7 @@
  */
 import type { MessagePort, Worker } from "node:worker_threads"
 import type { SearchOptions } from "../explore/search-options.ts"
+import type { Searched } from "./identity.ts"
 import type { NamedWay } from "./named-way.ts"
 import type { SharedMemory } from "./shared-memory.ts"
 import type { Tally } from "./tally.ts"
@@ -18,15 +19,18 @@ export interface ModelSource {
   readonly given?: unknown
 }
 
+/** A search that is to be helped. */
+export interface Task {
+  readonly source: ModelSource
+  /** By which a thread sees that it has loaded another model. */
+  readonly identity: Searched
+  readonly options: SearchOptions
+  readonly shared: SharedMemory
+}
+
 /** What a thread is asked to do: to search, or to say how a state was reached. */
 export type Request =
-  | {
-    readonly search: number
-    readonly thread: number
-    readonly source: ModelSource
-    readonly options: SearchOptions
-    readonly shared: SharedMemory
-  }
+  | Task & { readonly search: number; readonly thread: number }
   | { readonly state: number }
 
 /** What a thread says of a search: what it has found out, or why it could not help, if that should not be. */
@@ -71,11 +75,11 @@ export class Threads {
   }
 
   /** Asks all of them to help a search. */
-  help(source: ModelSource, options: SearchOptions, shared: SharedMemory): void {
+  help(task: Task): void {
     this.#search++
     for (const thread of this.numbers) {
       if (this.#threads[thread - 1]?.isLost !== false) this.#threads[thread - 1] = start()
-      this.#send(thread, { search: this.#search, thread, source, options, shared })
+      this.#send(thread, { ...task, search: this.#search, thread })
     }
   }
 
@@ -125,7 +129,14 @@ const start = (): Thread => {
   const file = import.meta.url.endsWith(".ts") ? "./helper.ts" : "./helper.js"
   // What a model writes while it is loaded was written here already.
   const output = { stdout: true, stderr: true }
-  const worker = new Worker(new URL(file, import.meta.url), { workerData: port2, transferList: [port2], ...output })
+  // A model may depend on them.
+  const argv = globalThis.process.argv.slice(2)
+  const worker = new Worker(new URL(file, import.meta.url), {
+    argv,
+    workerData: port2,
+    transferList: [port2],
+    ...output,
+  })
   const thread: Thread = { worker, port: port1, isLost: false }
   worker.on("error", () => thread.isLost = true).on("exit", () => thread.isLost = true)
   worker.unref()

@@ -14,12 +14,8 @@ import { onlyAlone } from "../../../../model-check/engine/stores/parallel-search
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { bag, type Model, range, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
-import { modelDescription } from "../../../random-model.ts"
-import { symmetricDescription } from "../../../random-symmetry.ts"
-import { systemDescription } from "../../../random-system.ts"
-import { valueModelDescription } from "../../../random-value-model.ts"
-import { models, replay } from "../../../replay.ts"
-import { graphDescription, type Kind, listsInstances, load, options } from "../stores/random-source.ts"
+import { replay } from "../../../replay.ts"
+import { everyKind, listsInstances, load, options } from "../stores/random-source.ts"
 import { ended, outcome, said, verdicts } from "../stores/said.ts"
 import { type Kill, runnersInMemory, searched } from "./runners-in-memory.ts"
 
@@ -43,41 +39,38 @@ const MOST = 200
 
 const kills = fc.array(fc.tuple(fc.nat(3), fc.oneof(fc.nat(20), fc.nat(150)), fc.boolean()), { maxLength: 3 })
 
-it.each<{ readonly kind: Kind; readonly described: fc.Arbitrary<unknown>; readonly runs: number }>([
-  { kind: "graphs", described: graphDescription, runs: models(140) },
-  { kind: "models", described: modelDescription, runs: models(20) },
-  { kind: "models with a constraint", described: fc.tuple(modelDescription, fc.nat()), runs: models(5) },
-  { kind: "models of rich values", described: valueModelDescription, runs: models(5) },
-  { kind: "systems", described: systemDescription, runs: models(5) },
-  { kind: "symmetric models", described: symmetricDescription, runs: models(25) },
-])("says the same of $runs random $kind, however many runners there are and die", async ({ described, kind, runs }) => {
-  const count = fc.constantFrom(2, 3, 3, 4, 1)
-  await fc.assert(
-    fc.asyncProperty(described, options, count, kills, fc.nat(3), async (described, options, count, kills, kept) => {
-      const model: Model<any> = load({ kind, described })
-      fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
-      const alone = new Search(model, { ...options, maxStates: MOST })
-      const one = outcome(alone)
-      fc.pre(alone.stopped !== "max-states")
-      forget()
-      const reports = await together(model, options, runnersInMemory(count, kills), kept > 0)
-      // Of several errors in one level, any may come first.
-      const told = reports.map((report) =>
-        !(report instanceof Error) ? said(report) : typeof one === "string" ? one : report
-      )
-      expect(told).toEqual(reports.map(() => one))
-      if (typeof one === "string") return
-      const report = reports.at(-1) as Report
-      const wrong = report.properties.flatMap(({ name, parameters, trace }) =>
-        (trace && naiveReplay(model, trace, name, parameters)) ?? []
-      )
-      expect(wrong).toEqual([])
-      if (report.stopped !== undefined || report.symmetric !== undefined) return
-      expect(naiveTwin(model)).toMatchObject({ distinct: report.distinct, properties: verdicts(report) })
-    }),
-    { numRuns: runs, ...replay },
-  )
-}, 7_200_000)
+it.each(everyKind({ graphs: 140, models: 20, "symmetric models": 25 }))(
+  "says the same of $runs random $kind, however many runners there are and die",
+  async ({ described, kind, runs }) => {
+    const count = fc.constantFrom(2, 3, 3, 4, 1)
+    await fc.assert(
+      fc.asyncProperty(described, options, count, kills, fc.nat(3), async (described, options, count, kills, kept) => {
+        const model: Model<any> = load({ kind, described })
+        fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
+        const alone = new Search(model, { ...options, maxStates: MOST })
+        const one = outcome(alone)
+        fc.pre(alone.stopped !== "max-states")
+        forget()
+        const reports = await together(model, options, runnersInMemory(count, kills), kept > 0)
+        // Of several errors in one level, any may come first.
+        const told = reports.map((report) =>
+          !(report instanceof Error) ? said(report) : typeof one === "string" ? one : report
+        )
+        expect(told).toEqual(reports.map(() => one))
+        if (typeof one === "string") return
+        const report = reports.at(-1) as Report
+        const wrong = report.properties.flatMap(({ name, parameters, trace }) =>
+          (trace && naiveReplay(model, trace, name, parameters)) ?? []
+        )
+        expect(wrong).toEqual([])
+        if (report.stopped !== undefined || report.symmetric !== undefined) return
+        expect(naiveTwin(model)).toMatchObject({ distinct: report.distinct, properties: verdicts(report) })
+      }),
+      { numRuns: runs, ...replay },
+    )
+  },
+  7_200_000,
+)
 
 const model = TwoPhase({ rms: 3 })
 const whole = said(ended(new Search(model)))

@@ -25,12 +25,8 @@ import {
   variables,
 } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
-import { modelDescription } from "../../../random-model.ts"
-import { symmetricDescription } from "../../../random-symmetry.ts"
-import { systemDescription } from "../../../random-system.ts"
-import { valueModelDescription } from "../../../random-value-model.ts"
-import { models, replay } from "../../../replay.ts"
-import { graphDescription, type Kind, listsInstances, load, options } from "./random-source.ts"
+import { replay } from "../../../replay.ts"
+import { everyKind, listsInstances, load, options } from "./random-source.ts"
 import { ended, outcome, said, verdicts } from "./said.ts"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-checkpoint-"))
@@ -40,7 +36,7 @@ afterAll(() => fs.rmSync(root, { recursive: true }))
 const MOST = 200
 
 /** A checkpoint at the end of each level, and pages of one state. */
-const sizes = { alone: 0, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0 }
+const sizes = { alone: 0, again: Infinity, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0 }
 
 const alone = new Threads(0)
 
@@ -120,27 +116,24 @@ const whole = (model: Model<any>, options: SearchOptions): unknown => {
   return search.stopped === "max-states" || typeof one === "string" ? undefined : one
 }
 
-it.each<{ readonly kind: Kind; readonly described: fc.Arbitrary<unknown>; readonly runs: number }>([
-  { kind: "graphs", described: graphDescription, runs: models(60) },
-  { kind: "models", described: modelDescription, runs: models(15) },
-  { kind: "models with a constraint", described: fc.tuple(modelDescription, fc.nat()), runs: models(5) },
-  { kind: "models of rich values", described: valueModelDescription, runs: models(10) },
-  { kind: "systems", described: systemDescription, runs: models(5) },
-  { kind: "symmetric models", described: symmetricDescription, runs: models(30) },
-])("says the same of $runs random $kind, however often it is killed", ({ described, kind, runs }) => {
-  fc.assert(
-    fc.property(described, options, kills, (described, options, kills) => {
-      const model: Model<any> = load({ kind, described })
-      fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
-      const one = whole(model, options)
-      fc.pre(one !== undefined)
-      const report = survived(model, options, kills)
-      expect(said(report)).toEqual(one)
-      expect(counted(report)).toEqual(countedByTwin(model, report))
-    }),
-    { numRuns: runs, ...replay },
-  )
-}, 7_200_000)
+it.each(everyKind({ graphs: 60, models: 15, "models of rich values": 10, "symmetric models": 30 }))(
+  "says the same of $runs random $kind, however often it is killed",
+  ({ described, kind, runs }) => {
+    fc.assert(
+      fc.property(described, options, kills, (described, options, kills) => {
+        const model: Model<any> = load({ kind, described })
+        fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
+        const one = whole(model, options)
+        fc.pre(one !== undefined)
+        const report = survived(model, options, kills)
+        expect(said(report)).toEqual(one)
+        expect(counted(report)).toEqual(countedByTwin(model, report))
+      }),
+      { numRuns: runs, ...replay },
+    )
+  },
+  7_200_000,
+)
 
 /** One thread that helps, and two. */
 const helpers = [alone, new Threads(1), new Threads(2)]
@@ -163,12 +156,22 @@ const tear = (): void => {
   if (last !== undefined) fs.rmSync(last.path)
 }
 
-it("goes on with another number of threads", () => {
+it.each(
+  everyKind({
+    graphs: 20,
+    "symmetric models": 5,
+    models: 2,
+    systems: 1,
+    "models of rich values": 1,
+    "models with a constraint": 1,
+  }),
+)("goes on with another number of threads in $runs random $kind", ({ described, kind, runs }) => {
   const interrupts = fc.array(fc.tuple(fc.nat(2), fc.nat(40), fc.boolean()), { minLength: 1, maxLength: 3 })
   fc.assert(
-    fc.property(graphDescription, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
-      const given = { kind: "graphs", described } as const
+    fc.property(described, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
+      const given = { kind, described }
       const model: Model<any> = load(given)
+      fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
       const one = whole(model, options)
       fc.pre(one !== undefined)
       fs.rmSync(join(root, "kept"), { recursive: true, force: true })
@@ -183,7 +186,7 @@ it("goes on with another number of threads", () => {
       expect(said(report)).toEqual(one)
       expect(counted(report)).toEqual(countedByTwin(model, report))
     }),
-    { numRuns: models(20), ...replay },
+    { numRuns: runs, ...replay },
   )
 }, 7_200_000)
 

@@ -8,10 +8,11 @@ import * as fc from "fast-check"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { implies, type Model, variables } from "../../../../src/index.ts"
 import { constrained } from "../../../random-constraint.ts"
-import { randomModel } from "../../../random-model.ts"
-import { symmetricModel } from "../../../random-symmetry.ts"
-import { randomSystem } from "../../../random-system.ts"
-import { randomValueModel } from "../../../random-value-model.ts"
+import { modelDescription, randomModel } from "../../../random-model.ts"
+import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
+import { randomSystem, systemDescription } from "../../../random-system.ts"
+import { randomValueModel, valueModelDescription } from "../../../random-value-model.ts"
+import { models } from "../../../replay.ts"
 
 /** How to search. */
 export const options: fc.Arbitrary<SearchOptions> = fc.record({
@@ -62,6 +63,23 @@ const kinds = {
   "symmetric models": symmetricModel,
 }
 export type Kind = keyof typeof kinds
+
+const descriptions: { readonly [kind in Kind]: fc.Arbitrary<unknown> } = {
+  graphs: graphDescription,
+  models: modelDescription,
+  "models with a constraint": fc.tuple(modelDescription, fc.nat()),
+  "models of rich values": valueModelDescription,
+  systems: systemDescription,
+  "symmetric models": symmetricDescription,
+}
+
+/** Each kind with its descriptions, and how many of them are tried: five, unless it is said. */
+export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
+  (Object.keys(kinds) as Array<Kind>).map((kind) => ({
+    kind,
+    described: descriptions[kind],
+    runs: models(runs[kind] ?? 5),
+  }))
 
 /** Makes the model of a description. */
 export const load = ({ described, kind }: { readonly kind: Kind; readonly described: any }): Model<any> =>

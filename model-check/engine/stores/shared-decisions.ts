@@ -1,0 +1,46 @@
+/**
+ * What threads decide about symmetric names: under which keys lists of them stand for sets. Orbits depend on that, so it must be the same in all threads.
+ *
+ * Who comes upon a list first decides, as one thread does at the first list that it sees. A decision is a word of shared memory: the hash of its key, and the answer in the
+ * lowest bit.
+ *
+ * @module
+ */
+import { key } from "../state/fingerprint.ts"
+
+/** Two threads have decided otherwise at the same time, or there are too many keys. One thread alone has neither trouble. */
+class Undecidable extends Error {}
+
+const hashOf = (under: string): number => (key(0, [], under)[0] | 2) & ~1
+
+/** The decisions of all threads, as one of them has them. It lists those that it has needed. */
+export class SharedDecisions extends Map<string, boolean> {
+  readonly #words: Int32Array<SharedArrayBuffer>
+
+  constructor(words: Int32Array<SharedArrayBuffer>) {
+    super()
+    this.#words = words
+  }
+
+  override get(under: string): boolean | undefined {
+    if (!this.has(under)) {
+      const hash = hashOf(under)
+      for (let at = 0, word = 1; word !== 0 && at < this.#words.length; at++) {
+        word = Atomics.load(this.#words, at)
+        if ((word & ~1) === hash) super.set(under, (word & 1) === 1)
+      }
+    }
+    return super.get(under)
+  }
+
+  override set(under: string, areSets: boolean): this {
+    if (super.get(under) === areSets) return this
+    const own = hashOf(under) | Number(areSets)
+    for (let at = 0; at < this.#words.length; at++) {
+      const there = Atomics.compareExchange(this.#words, at, 0, own)
+      if (there === 0 || there === own) return super.set(under, areSets)
+      if (there === (own ^ 1)) break
+    }
+    throw new Undecidable()
+  }
+}
