@@ -47,13 +47,25 @@ export const threadMutants = [
   {
     name: "threads: values keep the numbers that another thread has for them",
     file: PARCEL,
-    from: "numbers === undefined ? number : numbers[number] as number",
-    to: "number",
+    from: "numbers.every(([there, here]) => there === here)",
+    to: "true",
+  },
+  {
+    name: "threads: bits stay where another thread has them in their word",
+    file: PARCEL,
+    from: "(ownShift - shift) & 31",
+    to: "0",
+  },
+  {
+    name: "threads: of the fields that move together, only the last one does",
+    file: PARCEL,
+    from: "(moves.get(way)?.[1] ?? 0) | (mask << shift)",
+    to: "mask << shift",
   },
   {
     name: "threads: states are unpacked onto what was there before",
     file: PARCEL,
-    from: "    words.fill(0, to + HEADER, to + HEADER + layout.stride)\n",
+    from: "    for (let word = base; word < record + own; word++) words[word] = 0\n",
     to: "",
   },
   {
@@ -70,8 +82,8 @@ export const threadMutants = [
   },
   {
     name: "threads: nobody looks at states that come from others",
-    file: "stores/level-frontier.ts",
-    from: "    for (const [words, at] of records) this.#see(words, at + HEADER, words[at + 2] as number)\n",
+    file: PARCEL,
+    from: "    see(words, base, state)\n",
     to: "",
   },
   {
@@ -115,5 +127,23 @@ export const threadMutants = [
     file: SEARCH,
     from: "steps: [...before.steps, ...steps]",
     to: "steps",
+  },
+  {
+    name: "threads: the counterexample is shown that somebody happens to find",
+    file: SEARCH,
+    from: "if (byChance.length > 0)",
+    to: "if (false)",
+  },
+  {
+    name: "threads: what is found with helpers counts as found alone",
+    file: MEMBER,
+    from: "if (this.#shared.words[Word.helpers] === 0) this.decidedAlone",
+    to: "this.decidedAlone",
+  },
+  {
+    name: "threads: nobody hears what the first thread decides about lists of names",
+    file: MEMBER,
+    from: "    if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)\n",
+    to: "",
   },
 ]

@@ -3,15 +3,9 @@
  *
  * @module
  */
-import { type Frontier, HEADER, type Page, PagedFrontier } from "../explore/frontier.ts"
+import { type Frontier, type Page, PagedFrontier } from "../explore/frontier.ts"
 import type { Layout } from "../state/layout.ts"
-import { type Parcel, unpack } from "./parcel.ts"
-
-/** Looks at a state that another search has found. */
-export type See = (words: Int32Array, base: number, state: number) => void
-
-/** Says by which number a state is known here that another search has known by its own. */
-export type Numbered = (thread: number, state: number) => number
+import { type Numbered, type Parcel, type See, unpack } from "./parcel.ts"
 
 /** States of this level, and of the next one. Who takes from it knows when a level is over. */
 export abstract class LevelFrontier implements Frontier {
@@ -71,14 +65,6 @@ export abstract class LevelFrontier implements Frontier {
   }
 
   protected unpack(parcel: Parcel, to: PagedFrontier, numbered: Numbered): void {
-    const records: Array<readonly [words: Int32Array, at: number]> = []
-    const push = () => {
-      const { count, words } = to.push()
-      const record = [words, (count - 1) * this.stride] as const
-      records.push(record)
-      return record
-    }
-    unpack(this.layout, parcel, push, numbered)
-    for (const [words, at] of records) this.#see(words, at + HEADER, words[at + 2] as number)
+    unpack(this.layout, parcel, to, numbered, this.#see)
   }
 }

@@ -6,7 +6,7 @@
  * @module
  */
 import type { Slot } from "../../../src/model/slot.ts"
-import { HEADER, type Page } from "../explore/frontier.ts"
+import { type Frontier, HEADER, type Page } from "../explore/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { portable, revived } from "./portable.ts"
 
@@ -98,42 +98,77 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
   return { from, stride, fields, records, hasInstances }
 }
 
-/**
- * Unpacks states. The layout settles.
- *
- * @param push - makes room for a record, and says where that is.
- * @param numbered - gives the number by which a state is known here.
- */
-export const unpack = (
-  layout: Layout,
-  { fields, from, hasInstances, records, stride }: Parcel,
-  push: () => readonly [words: Int32Array, at: number],
-  numbered: (from: number, state: number) => number,
-): void => {
-  const known = fields.map(({ element, mask, shift, slot, values, word }) => {
+/** Looks at a state that another search has found. */
+export type See = (words: Int32Array, base: number, state: number) => void
+
+/** Says by which number a state is known here that another search has known by its own. */
+export type Numbered = (thread: number, state: number) => number
+
+/** How the vectors of a parcel become vectors of a layout. */
+interface Translation {
+  /** Bits that mean the same here, and move together: the word that they are in, their mask, the word that they go to, and how far they turn to the left. */
+  readonly moves: Int32Array
+  /** Fields whose values have other numbers here: per number there, the bits that it has in the word here. */
+  readonly others: ReadonlyArray<
+    Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
+  >
+}
+
+/** Numbers what is in a parcel. The layout settles. */
+const translation = (layout: Layout, { fields, hasInstances }: Parcel): Translation => {
+  const known = fields.map((sent) => {
+    const { element, slot, values } = sent
     const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot] as Slot) : value
     const field = element === undefined ? layout.valueField[slot] as number : layout.element(slot, received(element.it))
+    // The numbers of elements are counts, which are the same everywhere.
     if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
-    /** Per number there: the number here. Those of elements are counts, which are the same. */
-    const numbers: Array<number> | undefined = element === undefined ? [] : undefined
-    for (const [number, value] of values) (numbers as Array<number>)[number] = layout.number(field, received(value))
-    return { field, word: HEADER + word, shift, mask, numbers }
+    return {
+      sent,
+      field,
+      numbers: values.map(([there, value]) => [there, layout.number(field, received(value))] as const),
+    }
   })
   layout.settle()
-  const places = known.map(({ field }) => [layout.word[field], layout.shift[field]] as [number, number])
-  for (let at = 0; at < records.length; at += stride) {
-    const [words, to] = push()
-    words[to] = records[at] as number
-    words[to + 1] = records[at + 1] as number
-    words[to + 2] = numbered(from, records[at + 2] as number)
-    words[to + 3] = records[at + 3] as number
-    words.fill(0, to + HEADER, to + HEADER + layout.stride)
-    for (let index = 0; index < known.length; index++) {
-      const { mask, numbers, shift, word } = known[index] as typeof known[number]
-      const [ownWord, ownShift] = places[index] as [number, number]
-      const number = ((records[at + word] as number) >>> shift) & mask
-      const own = numbers === undefined ? number : numbers[number] as number
-      ;(words[to + HEADER + ownWord] as number) |= own << ownShift
+  const moves = new Map<string, [from: number, mask: number, to: number, turn: number]>()
+  const others: Array<Translation["others"][number]> = []
+  for (const { field, numbers, sent: { mask, shift, word } } of known) {
+    const [to, ownShift] = [layout.word[field] as number, layout.shift[field] as number]
+    if (numbers.every(([there, here]) => there === here)) {
+      const turn = (ownShift - shift) & 31
+      const way = [word, to, turn].join()
+      moves.set(way, [word, (moves.get(way)?.[1] ?? 0) | (mask << shift), to, turn])
+    } else {
+      const bits = new Int32Array(numbers.reduce((most, [there]) => Math.max(most, there), 0) + 1)
+      for (const [there, here] of numbers) bits[there] = here << ownShift
+      others.push({ word, shift, mask, to, bits })
     }
+  }
+  return { moves: Int32Array.from([...moves.values()].flat()), others }
+}
+
+/** Unpacks states onto a frontier. The layout settles. */
+export const unpack = (layout: Layout, parcel: Parcel, frontier: Frontier, numbered: Numbered, see: See): void => {
+  const { from, records, stride } = parcel
+  const { moves, others } = translation(layout, parcel)
+  const own = HEADER + layout.stride
+  for (let at = 0; at < records.length; at += stride) {
+    const { count, words } = frontier.push()
+    const record = (count - 1) * own
+    const source = at + HEADER
+    const base = record + HEADER
+    words[record] = records[at] as number
+    words[record + 1] = records[at + 1] as number
+    const state = words[record + 2] = numbered(from, records[at + 2] as number)
+    words[record + 3] = records[at + 3] as number
+    for (let word = base; word < record + own; word++) words[word] = 0
+    for (let move = 0; move < moves.length; move += 4) {
+      const bits = (records[source + (moves[move] as number)] as number) & (moves[move + 1] as number)
+      const turn = moves[move + 3] as number
+      ;(words[base + (moves[move + 2] as number)] as number) |= (bits << turn) | (bits >>> (32 - turn))
+    }
+    for (const { bits, mask, shift, to, word } of others) {
+      ;(words[base + to] as number) |= bits[((records[source + word] as number) >>> shift) & mask] as number
+    }
+    see(words, base, state)
   }
 }
