@@ -20,6 +20,8 @@ const LOOK_EVERY = 20
 export class LevelBarrier {
   readonly #words: Int32Array<SharedArrayBuffer>
   readonly #alone: number
+  /** In a level of fewer states there is nothing to give away, and all would only wait for each other. */
+  readonly #narrow: number
   readonly #isKept: boolean
   /** The word that says how this thread stands. */
   readonly #own: number
@@ -27,10 +29,11 @@ export class LevelBarrier {
   #isResting = false
 
   /** @param thread - its number; that of the one which begins is 0. */
-  constructor({ place, sizes: { alone }, words }: SharedMemory, thread: number) {
+  constructor({ place, sizes: { alone, gift, page }, words }: SharedMemory, thread: number) {
     this.#isKept = place !== undefined
     this.#words = words
     this.#alone = alone
+    this.#narrow = gift * page
     this.#own = Word.threads + thread
   }
 
@@ -125,25 +128,27 @@ export class LevelBarrier {
   #conclude(): void {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
-    if (distinct === Atomics.load(words, Word.before)) this.end("explored")
+    const width = distinct - Atomics.load(words, Word.before)
+    if (width === 0) this.end("explored")
     else if (Atomics.load(words, Word.violated) !== 0) this.end("violation")
     else if (this.#isKept && ((clock() - Atomics.load(words, Word.due)) | 0) >= 0) {
       Atomics.add(words, Word.checkpoint, 1)
     }
+    // Who waits when all is over may have left already.
+    const letsIn = distinct >= this.#alone && width >= this.#narrow && this.ending === ""
     Atomics.store(words, Word.before, distinct)
     Atomics.store(words, Word.resting, 0)
     Atomics.add(words, Word.level, 1)
     for (let at = Word.threads; at < words.length; at++) {
       const stands = Atomics.load(words, at)
-      // Who waits when all is over may have left already.
-      if (stands === WAITS && (distinct < this.#alone || this.ending !== "")) continue
+      if (stands === WAITS && !letsIn) continue
       if (stands === WAITS) {
         Atomics.add(words, Word.members, 1)
         Atomics.or(words, Word.helpers, 1 << (at - Word.threads))
       }
       if (stands !== WAITS && stands !== this.#level) continue
       Atomics.store(words, at, BUSY)
-      Atomics.notify(words, at)
+      if (at !== this.#own) Atomics.notify(words, at)
     }
   }
 }

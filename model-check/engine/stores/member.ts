@@ -35,6 +35,8 @@ export class Member {
   readonly #initial: number
   readonly #set: SharedSet
   #hasBegun = false
+  /** The bytes that it has last told the others of. */
+  #held = -1
   /** The checkpoint that was written last. */
   #checkpoint = 0
   /** Writes down what the search finds, if it is kept. */
@@ -124,8 +126,10 @@ export class Member {
     this.#hasBegun = true
     if (this.#keeper !== undefined) this.#keep(this.#keeper)
     if (this.#shared.words[Word.helpers] === 0) this.decidedAlone = this.search.found.size
-    const progress = this.progress()
-    tell(this.#shared, this.#thread, progress)
+    // Where levels are narrow, to tell takes longer than to search. Of the thread that begins, others need to know the memory alone.
+    if (this.#thread === 0 && memory.held === this.#held && this.#shared.words[Word.helpers] === 0) return
+    this.#held = memory.held
+    tell(this.#shared, this.#thread, this.progress())
     memory.limit = this.#shared.memory - told(this.#shared, "memoryBytes") + memory.held
   }
 

@@ -106,10 +106,11 @@ export class ParallelSearch {
   #run(milliseconds: number): boolean {
     const { barrier, search } = this.#member
     const { threads } = this.#help
-    const { distinct } = search.exploration
-    const { alone } = this.#shared.sizes
+    const { distinct, queue } = search.progress()
+    const { alone, gift, page } = this.#shared.sizes
     // To start them takes about as long as to find the other half.
-    if (!this.#isAsked && threads.count > 0 && distinct >= alone / 2) this.#ask()
+    const isDue = alone === 0 || (distinct >= alone / 2 && queue >= gift * page)
+    if (!this.#isAsked && threads.count > 0 && isDue) this.#ask()
     if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
     try {
       if (!search.run(milliseconds)) {
