@@ -94,7 +94,8 @@ export const startClient = Effect.fnUntraced(function*(
     // What the test runner is started with is not for the client. Node 22 would warn of each that it takes away its types.
     fork(host, [JSON.stringify(settings)], { execArgv: ["--disable-warning=ExperimentalWarning"] })
       .on("message", heard)
-      .on("exit", (code, signal) => {
+      // Not "exit", which may come before the last that it has told.
+      .on("close", (code, signal) => {
         const reason = `its process has ended by itself, with ${signal ?? `status ${code}`}`
         fail(new ClientFailed({ client, turn: undefined, reason }))
       })
