@@ -88,9 +88,7 @@ const clusters = (
     recording: askedAndReplied,
   })
   return sabotaged(
-    isWatched
-      ? system({ ...definition, ghosts: { conduct: conduct(servers, rulesOf(lease)) } }) as never
-      : { definition },
+    system({ ...definition, ghosts: { ...isWatched && { conduct: conduct(servers, rulesOf(lease)) } } }),
     "without heartbeats",
     (process, name) => name.startsWith("s") ? changed(process, { receive: silent, timers: silent }) : process,
   )
@@ -117,7 +115,7 @@ const lemmas: Claims = (system, { terms }, { lease }) => {
   return {
     ...raftLemmas(system, servers),
     ...readLemmas(system, { hasLeases: lease !== undefined, isRead, servers }),
-    ...keeping(system as any, rulesOf(lease)),
+    ...keeping(system, rulesOf(lease)),
   }
 }
 

@@ -81,7 +81,7 @@ const services = (
     crashRecovery: { total: crashes, each: 1, of: crashing(all) },
     crashStop: { total: stops, of: all },
   }
-  const service = viewstampedReplication({
+  const { definition } = viewstampedReplication({
     object,
     replicas: all,
     clients: [
@@ -100,8 +100,7 @@ const services = (
     faults,
     recording: askedAndReplied,
   })
-  if (!isWatched) return service
-  return system({ ...service.definition, ghosts: { conduct: conduct(all, viewstampedRules) } }) as never
+  return system({ ...definition, ghosts: { ...isWatched && { conduct: conduct(all, viewstampedRules) } } })
 }
 
 type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
@@ -117,7 +116,7 @@ export const safe: Claims = (system, constants, { writes = 1 }) => ({
 /** Why it is safe, where replicas are watched. */
 export const lemmas: Claims = (system, { recovery, replicas }) => ({
   ...viewstampedLemmas(system, { recovery, replicas: names("r", replicas) }),
-  ...keeping(system as any, viewstampedRules),
+  ...keeping(system, viewstampedRules),
 })
 
 /** The same circumstances, and replicas are watched. */
@@ -163,7 +162,11 @@ const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
     actions: Object.fromEntries(
       Object.entries(model.actions).filter(([name]) => /crash$/i.test(name)).map(([name, crash]) => [name, {
         ...crash,
-        run: (s: Observed, args: {}) => mayFail(s) && crash.run(s, args),
+        run: (s: Observed, args: {}) => {
+          // Most often there is no such crash anyway, which is known without looking at all replicas.
+          const update = crash.run(s, args)
+          return update && mayFail(s) && update
+        },
       }]),
     ),
   }))
