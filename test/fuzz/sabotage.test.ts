@@ -18,22 +18,15 @@ describe("the fuzzer finds what is wrong", () => {
 })
 
 describe("among five replicas the fuzzer finds", () => {
-  // With fewer servers, these are found.
-  const beyond = new Set([
-    // Two replicas leave their view and forget that, one after the other, and no third one may hear of it.
-    "replication/viewstamped-replication/two-crashes",
-    "replication/viewstamped-replication/views-forgotten",
-    // Two leaders, a read of each, and three clocks that are fast at the right time: bursts find it with some seeds only.
-    "replication/raft-reads/clocks-apart-read",
-  ])
   /** These take whole rounds of messages, while others wait. */
   const takesBursts = ({ name }: Sabotage): boolean =>
     name.startsWith("replication/viewstamped-replication/") || [
       "replication/primary-backup/sabotage-not-fenced",
       "replication/chain-replication/sabotage-history-without-sent",
       "replication/raft-cluster/sabotage-snapshot-without-answers",
+      "replication/raft-reads/clocks-apart-read",
     ].includes(name)
-  const variants = amongFive().filter(({ name }) => !beyond.has(name))
+  const variants = amongFive()
 
   const bySteps = variants.filter((variant) => !takesBursts(variant))
   it.each(bySteps.filter((_, index) => all || index % 8 === 1))("$name", { timeout: 300_000 }, ({ model }) => {
@@ -41,8 +34,8 @@ describe("among five replicas the fuzzer finds", () => {
     expect(found).toBe(true)
   })
 
-  // The hardest has taken a quarter of a million walks.
-  const inBursts = variants.filter(takesBursts).filter(({ name }) => all || name.endsWith("/sabotage-missed-view"))
+  // The hardest take some hundred thousand walks.
+  const inBursts = variants.filter(takesBursts).filter(({ name }) => all || /missed-view|one-answer/.test(name))
   it.each(inBursts)("$name, in bursts", { timeout: 3_600_000 }, ({ model }) => {
     const { segments = [] } = search(model, 1_000_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
     expect(walks(model)(...segments).violation).toBeDefined()

@@ -1,31 +1,28 @@
 /**
  * Guided walks in {@link Bursts}, for many processes that do the same.
  *
- * A walk goes on from where a burst of an earlier one has ended, and makes a few more. Such an end is remembered if its outline has a pair of marks that no
- * other has had after so few bursts: this is the *novelty* of Lipovetzky and Geffner, *Width and serialization of classical planning problems* (ECAI 2012). There
- * are far more ends after many bursts than after few, so it is first drawn after how many a walk goes on.
+ * A walk goes on from where a burst of an earlier one has ended, and makes a few more. Such an end is remembered if no other has had the same after so few bursts: a pair of
+ * marks in its outline, or something that a fault has changed. A replica that has recovered into the first view looks like one that has never left it; what it was
+ * before is all that tells them apart.
  *
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import { Bursts } from "./burst.ts"
+import { type Burst, Bursts } from "./burst.ts"
 import { draw } from "./draw.ts"
-import { MARKS, Outlines } from "./outline.ts"
+import { Novelties } from "./novelties.ts"
+import { changes, newPairs, type Outline, Outlines } from "./outline.ts"
 import { type Junction, type Segments, type Walk, Walker } from "./walk.ts"
 
 /** So many bursts a walk makes of its own. */
 const BURSTS = 4
-/** It goes on after at most so many, and the fewer, the more often. */
-const DEEPEST = 24
 /** One walk in so many starts at the beginning. */
-const AFRESH = 6
-/** Where a walk goes on from is, of so many ends, the one that was picked least. */
-const CONTENDERS = 4
-/** No more pairs of marks are remembered than this. */
-const MOST_PAIRS = 2 ** 20
+const AFRESH = 12
+/** One in so many starts a burst before the end that was picked, and may come to one like it that leads on where that does not. */
+const BACK = 3
 
-/** What is drawn from the first number of a walk, after the contenders. */
-const ROUND = { afresh: CONTENDERS, deepest: CONTENDERS + 1, bursts: CONTENDERS + 2 }
+/** What is drawn from the first number of a walk. */
+const ROUND = { afresh: 0, changes: 1, pick: 2, back: 3 }
 
 /** The end of a burst, and how to get there. */
 interface End {
@@ -35,10 +32,15 @@ interface End {
   readonly way: ReadonlyArray<number>
   readonly steps: number
   readonly bursts: number
-  /** How many walks have gone on from here. */
-  picked: number
-  /** To how many pairs of marks no way is shorter. It is forgotten when there are none. */
-  pairs: number
+  /** The end of the burst before. */
+  readonly former: End | undefined
+}
+
+/** Where one of a walk's own bursts begins, or the last one ends. */
+interface Stop {
+  readonly steps: number
+  readonly outline: Outline
+  readonly burst: Burst | undefined
 }
 
 /** Makes walks in bursts, and remembers where these have come to something new. */
@@ -47,9 +49,9 @@ export class BurstWalker {
   #walker!: Walker
   #bursts!: Bursts
   #outlines!: Outlines
-  /** By the number of bursts that lead there, less one. */
-  readonly #ends: Array<Array<End>> = []
-  readonly #nearest = new Map<number, End>()
+  /** Pairs of marks are thousands, and what faults change is some dozens of things; but as many walks go on from these. */
+  readonly #pairs = new Novelties<End>()
+  readonly #changes = new Novelties<End>()
 
   /** @throws a ModelError. */
   constructor(model: Model<any>) {
@@ -61,32 +63,36 @@ export class BurstWalker {
   walk([seed = 0, ...choices]: ReadonlyArray<number>): Walk & { readonly segments: Segments } {
     if (this.#walker.full) this.#renew()
     const walker = this.#walker
-    const from = draw(seed, ROUND.afresh, AFRESH) === 0 ? undefined : this.#pick(seed)
+    const from = this.#pick(seed)
     const { bursts = 0, start = seed, steps = 0, way: before = [] } = from ?? {}
     const way: Array<number> = []
-    /** Where its own bursts begin, and where the last one ends. */
-    const stops: Array<{ readonly steps: number; readonly outline: ReadonlyArray<number> }> = []
+    const stops: Array<Stop> = []
+    let last = -1
     let isStuck = false
     const next = (junction: Junction, choice: number): number | undefined => {
       const { base, hashOf, isEnabled, open, words } = junction
       if (way.length < steps) return open.find((one) => hashOf(one) === before[way.length] && isEnabled(one))
-      const following = stops.length === 0 ? -1 : this.#bursts.follow(junction, choice)
+      const former = stops.at(-1)?.burst
+      const following = former?.next(junction, choice) ?? -1
       if (following >= 0) return following
-      stops.push({ steps: way.length, outline: this.#outlines.of(words, base) })
-      return stops.length > BURSTS ? undefined : this.#bursts.begin(junction, choice)
+      const isOver = stops.length === BURSTS
+      const burst = isOver ? undefined : this.#bursts.begin(junction, choice, last, former)
+      stops.push({ steps: way.length, outline: this.#outlines.of(words, base), burst })
+      return isOver ? undefined : burst?.first ?? -1
     }
     const walk = walker.steered(start, (junction) => {
       const choice = choices[way.length]
       const instance = choice === undefined ? undefined : next(junction, choice)
-      if (instance !== undefined && instance >= 0) way.push(junction.hashOf(instance))
+      if (instance !== undefined && instance >= 0) way.push(junction.hashOf(last = instance))
       isStuck = instance === -1
       return instance
     })
-    for (const [index, { outline, steps }] of stops.entries()) {
-      const former = stops[index - 1]?.outline
-      if (former !== undefined) {
-        this.#remember({ start, way, steps, bursts: bursts + index, picked: Infinity, pairs: 0 }, outline, former)
-      }
+    let end = from
+    for (const [index, stop] of stops.slice(1).entries()) {
+      end = { start, way, steps: stop.steps, bursts: bursts + index + 1, former: end }
+      const { burst, outline } = stops[index] as Stop
+      this.#pairs.remember(end, newPairs(outline, stop.outline))
+      if (burst?.isWholeFault) this.#changes.remember(end, changes(outline, stop.outline))
     }
     const { went } = walker
     // That nothing goes on is seen when one more step is asked for.
@@ -110,40 +116,9 @@ export class BurstWalker {
   }
 
   #pick(seed: number): End | undefined {
-    const deepest = Math.min(this.#ends.length, 1 + draw(seed, ROUND.deepest, DEEPEST))
-    const ends = this.#ends[draw(seed, ROUND.bursts, deepest)] ?? []
-    let best: End | undefined
-    for (let round = 0; round < CONTENDERS && ends.length > 0;) {
-      const at = draw(seed, round, ends.length)
-      const end = ends[at] as End
-      if (end.pairs === 0) {
-        ends[at] = ends.at(-1) as End
-        ends.pop()
-        continue
-      }
-      if (best === undefined || end.picked < best.picked) best = end
-      round++
-    }
-    if (best !== undefined) best.picked++
-    return best
-  }
-
-  #remember(end: End, outline: ReadonlyArray<number>, former: ReadonlyArray<number>): void {
-    for (const mark of outline.filter((one) => !former.includes(one))) {
-      for (const other of outline) {
-        const pair = (mark + other) % MARKS
-        const known = this.#nearest.get(pair)
-        const isNearer = known === undefined
-          ? this.#nearest.size < MOST_PAIRS
-          : (end.bursts - known.bursts || end.steps - known.steps) < 0
-        if (!isNearer) continue
-        // What was tried from nearly the same place counts half.
-        end.picked = Math.min(end.picked, (known?.picked ?? 0) >> 1)
-        if (known !== undefined) known.pairs--
-        end.pairs++
-        this.#nearest.set(pair, end)
-      }
-    }
-    if (end.pairs > 0) (this.#ends[end.bursts - 1] ??= []).push(end)
+    if (draw(seed, ROUND.afresh, AFRESH) === 0) return undefined
+    const by = draw(seed, ROUND.pick, 2 ** 32)
+    const end = (draw(seed, ROUND.changes, 2) === 0 ? this.#changes.pick(by) : undefined) ?? this.#pairs.pick(by)
+    return draw(seed, ROUND.back, BACK) === 0 ? end?.former : end
   }
 }

@@ -3,161 +3,175 @@
  *
  * Among five replicas a request takes ten steps that nobody would think of one by one, and something goes wrong because a few others do *not* happen meanwhile. A walk that
  * chooses each step anew hardly ever lets a message wait for so long. So a burst begins with any step, and goes on with those that this makes possible, and so on, until
- * there are none. Some of them are held back: all that goes to some processes, say, as if these were cut off.
+ * there are none. In some bursts only some processes take part, as if the others were cut off; and in some they also catch up on what has waited.
  *
- * Nothing here knows what a process is. A *trait* of a step is one of the strings in its arguments, with its place there, such as the receiver of a message.
+ * A fault is most often one of the process that has just taken a step, and is over within its burst. So that process forgets what it has said while that is still on its way.
  *
  * @module
  */
+import type { Asked } from "../../../src/model/errors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { draw } from "./draw.ts"
 import { hashOf, type Junction } from "./walk.ts"
 
-/** So deep within the arguments of a step its traits are. */
-const DEPTH = 3
-
-/** The strings in a value, each with the way to it. The tag of an argument itself is the same in all steps of an action. */
-const stringsIn = (value: unknown, path: ReadonlyArray<string>): ReadonlyArray<string> => {
-  if (typeof value === "string") return path.length < DEPTH && path.at(-1) === "_tag" ? [] : [[...path, value].join()]
-  if (typeof value !== "object" || value === null || Array.isArray(value) || path.length === DEPTH) return []
-  return Object.entries(value).flatMap(([key, part]) => stringsIn(part, [...path, key]))
+/** How a burst goes on after its first step. */
+interface Kind {
+  /** Who takes part, besides whoever takes the first step. */
+  readonly others: "none" | "some" | "all"
+  /** What waits although it is for them: `nothing`; what was there `before`; that, and half of what follows `directly`, or some single `steps`; or `all`. */
+  readonly waiting: "nothing" | "before" | "directly" | "steps" | "all"
 }
 
-/**
- * What a burst holds back of what follows from its first step: `all` of it, or `nothing`; half of what follows directly (`at first`); some single `steps`; or those with
- * some `traits`. With `others` it takes whatever has a trait of the first step, also what was there before, and nothing else. What stands here twice is twice as likely.
- */
-const HOLDING = [
-  "all",
-  "nothing",
-  "nothing",
-  "nothing",
-  "at first",
-  "at first",
-  "steps",
-  "traits",
-  "traits",
-  "others",
-] as const
+/** All that follows from the first step. */
+const WHOLE: Kind = { others: "all", waiting: "before" }
+
+/** What stands here twice is twice as likely. */
+const KINDS: ReadonlyArray<Kind> = [
+  WHOLE,
+  WHOLE,
+  WHOLE,
+  { others: "all", waiting: "directly" },
+  { others: "all", waiting: "steps" },
+  { others: "all", waiting: "steps" },
+  { others: "some", waiting: "before" },
+  { others: "some", waiting: "before" },
+  { others: "some", waiting: "nothing" },
+  { others: "some", waiting: "nothing" },
+  { others: "none", waiting: "nothing" },
+  { others: "none", waiting: "nothing" },
+  { others: "none", waiting: "nothing" },
+  { others: "none", waiting: "all" },
+]
 
 /** What is drawn from the number of a step, each in a round of its own. Those of actions come after these. */
-const ROUND = { step: 0, fault: 1, holding: 2, odds: 3, trait: 4, held: 5, actions: 6 }
+const ROUND = { step: 0, fault: 1, anybody: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
 
 /** Ranks are below this. */
 const RANKS = 2 ** 20
 
+/** Who takes a step: whom its arguments call `to` or `process`, as those of a system do; or else what the name of its action begins with, as `c1.ask` does. */
+const actorOf = ({ name, parameters }: Asked): unknown => {
+  const parts = [parameters, ...Object.values(parameters)].map((part) => Object(part) as typeof parameters)
+  return parts.map((part) => part["to"] ?? part["process"]).find((actor) => actor !== undefined) ?? name.split(".")[0]
+}
+
+/** Of the instances that are enabled, one of the highest class; none of a negative one. -1 if there is none. */
+const best = ({ hashOf, isEnabled, open }: Junction, choice: number, classOf: (instance: number) => number): number => {
+  let chosen = -1
+  let highest = -1
+  for (const instance of open) {
+    const own = classOf(instance)
+    if (own < 0) continue
+    const rank = own * RANKS + draw(choice ^ hashOf(instance), ROUND.step, RANKS)
+    if (rank > highest && isEnabled(instance)) [chosen, highest] = [instance, rank]
+  }
+  return chosen
+}
+
+/** A burst that is under way. */
+export interface Burst {
+  /** The instance that it begins with. */
+  readonly first: number
+  readonly kind: Kind
+  /** Whether that is a fault, after which nothing is held back: a crash, the restart, and the recovery. */
+  readonly isWholeFault: boolean
+  /** The next step, which a number chooses; -1 if the burst is over. */
+  readonly next: (junction: Junction, choice: number) => number
+}
+
 /** Chooses the steps of walks, burst by burst. */
 export class Bursts {
   readonly #transitions: Transitions
-  readonly #traits: Array<ReadonlyArray<number>> = []
+  /** Per instance: the hash of who takes it. */
+  readonly #actors: Array<number> = []
   /** The actions by which something has gone wrong. They only begin bursts. */
   readonly #faults = new Set<number>()
   /** Per action: how many steps have followed from others. */
   readonly #followed: Array<number>
-  /** The instances that were possible before the burst, or are held back since its first step. */
-  #waiting = new Set<number>()
-  #isHeld: (instance: number, junction: Junction) => boolean = () => true
-  /** Whether some of what follows from the first step is yet to be held back. */
-  #holdsFirst = false
 
   constructor(transitions: Transitions) {
     this.#transitions = transitions
     this.#followed = transitions.actions.map(() => 0)
   }
 
-  /** The first step of a burst that a number chooses; -1 if none is enabled. Actions are equally likely, however many instances they have, but faults less. */
-  begin(junction: Junction, choice: number): number {
-    const isCalm = draw(choice, ROUND.fault, 2) === 0
-    const first = this.#best(junction, choice, (instance) => {
+  /**
+   * The burst that a number chooses; none if no step is enabled. Actions are equally likely to begin it, however many instances they have.
+   *
+   * @param last - the step before it; -1 if there is none.
+   * @param former - the burst before it, if that is known. Where one process alone has gone on, it is most likely to fail.
+   */
+  begin(junction: Junction, choice: number, last: number, former: Burst | undefined): Burst | undefined {
+    const isAlone = former?.kind.others === "none"
+    const wantsFault = draw(choice, ROUND.fault, 4) < (isAlone ? 2 : 1)
+    const hitsAnybody = last < 0 || (!isAlone && draw(choice, ROUND.anybody, 2) === 0)
+    const first = best(junction, choice, (instance) => {
       const action = this.#actionOf(instance)
-      return isCalm && this.#faults.has(action) ? 0 : 1 + draw(choice, ROUND.actions + 2 * action, RANKS)
+      const rank = 1 + draw(choice, ROUND.actions + 2 * action, RANKS)
+      if (!this.#faults.has(action)) return rank
+      return wantsFault && (hitsAnybody || this.#actorOf(instance) === this.#actorOf(last)) ? RANKS + rank : 0
     })
-    if (first < 0) return first
-    if (junction.isFault(first)) this.#faults.add(this.#actionOf(first))
-    const holding = HOLDING[draw(choice, ROUND.holding, HOLDING.length)] as typeof HOLDING[number]
-    this.#waiting = new Set(holding === "others" ? [] : this.#pending(junction).filter((other) => other !== first))
-    this.#holdsFirst = holding === "at first"
-    this.#isHeld = this.#holding(holding, choice, first)
-    return first
+    if (first < 0) return undefined
+    const isFault = junction.isFault(first)
+    if (isFault) this.#faults.add(this.#actionOf(first))
+    const kind = isFault && draw(choice, ROUND.whole, 2) === 0
+      ? WHOLE
+      : KINDS[draw(choice, ROUND.kind, KINDS.length)] as Kind
+    return { first, kind, isWholeFault: isFault && kind === WHOLE, next: this.#after(junction, choice, first, kind) }
   }
 
-  /** The next step of the burst; -1 if it is over. */
-  follow(junction: Junction, choice: number): number {
-    if (this.#holdsFirst) {
-      const held = this.#pending(junction).filter((one) => draw(choice ^ junction.hashOf(one), ROUND.held, 2) === 0)
-      for (const instance of held) this.#waiting.add(instance)
-      this.#holdsFirst = false
-    }
-    for (;;) {
-      const next = this.#best(
-        junction,
-        choice,
-        (one) =>
-          this.#faults.has(this.#actionOf(one)) || this.#waiting.has(one) || this.#isHeld(one, junction) ? -1 : 0,
-      )
-      if (next < 0) return next
-      const action = this.#actionOf(next)
-      if (!junction.isFault(next)) {
-        this.#followed[action] = (this.#followed[action] as number) + 1
-        return next
-      }
-      this.#faults.add(action)
-    }
-  }
-
-  #holding(
-    holding: typeof HOLDING[number],
-    choice: number,
-    first: number,
-  ): (instance: number, junction: Junction) => boolean {
-    const traitOf = (instance: number): number => {
-      const traits = this.#traitsOf(instance)
-      // Each number of traits up to 6 divides that.
-      return traits[draw(choice, ROUND.trait, 60) % traits.length] ?? 0
-    }
-    if (holding === "all") return () => true
-    // One process takes all that has come for it, say.
-    if (holding === "others") {
-      return (one) => this.#actionOf(one) !== this.#actionOf(first) || traitOf(one) !== traitOf(first)
-    }
+  /** How a burst goes on after its first step, which is yet to be taken. */
+  #after(start: Junction, seed: number, first: number, kind: Kind): Burst["next"] {
+    const { others, waiting } = kind
+    if (waiting === "all") return () => -1
+    const [ownAction, ownActor] = [this.#actionOf(first), this.#actorOf(first)]
+    const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
+    const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
+    const comesBack = kind === WHOLE && this.#faults.has(ownAction)
     // In a system that is the delivery of messages. Timers and inputs mostly wait for a burst of their own.
     const usual = this.#followed.indexOf(Math.max(...this.#followed))
-    const odds = 2 + 2 * draw(choice, ROUND.odds, 2)
-    return (instance, { hashOf }) => {
-      const action = this.#actionOf(instance)
-      if (action !== usual && draw(choice, ROUND.actions + 2 * action + 1, 4) > 0) return true
-      if (holding !== "steps" && holding !== "traits") return false
-      return draw(choice ^ (holding === "steps" ? hashOf(instance) : traitOf(instance)), ROUND.held, odds) === 0
+    const goesOn = this.#followed.map((_, action) =>
+      action === usual || (waiting === "nothing" && action === ownAction) ||
+      draw(seed, ROUND.actions + 2 * action + 1, 4) === 0
+    )
+    const mayFollow = (instance: number): boolean => {
+      const [action, actor] = [this.#actionOf(instance), this.#actorOf(instance)]
+      if (this.#faults.has(action) || (waiting === "steps" && isAmong(1, start.hashOf(instance)))) return false
+      const isItsTurn = goesOn[action] === true
+      return actor === ownActor ? isItsTurn || comesBack : isItsTurn && isAmong(takingPart, actor)
+    }
+    /** What is there to be done, now or later: a message is, although its receiver is down. */
+    const pending = ({ isEnabled, open }: Junction): ReadonlyArray<number> =>
+      [...open].filter((one) => mayFollow(one) && (this.#instance(one).members.length > 0 || isEnabled(one)))
+
+    const held = new Set(waiting === "nothing" ? [] : pending(start).filter((one) => one !== first))
+    let holdsHalf = waiting === "directly"
+    return (junction, choice) => {
+      for (const one of holdsHalf ? pending(junction) : []) if (isAmong(2, junction.hashOf(one))) held.add(one)
+      holdsHalf = false
+      // What is not usual comes first: a message would often be too early without it.
+      const classOf = (one: number) => held.has(one) || !mayFollow(one) ? -1 : Number(this.#actionOf(one) !== usual)
+      for (;;) {
+        const next = best(junction, choice, classOf)
+        if (next < 0) return next
+        const action = this.#actionOf(next)
+        if (!junction.isFault(next)) {
+          this.#followed[action] = (this.#followed[action] as number) + 1
+          return next
+        }
+        this.#faults.add(action)
+      }
     }
   }
 
-  /** Of the instances that are enabled, one of the highest class; none of a negative one. */
-  #best({ hashOf, isEnabled, open }: Junction, choice: number, classOf: (instance: number) => number): number {
-    let best = -1
-    let highest = -1
-    for (const instance of open) {
-      const own = classOf(instance)
-      if (own < 0) continue
-      const rank = own * RANKS + draw(choice ^ hashOf(instance), ROUND.step, RANKS)
-      if (rank > highest && isEnabled(instance)) [best, highest] = [instance, rank]
-    }
-    return best
-  }
-
-  /** What is there to be done, now or later: a message is, although its receiver is down. */
-  #pending({ isEnabled, open }: Junction): ReadonlyArray<number> {
-    return [...open].filter((instance) => {
-      const { action, members } = this.#transitions.instances[instance] as Instance
-      return !this.#faults.has(action) && (members.length > 0 || isEnabled(instance))
-    })
+  #instance(instance: number): Instance {
+    return this.#transitions.instances[instance] as Instance
   }
 
   #actionOf(instance: number): number {
-    return (this.#transitions.instances[instance] as Instance).action
+    return this.#instance(instance).action
   }
 
-  #traitsOf(instance: number): ReadonlyArray<number> {
-    const { parameters } = (this.#transitions.instances[instance] as Instance).question.asked
-    return this.#traits[instance] ??= stringsIn(parameters, []).map((trait) => hashOf("trait", trait))
+  #actorOf(instance: number): number {
+    return this.#actors[instance] ??= hashOf("actor", actorOf(this.#instance(instance).question.asked))
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Outlines: states as they look from afar. Among five processes that do the same, nearly every state is new, if only in who has done what. An outline says how many
- * variables there are of each rough shape, and not which: two replicas are in the second view, and eight messages are on their way that say so.
+ * variables there are of each rough shape, and not which, and what kinds of things are in sets and channels: two replicas are in the second view, and messages are
+ * on their way that say so.
  *
  * @module
  */
@@ -13,7 +14,7 @@ import { hashOf } from "./walk.ts"
 const DEPTH = 2
 
 /** The marks of an outline are below this. */
-export const MARKS = 2 ** 30
+const MARKS = 2 ** 30
 
 /** A value without its details, and without the digits in its strings: `s1` and `s2` look the same. */
 const shapeOf = (value: unknown, depth: number): string => {
@@ -25,36 +26,69 @@ const shapeOf = (value: unknown, depth: number): string => {
   return `(${(Array.isArray(value) ? parts : parts.toSorted()).join()})`
 }
 
-/** Makes the outlines of states. Two of one model agree on them. */
+/** A state from afar. */
+export interface Outline {
+  /** A *mark* for each shape that it has. That of a single value also says how many there are. */
+  readonly marks: ReadonlySet<number>
+  /** By field: the shapes of its single values, such as the state of a process. Sets, bags, lists and channels are left out. */
+  readonly singles: ReadonlyMap<number, number>
+}
+
+/** A number for each pair of marks of which one at least was not there before. */
+export const newPairs = (before: Outline, { marks }: Outline): ReadonlyArray<number> => {
+  const pairs: Array<number> = []
+  for (const one of marks) if (!before.marks.has(one)) { for (const other of marks) pairs.push((one + other) % MARKS) }
+  return pairs
+}
+
+/** A number for each shape of a single value that has become another one. */
+export const changes = (before: Outline, now: Outline): ReadonlyArray<number> =>
+  [...before.singles].flatMap(([field, was]) => {
+    const is = now.singles.get(field) ?? was
+    return is === was ? [] : [draw(was, is, MARKS)]
+  })
+
+/** The hash of a shape, and whether it is that of a single value. */
+interface Shape {
+  readonly hash: number
+  readonly isSingle: boolean
+}
+
+/** Makes the outlines of states. Two of one model agree on their marks and shapes. */
 export class Outlines {
   readonly #layout: Layout
-  /** Per field and number in it: the hash of its shape; `null` where there is nothing. */
-  readonly #shapes: Array<Array<number | null>> = []
+  /** Per field and number in it; `null` where there is nothing. */
+  readonly #shapes: Array<Array<Shape | null>> = []
 
   constructor(layout: Layout) {
     this.#layout = layout
   }
 
-  /** The outline of the state at `words[base]`: a *mark* for each shape that it has, which also says how often. */
-  of(words: Int32Array, base: number): ReadonlyArray<number> {
+  /** The outline of the state at `words[base]`. */
+  of(words: Int32Array, base: number): Outline {
     const counts = new Map<number, number>()
+    const singles = new Map<number, number>()
     for (let field = 0; field < this.#layout.fieldCount; field++) {
       // It has no place yet, or never changes.
       if (this.#layout.mask[field] === 0) continue
       const number = this.#layout.get(words, base, field)
       const known = this.#shapes[field] ??= []
       const shape = known[number] === undefined ? known[number] = this.#shape(field, number) : known[number]
-      if (shape !== null) counts.set(shape, (counts.get(shape) ?? 0) + 1)
+      if (shape === null) continue
+      counts.set(shape.hash, shape.isSingle ? (counts.get(shape.hash) ?? 0) + 1 : 1)
+      if (shape.isSingle) singles.set(field, shape.hash)
     }
-    return Array.from(counts, ([shape, count]) => draw(shape, count, MARKS))
+    return { marks: new Set(Array.from(counts, ([shape, count]) => draw(shape, count, MARKS))), singles }
   }
 
-  #shape(field: number, number: number): number | null {
+  #shape(field: number, number: number): Shape | null {
     const layout = this.#layout
     const { kind, name, place } = layout.slots[layout.slotOf[field] as number] as Slot
     if (place === "length" || (kind !== "value" && number === 0)) return null
     const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
-    const isBehindEnd = place !== undefined && (value as ReadonlyArray<unknown>).length === 0
-    return isBehindEnd ? null : hashOf(shapeOf(name, 0), shapeOf(value, DEPTH))
+    // Of a channel the first message counts. A place of a list is an array, too: of the item, or empty behind the end.
+    const isSingle = kind === "value" && !Array.isArray(value)
+    const shown: ReadonlyArray<unknown> = kind === "value" && Array.isArray(value) ? value : [value]
+    return shown.length === 0 ? null : { hash: hashOf(shapeOf(name, 0), shapeOf(shown[0], DEPTH)), isSingle }
   }
 }
