@@ -173,14 +173,14 @@ export class ParallelSearch {
     if (this.#isAsked && this.#helpers.length === 0) this.#refusal = this.#help.threads.result(1)?.reason
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search
-    const decidedAlone = [...search.found.keys()].slice(0, this.#member.decidedAlone)
+    const decidedAlone = new Set(search.found.keys().take(this.#member.decidedAlone))
     exploration.memory.lift()
     const found = [this.#member.tally(), ...this.#others].flatMap(({ found }) => found)
     enterFound(exploration, this.#member.traces, found.map((far) => ({ ...far, way: this.#whole(far.way) })))
     for (const tally of this.#others) enter(exploration, tally)
     const byChance = [...search.found.keys()].filter((name) =>
       this.#helpers.length > 0 && this.#model.properties[name]?.sought === "counterexample" &&
-      !decidedAlone.includes(name)
+      !decidedAlone.has(name)
     )
     if (byChance.length > 0) {
       const isWorthIt = isWhole && exploration.distinct <= this.#shared.sizes.again

@@ -9,7 +9,7 @@
 import { key } from "../state/fingerprint.ts"
 
 /** Two threads have decided otherwise at the same time, or there are too many keys. One thread alone has neither trouble. */
-class Undecidable extends Error {}
+export class Undecidable extends Error {}
 
 const hashOf = (under: string): number => (key(0, [], under)[0] | 2) & ~1
 

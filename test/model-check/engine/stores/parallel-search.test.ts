@@ -49,14 +49,17 @@ it.each(everyKind({ graphs: 150, models: 15, "symmetric models": 20 }))(
           const threads = helpers[more] as Threads
           const search = new ParallelSearch(model, options, help(threads, model, given, again))
           const all = outcome(search)
-          if (typeof one === "string") return void expect(all).toBe(one)
-          expect(all).toEqual(again === 0 ? { ...one, remarks: search.report().remarks } : one)
-          if (one.depth > 1) expect(search.threads).toBe(threads.count + 1)
+          // Where nobody looks again for a counterexample, that is remarked.
+          const isRemarked = again === 0 && typeof one !== "string" && one.verdict === "violated"
+          expect(all).toEqual(isRemarked ? { ...one, remarks: search.report().remarks } : one)
+          if (typeof one === "string") return
+          expect(one.depth === 1 || search.threads === threads.count + 1).toBe(true)
           const wrong = search.report().properties.flatMap(({ name, parameters, trace }) =>
             (trace && naiveReplay(model, trace, name, parameters)) ?? []
           )
           expect(wrong).toEqual([])
-          if (again > 0) expect(counterexamples(model, search.report())).toEqual(counterexamples(model, alone.report()))
+          const shown = (report: Report) => again === 0 ? [] : counterexamples(model, report)
+          expect(shown(search.report())).toEqual(shown(alone.report()))
           // What ends early, or at some depth, is not all that the twin sees.
           const isWhole = one.stopped === undefined && alone.report().symmetric === undefined
           const twin = isWhole ? naiveTwin(model) : { distinct: one.distinct, properties: verdicts(search.report()) }

@@ -1,7 +1,7 @@
 import { afterAll, expect, it, vi } from "vitest"
 import { identityOf } from "../../../../model-check/engine/stores/identity.ts"
 import { ParallelSearch } from "../../../../model-check/engine/stores/parallel-search.ts"
-import { SharedDecisions } from "../../../../model-check/engine/stores/shared-decisions.ts"
+import { SharedDecisions, Undecidable } from "../../../../model-check/engine/stores/shared-decisions.ts"
 import { share } from "../../../../model-check/engine/stores/shared-memory.ts"
 import { Threads } from "../../../../model-check/engine/stores/threads.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
@@ -43,7 +43,7 @@ it("decides about lists of names as the first thread has", () => {
   const [one, other] = [new SharedDecisions(words), new SharedDecisions(words)]
   one.set("voters", true)
   other.set("queue", false)
-  expect(() => other.set("voters", false)).toThrow()
-  expect(() => other.set("no room", false)).toThrow()
+  expect(() => other.set("voters", false)).toThrow(Undecidable)
+  expect(() => other.set("no room", false)).toThrow(Undecidable)
   expect([one.get("queue"), other.get("voters"), other.get("unseen")]).toEqual([false, true, undefined])
 })
