@@ -47,14 +47,14 @@ export interface Help {
   readonly kept?: Kept
 }
 
-/** The numbers of places are integers of 32 bits, and each has two lanes. */
+/** The table holds as many states as that of one thread. */
 const SIZES: Sizes = {
   alone: 1_000_000,
   again: 50_000_000,
   page: 1_024,
   gift: 64,
   log2: 16,
-  most: 29,
+  most: 30,
   parcel: 2 ** 24,
   rest: 10,
 }

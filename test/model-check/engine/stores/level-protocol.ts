@@ -172,10 +172,11 @@ export const levelProtocol = (
         if (other === all.length) {
           return { worker: { [w]: { does: "sleeps" } }, ...(mistake === "wakes too early" && { resting: 0 }) }
         }
+        const isLetIn = s.word[other] === WAITS && s.over === "no"
         return {
           worker: { [w]: { other: other + 1 } },
-          ...(s.word[other] === WAITS && { members: s.members + 1 }),
-          ...([WAITS, level].includes(s.word[other]) && { word: { [other]: BUSY } }),
+          ...(isLetIn && { members: s.members + 1 }),
+          ...((isLetIn || s.word[other] === level) && { word: { [other]: BUSY } }),
         }
       }),
 
