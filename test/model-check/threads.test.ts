@@ -10,6 +10,7 @@ it("searches with several threads what has more than a million states", async ()
   const report = await Effect.runPromise(check(TwoPhase({ rms: 8 }), { threads: { count: 2, module, given: 8 } }))
   expect(report).toMatchObject({ verdict: "holds", distinct: 1_745_408, generated: 18_507_778, depth: 26, queue: 0 })
   expect(report.remarks).toBeUndefined()
+  expect(report.peakMemoryBytes).toBeGreaterThanOrEqual(report.memoryBytes)
 })
 
 it("says why nobody helps", async () => {

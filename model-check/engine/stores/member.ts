@@ -18,7 +18,7 @@ import { type NamedWay, wayTo } from "./named-way.ts"
 import type { Parcel } from "./parcel.ts"
 import { SharedDecisions } from "./shared-decisions.ts"
 import { SharedFrontier } from "./shared-frontier.ts"
-import { clock, type SharedMemory, tell, told, Word } from "./shared-memory.ts"
+import { clock, type SharedMemory, tableBytes, tell, told, Word } from "./shared-memory.ts"
 import { SharedSet } from "./shared-set.ts"
 import { countsOf, type Tally, tallyOf } from "./tally.ts"
 
@@ -115,7 +115,7 @@ export class Member {
     const own = this.search.progress()
     const progress = { ...own, seconds: own.seconds + this.before }
     return this.#thread === 0
-      ? { ...progress, memoryBytes: progress.memoryBytes + 8 * 2 ** (this.#shared.words[Word.log2] as number) }
+      ? { ...progress, memoryBytes: progress.memoryBytes + tableBytes(this.#shared) }
       : { ...progress, generated: progress.generated - this.#initial }
   }
 

@@ -19,7 +19,7 @@ import { identityOf } from "./identity.ts"
 import { Member } from "./member.ts"
 import type { NamedWay } from "./named-way.ts"
 import { revived } from "./portable.ts"
-import { type Figure, share, type SharedMemory, type Sizes, told } from "./shared-memory.ts"
+import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } from "./shared-memory.ts"
 import { enter, enterFound, interim, type Tally, withArguments } from "./tally.ts"
 import type { ModelSource, Threads } from "./threads.ts"
 
@@ -267,7 +267,10 @@ export class ParallelSearch {
       ...this.progress(),
       ...(remarks.length > 0 && { remarks: [...report.remarks ?? [], ...remarks] }),
       ...(stopped !== undefined && { stopped }),
-      peakMemoryBytes: this.#others.reduce((sum, tally) => sum + tally.peakMemoryBytes, report.peakMemoryBytes),
+      peakMemoryBytes: this.#others.reduce(
+        (sum, tally) => sum + tally.peakMemoryBytes,
+        report.peakMemoryBytes + tableBytes(this.#shared),
+      ),
     }
   }
 

@@ -132,6 +132,9 @@ export const share = (
   }
 }
 
+/** The bytes that the table of fingerprints takes. */
+export const tableBytes = ({ words }: SharedMemory): number => 8 * 2 ** (words[Word.log2] as number)
+
 /** Tells how a thread stands. */
 export const tell = (
   { figures }: SharedMemory,
