@@ -137,7 +137,7 @@ export const threadMutants = [
   {
     name: "threads: what is found with helpers counts as found alone",
     file: MEMBER,
-    from: "if (this.#shared.words[Word.helpers] === 0) this.decidedAlone",
+    from: "if (isAlone) this.decidedAlone",
     to: "this.decidedAlone",
   },
   {

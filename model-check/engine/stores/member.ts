@@ -125,9 +125,10 @@ export class Member {
     if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
     this.#hasBegun = true
     if (this.#keeper !== undefined) this.#keep(this.#keeper)
-    if (this.#shared.words[Word.helpers] === 0) this.decidedAlone = this.search.found.size
-    // Where levels are narrow, to tell takes longer than to search. Of the thread that begins, others need to know the memory alone.
-    if (this.#thread === 0 && memory.held === this.#held && this.#shared.words[Word.helpers] === 0) return
+    const isAlone = this.#shared.words[Word.helpers] === 0
+    if (isAlone) this.decidedAlone = this.search.found.size
+    // Where levels are narrow, to tell takes longer than to search. Until somebody helps, only the memory matters.
+    if (isAlone && memory.held === this.#held) return
     this.#held = memory.held
     tell(this.#shared, this.#thread, this.progress())
     memory.limit = this.#shared.memory - told(this.#shared, "memoryBytes") + memory.held
