@@ -375,7 +375,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "refinement: tables are kept when the step's tree reads more",
     file: "check/refinement.ts",
-    from: "if (step.allowed?.fields.size === fields.size) return",
+    from: "if (step.allowed?.table.fields.size === fields.size) return",
     to: "if (step.allowed !== undefined) return",
   },
   {

@@ -88,7 +88,7 @@ export class Checks {
     this.#alsoAsked = [...(constraint === undefined ? [] : [constraint]), ...labellers.flatMap(({ asked }) => asked)]
       .map((question) => ({ question }))
     this.#refinements = Object.entries(model.properties).flatMap(([name, property]) =>
-      property.about === "behaviours" ? [new Refinement(this.#questions, name, property, options.seed ?? 0)] : []
+      property.about === "behaviours" ? [new Refinement(transitions, name, property, options.seed ?? 0)] : []
     )
   }
 
@@ -305,21 +305,16 @@ export class Checks {
   /** Checks that the steps in the batch are steps of a more abstract model, until one is not. */
   #checkRefinement(refinement: Refinement): void {
     const { current: { words }, stride } = this.#frontier
-    const { outcomes } = this.#transitions
-    const { count } = this.#successors
-    const batchOutcome = this.#successors.outcomes
-    const batchParent = this.#successors.parents
-    for (let index = this.#stepsDone; index < count; index++) {
-      const outcome = batchOutcome[index] as number
-      const writes = outcomes[outcome] as Written
-      const at = (batchParent[index] as number) * stride
-      if (refinement.knows(outcome, writes, words, at + HEADER)) continue
+    for (;;) {
+      const index = refinement.firstUnknown(this.#successors, this.#stepsDone, this.#frontier)
+      if (index === this.#successors.count) return
+      const at = (this.#successors.parents[index] as number) * stride
       const state = words[at + 2] as number
       const depth = (words[at + 3] as number) + 1
       const instance = this.#successors.instances[index] as number
       this.#questions.about(state, instance)
       this.#stepsDone = index
-      if (!refinement.allows(outcome, writes, words, at + HEADER)) {
+      if (!refinement.allows(this.#successors.outcomes[index] as number, words, at + HEADER)) {
         return this.#decide(refinement, { parameters: {} }, state, instance, depth)
       }
       this.#stepsDone = index + 1

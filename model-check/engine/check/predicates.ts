@@ -18,7 +18,7 @@ import {
 import type { Question, Questions } from "../ask/question.ts"
 import { bind } from "../step/bindings.ts"
 import { denseBits, LookUpTable } from "../step/look-up-table.ts"
-import type { Written } from "../step/outcomes.ts"
+import { ByOutcome, type Written } from "../step/outcomes.ts"
 import { CHANGE, faulty, STUTTER } from "../step/step-kind.ts"
 import { GROUP_BITS } from "../thresholds.ts"
 
@@ -108,7 +108,7 @@ export class Predicates {
   #shape = -1
   #dependents: Array<Array<number>> = []
   #everywhere: Array<number> = []
-  #affected: Array<ReadonlyArray<PredicateGroup> | undefined> = []
+  readonly #affected = new ByOutcome<ReadonlyArray<PredicateGroup>>()
   #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
   /** The bytes that these take. */
@@ -197,7 +197,7 @@ export class Predicates {
   /** The state predicates whose answer may differ after an outcome with these writes. */
   affected(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
     if (this.stale) this.#index()
-    return this.#affected[outcome] ?? this.#find(outcome, writes)
+    return this.#affected.get(outcome) ?? this.#find(outcome, writes)
   }
 
   /** All state predicates. */
@@ -214,7 +214,7 @@ export class Predicates {
     const name = [...found].toSorted((one, other) => one - other).join()
     const groups = this.#groups.get(name) ?? this.#group(found)
     this.#groups.set(name, groups)
-    return this.#affected[outcome] = groups
+    return this.#affected.set(outcome, groups)
   }
 
   /** Groups predicates that depend on few bits between them. */
@@ -256,7 +256,7 @@ export class Predicates {
     this.#bytes = 0
     this.#dependents = []
     this.#everywhere = []
-    this.#affected = []
+    this.#affected.clear()
     this.#all = undefined
     this.#groups = new Map()
     this.states.forEach(({ question }, index) => {

@@ -18,13 +18,16 @@ import type { Slot } from "../../../src/model/slot.ts"
 import { DecisionTrees, Inconsistent, type Reader } from "../ask/decision-tree.ts"
 import type { Question, Questions } from "../ask/question.ts"
 import { NOTHING_WRITTEN } from "../ask/recorder.ts"
+import { type Frontier, HEADER } from "../explore/frontier.ts"
 import { Facts } from "../reduce/facts.ts"
 import { refuseSpecial } from "../reduce/symmetry.ts"
 import type { Layout } from "../state/layout.ts"
-import { denseBits, LookUpTable } from "../step/look-up-table.ts"
-import { after, type Written } from "../step/outcomes.ts"
+import { denseBits } from "../step/look-up-table.ts"
+import { after, ByOutcome, type Written } from "../step/outcomes.ts"
+import type { Successors } from "../step/successors.ts"
 import { compile, DISABLED, type Instance, type Transitions } from "../step/transitions.ts"
 import { REFINEMENT_BYTES, TABULATED_BITS, TABULATED_PATHS } from "../thresholds.ts"
+import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 
 /** A part of the abstract state: a value, or a set as a whole. */
 interface Part {
@@ -45,8 +48,8 @@ interface AbstractStep {
    * and each path ends with one of them, so a new one lengthens no path that is known.
    */
   readonly allowing: Array<number>
-  /** Of a tree of many paths that depends on few bits: 1 where it is known to allow the step. */
-  allowed: LookUpTable<Uint8Array> | undefined
+  /** Of a tree of many paths that depends on few bits: where it is known to allow the step. */
+  allowed: Allowed | undefined
   /** The shape of the trees, as of when this was made. */
   shape: number
 }
@@ -69,13 +72,15 @@ export class Refinement {
   readonly property: string
 
   readonly #questions: Questions
+  readonly #outcomes: ReadonlyArray<Written>
   readonly #abstract: Transitions
   readonly #initial: ReadonlySet<string>
   readonly #parts: ReadonlyArray<Part>
   readonly #trees: DecisionTrees
+  readonly #allowed: AllowedSteps
   readonly #steps = new Map<string, AbstractStep>()
   /** Per outcome: its step, or null if it changes nothing that the mapping reads. */
-  #stepOf: Array<AbstractStep | null | undefined> = []
+  readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
   /** The shape of the trees when it was last looked how many fields the parts read, and that number: it grows with each. */
   #shape = -1
   #reads = 0
@@ -83,9 +88,10 @@ export class Refinement {
   readonly #before: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
   readonly #after: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
 
-  constructor(questions: Questions, property: string, { abstract, mapping }: Refines, seed: number) {
+  constructor({ outcomes, questions }: Transitions, property: string, { abstract, mapping }: Refines, seed: number) {
     this.property = property
     this.#questions = questions
+    this.#outcomes = outcomes
     const symmetric = questions.prover?.names
     this.#abstract = compile(abstract, { ...questions.onBehalf(), memory: questions.layout.memory, seed, symmetric })
     const { layout, questions: abstractQuestions } = this.#abstract
@@ -103,6 +109,7 @@ export class Refinement {
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     // Trees of their own: a change of their shape concerns nobody else.
     this.#trees = new DecisionTrees(questions.layout, questions.recorder)
+    this.#allowed = new AllowedSteps(questions.layout)
   }
 
   /** Calls of the mapping are counted with the model's; these are the calls of the abstract model's actions. */
@@ -124,22 +131,31 @@ export class Refinement {
   }
 
   /**
-   * Whether it is known that the step which an outcome makes from the state at `words[base]` is one of the abstract model, or
-   * changes nothing there.
+   * The first step in a batch, from a place on, of which it is not known that it is one of the abstract model or changes nothing there; the end of
+   * the batch if there is none.
    *
    * Each state that is reached must have been seen through this, {@link allows} or {@link see}: then there is no path of a part's tree that
    * a reached state would take and that is not known, and a step that writes nothing that a part has read leaves it alone.
    */
-  knows(outcome: number, writes: Written, words: Int32Array, base: number): boolean {
-    const step = this.#find(outcome, writes)
-    if (step === null) return true
+  firstUnknown({ count, outcomes, parents }: Successors, from: number, { current, stride }: Frontier): number {
+    this.#revalidate()
+    const { words } = current
+    for (let index = from; index < count; index++) {
+      const step = this.#stepOf(outcomes[index] as number)
+      if (step !== null && !this.#knows(step, words, (parents[index] as number) * stride + HEADER)) return index
+    }
+    return count
+  }
+
+  #knows(step: AbstractStep, words: Int32Array, base: number): boolean {
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
     const { allowed } = step
     if (allowed === undefined) return this.#trees.walk(step.tree, words, base) === ALLOWED
-    const at = allowed.at(words, base)
-    if (allowed.cells[at] === 1) return true
+    const { bit, table } = allowed
+    const at = table.at(words, base)
+    if (((table.cells[at] as number) & bit) !== 0) return true
     if (this.#trees.walk(step.tree, words, base) !== ALLOWED) return false
-    allowed.cells[at] = 1
+    ;(table.cells[at] as number) |= bit
     return true
   }
 
@@ -181,8 +197,8 @@ export class Refinement {
     return { question, writes }
   }
 
-  /** What a step with this outcome means to the mapping, or null for nothing at all. */
-  #find(outcome: number, writes: Written): AbstractStep | null {
+  /** Forgets what outcomes mean to the mapping, if that has come to read more. */
+  #revalidate(): void {
     const { trees } = this.#questions
     if (this.#shape !== trees.shape) {
       this.#shape = trees.shape
@@ -191,11 +207,21 @@ export class Refinement {
         (sum, { question: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
       )
-      if (reads !== this.#reads) this.#stepOf = []
+      if (reads !== this.#reads) this.#ofOutcome.clear()
       this.#reads = reads
     }
-    const known = this.#stepOf[outcome]
-    return known === undefined ? this.#stepOf[outcome] = this.#step(writes) : known
+  }
+
+  /** What a step with this outcome means to the mapping, or null for nothing at all. */
+  #stepOf(outcome: number): AbstractStep | null {
+    const known = this.#ofOutcome.get(outcome)
+    return known === undefined ? this.#ofOutcome.set(outcome, this.#step(this.#outcomes[outcome] as Written)) : known
+  }
+
+  /** The same, once the mapping may have been asked. */
+  #find(outcome: number): AbstractStep {
+    this.#revalidate()
+    return this.#stepOf(outcome) as AbstractStep
   }
 
   #step(writes: Written): AbstractStep | null {
@@ -229,7 +255,8 @@ export class Refinement {
   }
 
   /** Looks at a step as if for the first time: whether it is allowed, which is known from then on. */
-  allows(outcome: number, writes: Written, words: Int32Array, base: number): boolean {
+  allows(outcome: number, words: Int32Array, base: number): boolean {
+    const writes = this.#outcomes[outcome] as Written
     const { layout } = this.#questions
     for (const state of [this.#before, this.#after]) state.vector = words.slice(base, base + layout.stride)
     for (let at = 0; at < writes.length; at += 2) {
@@ -244,13 +271,13 @@ export class Refinement {
     this.#map(this.#before, this.#parts.keys())
     let step: AbstractStep
     do {
-      step = this.#find(outcome, writes) as AbstractStep
+      step = this.#find(outcome)
       this.#before.parts.forEach((number, part) => {
         if (!this.#isMapped(this.#after, part)) this.#after.parts[part] = number
       })
       this.#map(this.#after, step.parts)
       // The mapping may have turned out to read more of what is written.
-    } while (step !== this.#find(outcome, writes))
+    } while (step !== this.#find(outcome))
     const { allowing, parts } = step
     let looked = 0
     if (parts.some((part) => this.#before.parts[part] !== this.#after.parts[part])) {
@@ -272,9 +299,9 @@ export class Refinement {
     const { layout } = this.#questions
     const fields = new Set([...this.#trees.reads(step.tree)].map((read) => read >> 1))
     step.shape = this.#trees.shape
-    if (step.allowed?.fields.size === fields.size) return
+    if (step.allowed?.table.fields.size === fields.size) return
     const isWorthIt = this.#trees.paths(step.tree) >= TABULATED_PATHS && denseBits(layout, fields) <= TABULATED_BITS
-    step.allowed = isWorthIt ? new LookUpTable(layout, fields, (size) => new Uint8Array(size)) : undefined
+    step.allowed = isWorthIt ? this.#allowed.add(fields) : undefined
   }
 
   /** Records what had to be read to see that the step is allowed: `looked` abstract instances had to be looked at. */

@@ -9,7 +9,7 @@
  */
 import type { Questions } from "../ask/question.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "../step/gather.ts"
-import type { Written } from "../step/outcomes.ts"
+import { ByOutcome, type Written } from "../step/outcomes.ts"
 import { STEP_BITS } from "../thresholds.ts"
 import type { Predicate } from "./predicates.ts"
 
@@ -52,7 +52,7 @@ export class StepTable {
   #wide: Set<number> | undefined
   /** Whether there is a predicate of which nobody knows what it reads: then nothing is known of any step. */
   #direct = false
-  #ofOutcome: Array<OutcomeSteps | undefined> = []
+  readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
   /** The last state known to be one that steps may leave where they write no field that is read by a wide predicate. */
   #left = -1
 
@@ -75,7 +75,7 @@ export class StepTable {
   ): boolean {
     if (this.#isStale(predicates)) this.#index(predicates)
     if (this.#direct) return false
-    const { tables, touches } = this.#ofOutcome[outcome] ?? this.#find(outcome, writes)
+    const { tables, touches } = this.#ofOutcome.get(outcome) ?? this.#find(outcome, writes)
     if (touches || (this.#wide !== undefined && state !== this.#left)) return false
     const places = this.#places
     if (state !== this.#gathered) {
@@ -92,7 +92,7 @@ export class StepTable {
   learn(predicates: ReadonlyArray<Predicate>, outcome: number, words: Int32Array, base: number, state: number): void {
     // They may have turned out to read more than the tables are about, or their fields may have moved.
     if (this.#isStale(predicates) || this.#direct) return
-    const { tables, touches } = this.#ofOutcome[outcome] as OutcomeSteps
+    const { tables, touches } = this.#ofOutcome.get(outcome) as OutcomeSteps
     this.#gather(words, base, this.#places)
     this.#gathered = state
     tables.forEach((table, group) => {
@@ -126,7 +126,7 @@ export class StepTable {
     this.#groups = []
     this.#wide = undefined
     this.#direct = false
-    this.#ofOutcome = []
+    this.#ofOutcome.clear()
     this.#left = -1
     for (const { question: { direct, tree } } of predicates) {
       const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
@@ -164,7 +164,7 @@ export class StepTable {
       tables.set(name, table)
       return table
     })
-    return this.#ofOutcome[outcome] = { tables, touches }
+    return this.#ofOutcome.set(outcome, { tables, touches })
   }
 
   #takes(bytes: number): void {

@@ -17,7 +17,7 @@ export const denseBits = (layout: Layout, fields: Iterable<number>): number => {
 }
 
 /** A table with a cell for each combination of the values of some fields. */
-export class LookUpTable<Cells extends Int32Array | Uint8Array = Int32Array<ArrayBuffer>> {
+export class LookUpTable<Cells extends Int32Array | Uint16Array | Uint8Array = Int32Array<ArrayBuffer>> {
   readonly fields: ReadonlySet<number>
   /** What is known, or 0. */
   readonly cells: Cells

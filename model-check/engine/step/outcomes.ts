@@ -72,6 +72,25 @@ export class Writes {
   }
 }
 
+/** Something that is worked out once for each outcome that needs it. */
+export class ByOutcome<A> {
+  /** Without gaps: of an array that has wide ones, JavaScript makes a hash table. */
+  #known: Array<A | undefined> = []
+
+  get(outcome: number): A | undefined {
+    return outcome < this.#known.length ? this.#known[outcome] : undefined
+  }
+
+  set(outcome: number, value: A): A {
+    while (this.#known.length < outcome) this.#known.push(undefined)
+    return this.#known[outcome] = value
+  }
+
+  clear(): void {
+    this.#known = []
+  }
+}
+
 /** The outcomes of one model. */
 export class Outcomes {
   /** Per outcome: what it writes. The first is that of no step at all. */
