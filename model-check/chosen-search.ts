@@ -53,7 +53,7 @@ export interface CheckOptions
    */
   readonly search?: "bfs" | "dfs" | "dfid" | "walk"
   /**
-   * Lets several threads search a large state space together: in less time, and with the same verdicts, counts and lengths of traces. The first million states are found by
+   * Lets several threads search a large state space together: in less time, and with the same verdicts, counts and lengths of traces. The first 500,000 states are found by
    * one thread. One thread also looks again for a counterexample that lies further, so that it is always the same one, unless there are more than 50 million states. One thread
    * searches alone where `search` is not `bfs`, with `exact`, and where something must happen in the end or a property is about the whole state graph.
    */

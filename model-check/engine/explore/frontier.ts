@@ -47,10 +47,14 @@ export class PagedFrontier implements Frontier {
   readonly #room: number
   readonly #pages: Array<Page> = []
   #front = 0
-  readonly #spare: Array<Page> = []
+  readonly #spare: Array<Page>
 
-  /** @param room - the states on a page. */
-  constructor(layout: Layout, order: "bfs" | "dfs", room = FRONTIER_PAGE) {
+  /**
+   * @param room - the states on a page.
+   * @param twin - a frontier with such pages that is emptied while this one is filled, and the other way round: each takes the empty pages of the other.
+   */
+  constructor(layout: Layout, order: "bfs" | "dfs", room = FRONTIER_PAGE, twin?: PagedFrontier) {
+    this.#spare = twin === undefined ? [] : twin.#spare
     this.#layout = layout
     this.#order = order
     this.#room = room

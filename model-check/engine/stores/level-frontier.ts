@@ -19,7 +19,7 @@ export abstract class LevelFrontier implements Frontier {
     this.layout = layout
     this.#see = see
     this.now = new PagedFrontier(layout, "bfs", room)
-    this.next = new PagedFrontier(layout, "bfs", room)
+    this.next = new PagedFrontier(layout, "bfs", room, this.now)
   }
 
   get size(): number {

@@ -49,13 +49,13 @@ export interface Help {
 
 /** The table holds as many states as that of one thread. */
 const SIZES: Sizes = {
-  alone: 1_000_000,
+  alone: 500_000,
   again: 50_000_000,
   page: 1_024,
-  gift: 64,
+  gift: 16,
   log2: 16,
   most: 30,
-  parcel: 2 ** 24,
+  parcel: 2 ** 26,
   rest: 10,
 }
 

@@ -33,12 +33,13 @@ export interface Host {
 export class SharedFrontier extends LevelFrontier {
   readonly #host: Host
   readonly #gift: number
+  readonly #parcel: number
   #canSend = true
 
-  /** @param sizes - how many states are on a page, and how many pages are given away at least. */
-  constructor(layout: Layout, host: Host, { gift, page }: Pick<Sizes, "gift" | "page">) {
+  constructor(layout: Layout, host: Host, { gift, page, parcel }: Sizes) {
     super(layout, page, host.see)
     this.#gift = gift
+    this.#parcel = parcel
     this.#host = host
   }
 
@@ -72,7 +73,9 @@ export class SharedFrontier extends LevelFrontier {
       if (half.length < this.#gift) return
       const other = barrier.claim()
       if (other < 0) return
-      const sent = [half, half.slice(-1)].find((pages) => leave(other, this.#packed(pages))) ?? []
+      // The other half of a parcel is for the values.
+      const fitting = half.slice(-Math.ceil(this.#parcel / 2 / this.current.words.byteLength))
+      const sent = [fitting, half.slice(-1)].find((pages) => leave(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
       barrier.feed(other)
     }

@@ -2,7 +2,7 @@
  * The visited set of threads that search together: one table of 64-bit fingerprints in shared memory.
  *
  * A place is taken by the first lane of a fingerprint, with compare-and-swap; the second lane follows. Who finds the first one waits for the second. So two threads
- * that come with the same fingerprint at the same time agree on who was first. While the table doubles, nobody is in it.
+ * that come with the same fingerprint at the same time agree on who was first. While the table grows, nobody is in it.
  *
  * @module
  */
@@ -10,10 +10,13 @@ import { type Batch, FRESH, FULL, KNOWN, type VisitedSet } from "../explore/visi
 import type { LevelBarrier } from "./level-barrier.ts"
 import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
 
-/** The table doubles at this load … */
+/** The table grows at this load … */
 const LOAD = 0.75
 /** … or, when it cannot, goes on until this one. */
 const LAST_LOAD = 0.95
+
+/** All stand still while it grows, so it does that seldom: up to so many places, as a power of two, it gets four times as large; beyond them twice. */
+const FOURFOLD = 24
 
 /** Milliseconds after which one that waits looks again. */
 const LOOK_EVERY = 10
@@ -100,7 +103,7 @@ export class SharedSet implements VisitedSet {
         const taken = Atomics.add(words, Word.taken, count) + count
         const places = 2 ** (words[Word.log2] as number)
         if (taken <= LOAD * places) return true
-        const canGrow = this.#canGrow()
+        const canGrow = this.#canGrow(1)
         if (!canGrow && taken <= LAST_LOAD * places) return true
         this.#leave(count)
         if (!canGrow) return false
@@ -119,14 +122,16 @@ export class SharedSet implements VisitedSet {
     if (Atomics.sub(words, Word.inside, 1) === 1) Atomics.notify(words, Word.inside)
   }
 
-  #canGrow(): boolean {
+  /** Whether there is room to double the table so many times. */
+  #canGrow(times: number): boolean {
     const { memory, words } = this.#shared
     const places = 2 ** (words[Word.log2] as number)
-    // It doubles in its place, and what it takes now is among what was told.
-    return 2 * (2 * places + BEHIND) <= this.#table.length && 8 * places + told(this.#shared, "memoryBytes") <= memory
+    const more = places * (2 ** times - 1)
+    // It grows in its place, and what it takes now is among what was told.
+    return 2 * (places + more + BEHIND) <= this.#table.length && 8 * more + told(this.#shared, "memoryBytes") <= memory
   }
 
-  /** Doubles the table, unless somebody else does or has. */
+  /** Lets the table grow, unless somebody else does or has. */
   #grow(places: number): void {
     const { words } = this.#shared
     if (Atomics.compareExchange(words, Word.growing, 0, 1) !== 0) return
@@ -136,8 +141,10 @@ export class SharedSet implements VisitedSet {
     }
     const log2 = words[Word.log2] as number
     if (2 ** log2 === places) {
-      double(this.#table, log2)
-      words[Word.log2] = log2 + 1
+      // It takes nothing that states may need.
+      const larger = log2 + (log2 + 2 <= FOURFOLD && this.#canGrow(4) ? 2 : 1)
+      spread(this.#table, log2, larger)
+      words[Word.log2] = larger
     }
     Atomics.store(words, Word.growing, 0)
     Atomics.notify(words, Word.growing)
@@ -145,11 +152,11 @@ export class SharedSet implements VisitedSet {
 }
 
 /**
- * Doubles a table in its place. A fingerprint moves from about `p` to about `2p`; so from the end on, each finds its new place where everything has moved already. The
+ * Spreads a table over more places, where it is. A fingerprint moves from about `p` to about `2p`, or `4p`; so from the end on, each finds its new place where everything has moved already. The
  * few near the beginning, of which this is not true, wait until the end.
  */
-const double = (table: Int32Array, log2: number): void => {
-  const shift = 32 - log2 - 1
+const spread = (table: Int32Array, log2: number, larger: number): void => {
+  const shift = 32 - larger
   const waiting: Array<number> = []
   const put = (first: number, second: number): void => {
     let at = (second >>> shift) << 1
