@@ -146,12 +146,29 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     from: "      cluster.instances.forEach(loosen)\n",
     to: "",
   },
-  { name: "successors: (0, 0) is taken for recent", file: "step/successors.ts", from: "      recent[0] = 1\n", to: "" },
+  {
+    name: "successors: (0, 0) is taken for recent",
+    file: "explore/recent.ts",
+    from: "    this.#lanes[0] = 1\n",
+    to: "",
+  },
+  {
+    name: "refinement: steps that share a table share a bit",
+    file: "check/allowed-steps.ts",
+    from: "? 1 : 2 * last.bit",
+    to: "? 1 : last.bit",
+  },
+  {
+    name: "refinement: the cell of one state is taken for that of the next",
+    file: "check/refinement.ts",
+    from: "allowed.table !== table || base !== state",
+    to: "allowed.table !== table",
+  },
   {
     name: "successors: a paused listing begins anew, and counts twice",
     file: "step/successors.ts",
-    from: "let count = listed === undefined ? this.count : this.#next",
-    to: "let count = this.count",
+    from: "clusters.length > 0 && !this.#areClustersListed",
+    to: "clusters.length > 0",
   },
   {
     name: "gates: several copies are one",

@@ -212,21 +212,15 @@ export const livenessMutants = [
     to: "target[at + word] = (known & ANSWERS) | (~(",
   },
   {
-    name: "liveness: steps that were listed a short while ago are not given again",
-    file: "explore/expander.ts",
-    from: "    lent.successors.keepAll()\n",
-    to: "",
-  },
-  {
     name: "liveness: steps out of states of another class count as listed",
-    file: "step/successors.ts",
-    from: "this.#class = this.#classOf(words[at + 2] as number)",
-    to: "this.#class = 0",
+    file: "explore/recent.ts",
+    from: "saltLo = classOf(words[record * stride + 2] as number)",
+    to: "saltLo = 0",
   },
   {
     name: "liveness: steps out of states of another depth count as listed",
-    file: "step/successors.ts",
-    from: "    this.#depth = words[at + 3] as number\n",
+    file: "explore/recent.ts",
+    from: "        saltHi = words[record * stride + 3] as number\n",
     to: "",
   },
   {

@@ -166,12 +166,16 @@ export class Checks {
       this.#decide(refinement, { parameters: {} }, number, -1, 0)
     }
     this.#conclude()
-    for (const labeller of this.#labellers) labeller.label(number, words, 0)
+    this.#label(number, words, 0)
+  }
+
+  #label(number: number, words: Int32Array, base: number): void {
+    for (const labeller of this.#labellers) labeller.label(number, words, base)
   }
 
   /** Checks the new state at `words[base]`, to which a step with this outcome leads. */
   state(outcome: number, words: Int32Array, base: number, number: number, depth: number): void {
-    for (const labeller of this.#labellers) labeller.label(number, words, base)
+    if (this.#labellers.length > 0) this.#label(number, words, base)
     const groups = this.#predicates.affected(outcome, this.#transitions.outcomes[outcome] as Written)
     for (let position = 0; position < groups.length; position++) {
       const { hold, predicates } = groups[position] as PredicateGroup
@@ -179,8 +183,8 @@ export class Checks {
       if (hold !== undefined && hold.cells[at] === 1) continue
       this.#questions.about(number, -1)
       let holds = 1
-      for (const predicate of predicates) {
-        if (this.#check(predicate, words, base, number, depth)) holds = 0
+      for (let index = 0; index < predicates.length; index++) {
+        if (this.#check(predicates[index] as Predicate, words, base, number, depth)) holds = 0
       }
       if (hold !== undefined) hold.cells[at] = holds
     }

@@ -140,22 +140,35 @@ export class Refinement {
   firstUnknown({ count, outcomes, parents }: Successors, from: number, { current, stride }: Frontier): number {
     this.#revalidate()
     const { words } = current
+    const { shape } = this.#trees
+    /** The cell that was looked at last, its table, and its state: most steps out of one state have the same. */
+    let cell = 0
+    let table: Allowed["table"] | undefined
+    let state = -1
     for (let index = from; index < count; index++) {
       const step = this.#stepOf(outcomes[index] as number)
-      if (step !== null && !this.#knows(step, words, (parents[index] as number) * stride + HEADER)) return index
+      if (step === null) continue
+      const base = (parents[index] as number) * stride + HEADER
+      const { allowed } = step
+      if (allowed !== undefined && step.shape === shape) {
+        if (allowed.table !== table || base !== state) {
+          ;({ table } = allowed)
+          state = base
+          cell = table.cells[table.at(words, base)] as number
+        }
+        if ((cell & allowed.bit) !== 0) continue
+      }
+      if (!this.#knows(step, words, base)) return index
     }
     return count
   }
 
+  /** Whether the tree of a step knows that it is allowed. Its table is told so. */
   #knows(step: AbstractStep, words: Int32Array, base: number): boolean {
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
-    const { allowed } = step
-    if (allowed === undefined) return this.#trees.walk(step.tree, words, base) === ALLOWED
-    const { bit, table } = allowed
-    const at = table.at(words, base)
-    if (((table.cells[at] as number) & bit) !== 0) return true
     if (this.#trees.walk(step.tree, words, base) !== ALLOWED) return false
-    ;(table.cells[at] as number) |= bit
+    const { allowed } = step
+    if (allowed !== undefined) (allowed.table.cells[allowed.table.at(words, base)] as number) |= allowed.bit
     return true
   }
 

@@ -12,18 +12,19 @@ import type { Observer } from "./observer.ts"
 export class Audience {
   readonly #observers: ReadonlyArray<Observer>
   readonly #transitions: Transitions
-  /** Whether one of them is to be told of steps. */
+  /** Whether there is anybody, and whether one of them is to be told of steps. */
+  readonly isThere: boolean
   readonly hearsSteps: boolean
 
   constructor(observers: ReadonlyArray<Observer>, transitions: Transitions) {
     this.#observers = observers
     this.#transitions = transitions
+    this.isThere = observers.length > 0
     this.hearsSteps = observers.some(({ step }) => step !== undefined)
   }
 
   /** Tells of a state, as {@link Observer.found}. */
   found(state: number, from: number, instance: number, words: Int32Array, base: number): void {
-    if (this.#observers.length === 0) return
     for (const observer of this.#observers) observer.found?.(state, from, instance, words, base)
   }
 

@@ -28,7 +28,6 @@ export class Expander {
 
   constructor(lent: Lent) {
     this.#lent = lent
-    lent.successors.keepAll()
   }
 
   /** Puts a state on the list of those that are to be expanded. */

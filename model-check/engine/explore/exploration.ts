@@ -36,6 +36,7 @@ import { Levels } from "./levels.ts"
 import { PartialExpansion } from "./partial-expansion.ts"
 import { inMemory, type Parts } from "./parts.ts"
 import { Paths } from "./paths.ts"
+import { Recent } from "./recent.ts"
 import { representSuccessors } from "./representatives.ts"
 import { represented } from "./represented-set.ts"
 import type { SearchOptions } from "./search-options.ts"
@@ -65,6 +66,8 @@ export class Exploration {
   readonly #successors: Successors
   /** How many of them are listed before they are looked up. */
   readonly #batch: number
+  /** Absent where every successor must reach the visited set. */
+  readonly #recent: Recent | undefined
   readonly checks: Checks
   readonly #store: TraceStore
   readonly paths: Paths
@@ -163,12 +166,11 @@ export class Exploration {
     this.#successors = new Successors(this.transitions, this.#frontier, {
       batch: this.#batch,
       choice: choice?.(this.transitions),
-      classOf: this.#liveness && ((state) => liveness.classOf(state)),
-      everything: exact || reopens || hearsSteps || selection !== undefined || choice !== undefined ||
-        (this.#liveness !== undefined && search === "dfs"),
-      steps: Object.values(model.properties).some(({ about }) => about === "steps" || about === "behaviours"),
       stutters: hearsSteps,
     })
+    const needsAll = exact || reopens || hearsSteps || selection !== undefined || choice !== undefined ||
+      (this.#liveness !== undefined && search === "dfs")
+    this.#recent = needsAll ? undefined : new Recent(memory, this.#liveness && ((state) => liveness.classOf(state)))
     this.#isWalk = choice !== undefined
     this.#partial = selection && new PartialExpansion(selection(this.transitions), this.#frontier, this.#successors)
     this.checks = new Checks(model, this.transitions, this.#frontier, this.#successors, judges, {
@@ -386,24 +388,21 @@ export class Exploration {
     const batch = this.#successors
     if (this.#successor < 0) {
       this.checks.steps()
+      this.#recent?.drop(batch, this.#frontier)
       representSuccessors(this.transitions, batch)
-      batch.dropRecent()
       // Where the set pauses, the batch has its answers when this goes on.
       this.#successor = 0
       this.#visited.insert(batch, (index) => batch.vector(index))
     }
-    const { found } = batch
-    for (let index = this.#successor; index < batch.count; index++) {
+    const { count, found } = batch
+    const { maxStates = Infinity } = this.#options
+    for (let index = this.#successor; index < count; index++) {
       const known = found[index] as number
       if (known === FRESH) {
-        if (this.distinct < (this.#options.maxStates ?? Infinity) || this.#found > 0) this.#discover(index)
+        if (this.distinct < maxStates || this.#found > 0) this.#discover(index)
         else this.stopped ??= "max-states"
       } else if (known === FULL) this.stopped ??= "memory"
-      else {
-        if (this.#audience.hearsSteps) this.#audience.step(batch, index, this.#parent(index), known)
-        if (this.#liveness !== undefined) this.#liveness.leads(this.#parent(index), known)
-        if (this.#depths !== undefined) this.#reopen(index, known)
-      }
+      else if (this.#audience.isThere || this.#depths !== undefined) this.#meet(index, known)
     }
     this.#partial?.putBack()
     batch.count = 0
@@ -430,7 +429,7 @@ export class Exploration {
       this.#depths?.found(number, this.#found)
       this.#partial?.hasLed(this.#successors.parents[index] as number)
       this.covered.found(number, parent, instance)
-      this.#audience.found(number, parent, instance, words, at + HEADER)
+      if (this.#audience.isThere) this.#audience.found(number, parent, instance, words, at + HEADER)
       this.checks.state(outcome, words, at + HEADER, number, this.#found)
     } else this.checks.state(outcome, this.#successors.vector(index), 0, this.distinct - 1, this.#found)
     if (this.#audience.hearsSteps) {
@@ -439,6 +438,13 @@ export class Exploration {
     this.#found = 0
     this.#successor = index + 1
     this.questions.slice.done(this.checks.work)
+  }
+
+  /** A successor in the batch is a state that is known. */
+  #meet(index: number, known: number): void {
+    if (this.#audience.hearsSteps) this.#audience.step(this.#successors, index, this.#parent(index), known)
+    this.#liveness?.leads(this.#parent(index), known)
+    this.#reopen(index, known)
   }
 
   /** A state was reached in fewer steps than before: its successors may now be within the bound. */

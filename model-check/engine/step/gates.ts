@@ -54,6 +54,11 @@ export class Gates {
     }
   }
 
+  /** Whether any instance is behind a gate. */
+  get areAny(): boolean {
+    return this.#behind.length > 0
+  }
+
   /** Removes all instances. */
   clear(): void {
     this.ungated = 0

@@ -7,7 +7,7 @@ import type { Questions } from "../ask/question.ts"
 import { type Frontier, HEADER } from "../explore/frontier.ts"
 import type { Batch } from "../explore/visited-set.ts"
 import type { Layout } from "../state/layout.ts"
-import { BATCH, RECENT, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
+import { BATCH, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
 import type { Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
 import {
@@ -39,33 +39,14 @@ export interface Chosen {
  */
 export type Choice = (open: Int32Array, count: number, words: Int32Array, base: number) => Chosen
 
-/** Which successors are listed. */
+/** What is listed. */
 export interface Listing {
   /** How many are listed before they are looked up. */
   readonly batch?: number
   /** Where one step is taken out of each state, and not all: which. */
   readonly choice?: Choice | undefined
-  /** Whether every successor must reach the visited set, also those that were listed a short while ago. */
-  readonly everything: boolean
-  /** Where it matters by whom they were listed: states of one class and one depth count as one, others do not. */
-  readonly classOf?: ((state: number) => number) | undefined
-  /** Whether every step is looked at: then successors listed a short while ago are dropped after that. */
-  readonly steps: boolean
   /** Whether it is noted which instances change nothing, and their outcomes. */
   readonly stutters: boolean
-}
-
-/** How far the listing of a record had come when a question was asked, which may have paused it. */
-interface Listed {
-  /** How many clusters have been listed, how many of the instances that the joint tree has found, and how many behind gates. */
-  readonly clustersListed: number
-  readonly jointListed: number
-  readonly looseListed: number
-  /** How many of these are to be looked at, if the joint tree has been walked, and the gates have been scanned. */
-  readonly walked: number | undefined
-  readonly open: number | undefined
-  readonly enabled: number
-  readonly kinds: number
 }
 
 /** Visits are counted in 32 bits, so tables are made anew after so many states at the latest. */
@@ -94,27 +75,25 @@ export class Successors implements Batch {
   readonly #batch: number
   readonly #notesStutters: boolean
   readonly #choice: Choice | undefined
-  readonly #classOf: ((state: number) => number) | undefined
-  /**
-   * Lanes of recent fingerprints, at `2 · (lo mod RECENT)`: for successors that are dropped when they are listed, and for those that
-   * are dropped after their steps have been checked. Absent where every successor must reach the visited set.
-   */
-  #recent: Int32Array<ArrayBuffer> | undefined
-  #recentSteps: Int32Array<ArrayBuffer> | undefined
-  /** What tells the lanes apart that are listed for the state of one class and depth from those for others. */
-  #class = 0
-  #depth = 0
   #scratch: Int32Array
   /** Where the next successor is listed. Those of a record count when all of them are listed. */
   #next = 0
-  /** The listing that is to be taken up again. Only questions can pause one, so it is noted only before them. */
-  #listed: Listed | undefined
+  /** Whether the listing of a record has begun, and not ended: a question may pause it. It knows where the fields of its state lie. */
+  isPaused = false
+  /** How far it has come: whether the clusters have been listed, how many of the instances that the joint tree has found, and how many behind gates. */
+  #areClustersListed = false
+  #ungated = 0
+  #gated = 0
+  /** How many of these are to be looked at; -1 until the joint tree has been walked, and the gates have been scanned. */
+  #walked = -1
+  #open = -1
+  #enabled = 0
   #rebuildAt = STABLE_LEAST
 
   constructor(
     transitions: Transitions,
     frontier: Frontier,
-    { batch = BATCH, choice, classOf, everything, steps, stutters }: Listing,
+    { batch = BATCH, choice, stutters }: Listing,
   ) {
     this.#batch = batch
     this.#layout = transitions.layout
@@ -124,42 +103,13 @@ export class Successors implements Batch {
     this.#frontier = frontier
     this.#notesStutters = stutters
     this.#choice = choice
-    this.#classOf = classOf
-    if (!everything) {
-      const recent = this.#layout.memory.words(2 * RECENT)
-      // No fingerprint has its place where its low bits say otherwise, so the empty slots hold none; but slot 0 would hold
-      // (0, 0), the fingerprint of a state in which all sets and bags are empty and there is nothing else.
-      recent[0] = 1
-      if (steps) this.#recentSteps = recent
-      else this.#recent = recent
-    }
     this.#scratch = new Int32Array(this.#layout.stride)
     this.#makeRoom()
-  }
-
-  /** Whether the listing of a record is paused: it knows where the fields of its state lie. */
-  get isPaused(): boolean {
-    return this.#listed !== undefined
   }
 
   /** Per instance: how often it was enabled. */
   coverage(): ReadonlyArray<number> {
     return this.#table.coverage()
-  }
-
-  /** From now on, every successor is to reach the visited set. */
-  keepAll(): void {
-    for (const recent of [this.#recent, this.#recentSteps]) if (recent !== undefined) this.#layout.memory.free(recent)
-    this.#recent = this.#recentSteps = undefined
-  }
-
-  /** It is noted what is listed for a record. */
-  #tellApart(record: number): void {
-    if (this.#classOf === undefined) return
-    const { words } = this.#frontier.current
-    const at = record * this.#frontier.stride
-    this.#class = this.#classOf(words[at + 2] as number)
-    this.#depth = words[at + 3] as number
   }
 
   /**
@@ -171,120 +121,114 @@ export class Successors implements Batch {
    */
   list(record: number, weight: 0 | 1): number {
     if (this.#choice !== undefined) return this.#listOne(this.#choice, record)
-    const { current } = this.#frontier
-    const listed = this.#listed
-    this.#listed = undefined
-    if (listed === undefined) {
-      if (this.#table.stale) this.#revalidate()
-      if (this.#questions.states >= this.#rebuildAt) {
-        this.#rebuildAt = this.#questions.states + MOST_VISITS
-        this.#table.rebuild()
-      }
-      this.#questions.states += weight
-      this.#table.outcomes.enter(current.words, record * this.#frontier.stride + HEADER)
+    const { current: { words }, stride } = this.#frontier
+    const at = record * stride
+    if (!this.isPaused) this.#begin(words, at, weight)
+    const { clusters, gates } = this.#table
+    if (clusters.length > 0 && !this.#areClustersListed) {
+      this.#findLists(record, words, at)
+      this.#listClusters(record, words, at, weight)
     }
-    const batchInstance = this.instances
-    const batchOutcome = this.outcomes
-    const batchParent = this.parents
-    const batchLo = this.lo
-    const batchHi = this.hi
-    const recent = this.#recent
-    if (recent !== undefined) this.#tellApart(record)
-    const saltLo = this.#class
-    const saltHi = this.#depth
-    const { words } = current
-    const at = record * this.#frontier.stride
-    const lo = words[at] as number
-    const hi = words[at + 1] as number
-    let count = listed === undefined ? this.count : this.#next
-    let enabled = listed?.enabled ?? 0
-    let kinds = listed?.kinds ?? 0
-    let clustersListed = listed?.clustersListed ?? 0
-    let jointListed = listed?.jointListed ?? 0
-    let walked = listed?.walked
-    let open = listed?.open
-    const { stutters } = this
+    if (gates.ungated > 0) this.#listUngated(record, words, at, weight)
+    if (gates.areAny) this.#listGated(record, words, at, weight)
+    this.isPaused = false
+    this.count = this.#next
+    return this.#enabled
+  }
+
+  #begin(words: Int32Array, at: number, weight: 0 | 1): void {
+    if (this.#table.stale) this.#revalidate()
+    if (this.#questions.states >= this.#rebuildAt) {
+      this.#rebuildAt = this.#questions.states + MOST_VISITS
+      this.#table.rebuild()
+    }
+    this.#questions.states += weight
+    if (this.#table.gates.areAny) this.#table.outcomes.enter(words, at + HEADER)
+    if (this.#notesStutters) this.stutters.length = 0
+    this.#next = this.count
+    this.#areClustersListed = false
+    this.#ungated = this.#enabled = this.kinds = 0
+    this.#walked = this.#open = -1
+    this.isPaused = true
+  }
+
+  /** Finds the lists that the tables of clusters have for the state of a record, and fills the cells that have none yet. */
+  #findLists(record: number, words: Int32Array, at: number): void {
+    const { clusters, gather, places } = this.#table
+    gather(words, at + HEADER, places)
+    for (let index = 0; index < clusters.length; index++) {
+      const cluster = clusters[index] as Cluster
+      const place = places[index] as number
+      places[index] = (cluster.table.cells[place] as number) || this.#fill(cluster, place, record)
+    }
+  }
+
+  /** Lists what these say. Nothing is asked meanwhile. */
+  #listClusters(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
+    const { clusters, places } = this.#table
+    const { hi, instances, lo, outcomes, parents } = this
+    const parentLo = words[at] as number
+    const parentHi = words[at + 1] as number
     const notesStutters = this.#notesStutters
-    if (notesStutters && listed === undefined) stutters.length = 0
-    const { clusters, gates, joint, loose, outcomes, places } = this.#table
-    this.#table.gather(words, at + HEADER, places)
-    let looseListed = listed?.looseListed ?? gates.ungated
-    for (; clustersListed < clusters.length; clustersListed++) {
-      const cluster = clusters[clustersListed] as Cluster
-      const index = places[clustersListed] as number
-      let list = cluster.table.cells[index] as number
+    let next = this.#next
+    let enabled = 0
+    let kinds = 0
+    for (let index = 0; index < clusters.length; index++) {
+      const list = places[index] as number
       if (list === EMPTY) continue
-      if (list === 0) {
-        this.#questions.about(words[at + 2] as number, -1)
-        this.#next = count
-        this.#listed = { clustersListed, jointListed, looseListed, walked, open, enabled, kinds }
-        const found = this.#askCluster(cluster, record)
-        this.#listed = undefined
-        list = this.#table.fill(cluster, index, found, words, at + HEADER)
-      }
-      const { lists } = cluster
+      const { lists } = clusters[index] as Cluster
       ;(lists[list + VISITS] as number) += weight
       enabled += lists[list + ENABLED] as number
       kinds |= lists[list + KINDS] as number
-      const end = list + FIRST + LISTED * (lists[list + CHANGING] as number)
-      for (let entry = list + FIRST; entry < end; entry += LISTED) {
-        const nextLo = lo ^ (lists[entry + 2] as number)
-        const nextHi = hi ^ (lists[entry + 3] as number)
-        if (recent !== undefined) {
-          const slot = (nextLo & (RECENT - 1)) << 1
-          const keptLo = nextLo ^ saltLo
-          const keptHi = nextHi ^ saltHi
-          if (recent[slot] === keptLo && recent[slot + 1] === keptHi) continue
-          recent[slot] = keptLo
-          recent[slot + 1] = keptHi
-        }
-        batchInstance[count] = lists[entry] as number
-        batchOutcome[count] = lists[entry + 1] as number
-        batchLo[count] = nextLo
-        batchHi[count] = nextHi
-        batchParent[count++] = record
+      const changing = lists[list + CHANGING] as number
+      let entry = list + FIRST
+      for (const end = next + changing; next < end; next++, entry += LISTED) {
+        instances[next] = lists[entry] as number
+        outcomes[next] = lists[entry + 1] as number
+        lo[next] = parentLo ^ (lists[entry + 2] as number)
+        hi[next] = parentHi ^ (lists[entry + 3] as number)
+        parents[next] = record
       }
-      if (notesStutters) {
-        const stuttering = (lists[list + ENABLED] as number) - (lists[list + CHANGING] as number)
-        for (let entry = end; entry < end + IDLE * stuttering; entry++) stutters.push(lists[entry] as number)
-      }
+      if (!notesStutters) continue
+      const end = entry + IDLE * ((lists[list + ENABLED] as number) - changing)
+      while (entry < end) this.stutters.push(lists[entry++] as number)
     }
-    this.#next = count
-    walked ??= joint.walk(loose, words, at + HEADER)
-    for (; jointListed < walked; jointListed++) {
-      const instance = joint.instances[jointListed] as number
-      let outcome = joint.outcomes[jointListed] as number
-      if (outcome < 0) outcome = this.#known(instance, record)
-      if (outcome < 0) {
-        this.#listed = { clustersListed, jointListed, looseListed, walked, open, enabled, kinds }
-        outcome = this.#ask(instance, record)
-        this.#listed = undefined
-      }
-      if (outcome === DISABLED) continue
-      kinds |= this.#listLoose(instance, outcome, record, weight)
-      enabled++
-    }
-    open ??= gates.scan(words, at + HEADER, outcomes)
-    const { copies, instances } = gates
-    for (; looseListed < open; looseListed++) {
-      const instance = instances[looseListed] as number
-      let outcome = outcomes.outcome(instance, copies[looseListed] as number)
-      if (outcome < 0) {
-        outcome = this.#known(instance, record)
-        if (outcome < 0) {
-          this.#listed = { clustersListed, jointListed, looseListed, walked, open, enabled, kinds }
-          outcome = this.#ask(instance, record)
-          this.#listed = undefined
-        }
-        outcomes.learn(instance, copies[looseListed] as number, outcome)
-      }
-      if (outcome === DISABLED) continue
-      kinds |= this.#listLoose(instance, outcome, record, weight)
-      enabled++
-    }
-    this.count = this.#next
+    this.#next = next
+    this.#enabled = enabled
     this.kinds = kinds
-    return enabled
+    this.#areClustersListed = true
+  }
+
+  /** Lists the steps of the loose instances that are looked at in every state. */
+  #listUngated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
+    const { joint, loose } = this.#table
+    if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
+    for (; this.#ungated < this.#walked; this.#ungated++) {
+      const instance = joint.instances[this.#ungated] as number
+      const known = joint.outcomes[this.#ungated] as number
+      const outcome = known < 0 ? this.#ask(instance, record) : known
+      if (outcome !== DISABLED) this.#listLoose(instance, outcome, record, words, at, weight)
+    }
+  }
+
+  /** Lists the steps of the instances whose elements are present. */
+  #listGated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
+    const { gates, outcomes } = this.#table
+    if (this.#open < 0) {
+      this.#gated = gates.ungated
+      this.#open = gates.scan(words, at + HEADER, outcomes)
+    }
+    const { copies, instances } = gates
+    for (; this.#gated < this.#open; this.#gated++) {
+      const instance = instances[this.#gated] as number
+      const count = copies[this.#gated] as number
+      let outcome = outcomes.outcome(instance, count)
+      if (outcome < 0) {
+        outcome = this.#ask(instance, record)
+        outcomes.learn(instance, count, outcome)
+      }
+      if (outcome !== DISABLED) this.#listLoose(instance, outcome, record, words, at, weight)
+    }
   }
 
   /** Lists the successor that is chosen. What changes nothing is chosen by those alone who want it. */
@@ -297,37 +241,37 @@ export class Successors implements Batch {
     this.#questions.about(words[at - HEADER + 2] as number, -1)
     const { instance, kinds } = choice(gates.instances, open, words, at)
     this.#questions.states++
+    if (instance >= 0) {
+      this.#next = this.count
+      this.#listLoose(instance, this.#transitions.outcome(instance, words, at), record, words, at - HEADER, 1)
+      this.count = this.#next
+    }
     this.kinds = kinds
-    if (instance < 0) return kinds === 0 ? 0 : 1
-    this.#next = this.count
-    this.#listLoose(instance, this.#transitions.outcome(instance, words, at), record, 1)
-    this.count = this.#next
-    return 1
+    return instance < 0 && kinds === 0 ? 0 : 1
   }
 
-  /** The instances of a cluster that are enabled in the state of a record, each followed by its outcome. */
-  #askCluster({ tree }: Cluster, record: number): ReadonlyArray<number> {
+  /** Fills the cell of a cluster for the state of a record, and says where its list is. */
+  #fill(cluster: Cluster, place: number, record: number): number {
     const { joint } = this.#table
     const { current, stride } = this.#frontier
     const found: Array<number> = []
-    const count = joint.walk(tree, current.words, record * stride + HEADER)
+    const count = joint.walk(cluster.tree, current.words, record * stride + HEADER)
     for (let at = 0; at < count; at++) {
       const instance = joint.instances[at] as number
       const known = joint.outcomes[at] as number
       const outcome = known < 0 ? this.#ask(instance, record) : known
       if (outcome !== DISABLED) found.push(instance, outcome)
     }
-    return found
+    return this.#table.fill(cluster, place, found, current.words, record * stride + HEADER)
   }
 
-  /** Lists the successor that an outcome gives, unless it stutters; says of which kind the step is. */
-  #listLoose(instance: number, outcome: number, record: number, weight: 0 | 1): number {
+  /** Lists the successor that an outcome gives, unless it stutters. */
+  #listLoose(instance: number, outcome: number, record: number, words: Int32Array, at: number, weight: 0 | 1): void {
+    this.#enabled++
     ;(this.#table.enabled[instance] as number) += weight
     const layout = this.#layout
     const { keyBase, mask, shift, word } = layout
     let { keyHi, keyLo } = layout
-    const { words } = this.#frontier.current
-    const at = record * this.#frontier.stride
     const writes = this.#transitions.outcomes[outcome] as Written
     let lo = words[at] as number
     let hi = words[at + 1] as number
@@ -349,19 +293,10 @@ export class Successors implements Batch {
       hi ^= (keyHi[keys + before] as number) ^ (keyHi[keys + after] as number)
     }
     const { isFair } = this.#transitions.instances[instance] as Instance
-    const kind = kindOf(changes, this.#transitions.faults[outcome] as boolean, isFair)
+    this.kinds |= kindOf(changes, this.#transitions.faults[outcome] as boolean, isFair)
     if (!changes && this.#choice === undefined) {
       if (this.#notesStutters) this.stutters.push(instance, outcome)
-      return kind
-    }
-    const recent = this.#recent
-    if (recent !== undefined) {
-      const slot = (lo & (RECENT - 1)) << 1
-      const keptLo = lo ^ this.#class
-      const keptHi = hi ^ this.#depth
-      if (recent[slot] === keptLo && recent[slot + 1] === keptHi) return kind
-      recent[slot] = keptLo
-      recent[slot + 1] = keptHi
+      return
     }
     const count = this.#next++
     this.instances[count] = instance
@@ -369,25 +304,15 @@ export class Successors implements Batch {
     this.parents[count] = record
     this.lo[count] = lo
     this.hi[count] = hi
-    return kind
   }
 
-  /** The outcome of an instance, if its tree knows it. */
-  #known(instance: number, record: number): number {
-    const { question } = this.#transitions.instances[instance] as Instance
-    if (question.direct) return -1
-    const { current, stride } = this.#frontier
-    return this.#questions.trees.walk(question.tree, current.words, record * stride + HEADER)
-  }
-
+  /** The outcome of an instance. Mostly its tree knows it. */
   #ask(instance: number, record: number): number {
-    const known = this.#known(instance, record)
-    if (known >= 0) return known
     const { current, stride } = this.#frontier
-    const at = record * stride + HEADER
+    const at = record * stride
     const { question } = this.#transitions.instances[instance] as Instance
-    this.#questions.about(current.words[at - HEADER + 2] as number, -1)
-    return this.#questions.answer(question, current.words, at)
+    this.#questions.about(current.words[at + 2] as number, -1)
+    return this.#questions.answer(question, current.words, at + HEADER)
   }
 
   /** Keeps, of the successors from a place of the batch on, those that these instances give. */
@@ -399,35 +324,6 @@ export class Successors implements Batch {
         part[kept] = part[index] as number
       }
       kept++
-    }
-    this.count = kept
-  }
-
-  /** Drops successors from the batch that were listed a short while ago. */
-  dropRecent(): void {
-    const recent = this.#recentSteps
-    if (recent === undefined) return
-    const { count, hi, lo } = this
-    const batchInstance = this.instances
-    const batchOutcome = this.outcomes
-    const batchParent = this.parents
-    let kept = 0
-    let record = -1
-    for (let index = 0; index < count; index++) {
-      if (batchParent[index] !== record) this.#tellApart(record = batchParent[index] as number)
-      const nextLo = lo[index] as number
-      const nextHi = hi[index] as number
-      const slot = (nextLo & (RECENT - 1)) << 1
-      const keptLo = nextLo ^ this.#class
-      const keptHi = nextHi ^ this.#depth
-      if (recent[slot] === keptLo && recent[slot + 1] === keptHi) continue
-      recent[slot] = keptLo
-      recent[slot + 1] = keptHi
-      lo[kept] = nextLo
-      hi[kept] = nextHi
-      batchInstance[kept] = batchInstance[index] as number
-      batchOutcome[kept] = batchOutcome[index] as number
-      batchParent[kept++] = batchParent[index] as number
     }
     this.count = kept
   }

@@ -189,7 +189,8 @@ export class Transitions {
     const writes = this.outcomes[outcome] as Written
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at] as number
-      this.layout.set(words, base, field, after(this.layout.get(words, base, field), writes[at + 1] as number))
+      const number = writes[at + 1] as number
+      this.layout.set(words, base, field, number < 0 ? after(this.layout.get(words, base, field), number) : number)
     }
   }
 

@@ -58,7 +58,7 @@ it.each([
         const transitions = compile(model)
         const { instances, layout } = transitions
         const frontier = new PagedFrontier(layout, "dfs", 1)
-        const successors = new Successors(transitions, frontier, { everything: true, steps: false, stutters: true })
+        const successors = new Successors(transitions, frontier, { stutters: true })
         const fingerprint = new Int32Array(2)
         const goTo = (words: Int32Array) => {
           layout.fingerprint(words, 0, fingerprint)
