@@ -6,10 +6,15 @@
 import type { Search } from "../../../../model-check/engine/explore/search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import type { ParallelSearch } from "../../../../model-check/engine/stores/parallel-search.ts"
+import { isModelError } from "../../../../src/model/errors.ts"
+
+/** Threads that are not done with a small model after so many milliseconds wait for each other. No timer can end a test that never yields. */
+const PATIENCE = 60_000
 
 /** Searches to the end. */
 export const ended = (search: Search | ParallelSearch): Report => {
-  while (!search.run(Infinity));
+  const deadline = Date.now() + PATIENCE
+  while (!search.run(Infinity)) if (Date.now() > deadline) throw new Error("the search does not end")
   return search.report()
 }
 
@@ -32,7 +37,8 @@ export const outcome = (search: Search | ParallelSearch) => {
   try {
     return said(ended(search))
   } catch (error) {
-    return (error as { readonly _tag: string })._tag
+    if (!isModelError(error)) throw error
+    return error._tag
   }
 }
 
