@@ -4,23 +4,35 @@ import { check, type ThreadOptions } from "../../model-check/check.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
 import { InvalidDefinition } from "../../src/index.ts"
 
-const module = new URL("fixtures/large-model.ts", import.meta.url)
+const module = new URL("fixtures/announced-model.ts", import.meta.url)
 
-it("searches with several threads what has more than a million states", async () => {
-  const report = await Effect.runPromise(check(TwoPhase({ rms: 8 }), { threads: { count: 2, module, given: 8 } }))
+/** Checks TwoPhase with 8 resource managers, and lets nobody be too late, however busy the machine is. */
+const helped = (rms: number | undefined) => {
+  const loaded = new Int32Array(new SharedArrayBuffer(4))
+  return Effect.runPromise(check(TwoPhase({ rms: 8 }), {
+    threads: { count: 2, module, given: { rms, loaded } },
+    slice: 10,
+    onProgress: ({ distinct }) => {
+      if (distinct > 450_000) Atomics.wait(loaded, 0, 0, 60_000)
+    },
+  }))
+}
+
+it("searches with several threads what has many states", async () => {
+  const report = await helped(8)
   expect(report).toMatchObject({ verdict: "holds", distinct: 1_745_408, generated: 18_507_778, depth: 26, queue: 0 })
   expect(report.remarks).toBeUndefined()
   expect(report.peakMemoryBytes).toBeGreaterThanOrEqual(report.memoryBytes)
+  // Each thread learns the model by itself.
+  const alone = await Effect.runPromise(check(TwoPhase({ rms: 8 })))
+  expect(report.userCalls).toBeGreaterThan(alone.userCalls)
 })
 
 it("says why nobody helps", async () => {
-  const nowhere = new URL("fixtures/small.ts", import.meta.url)
-  const { remarks, verdict } = await Effect.runPromise(
-    check(TwoPhase({ rms: 8 }), { threads: { count: 2, module: nowhere } }),
-  )
+  const { remarks, verdict } = await helped(undefined)
   expect(verdict).toBe("holds")
   expect(remarks).toEqual([
-    `one thread has searched alone: ${nowhere.href} exports neither the model TwoPhase nor a function load that makes it`,
+    `one thread has searched alone: ${module.href} exports neither the model TwoPhase nor a function load that makes it`,
   ])
 })
 

@@ -10,11 +10,16 @@ import { isModelError } from "../../../../src/model/errors.ts"
 
 /** Threads that are not done with a small model after so many milliseconds wait for each other. No timer can end a test that never yields. */
 const PATIENCE = 60_000
+/** Then they come to no other search either. */
+let areStuck = false
 
 /** Searches to the end. */
 export const ended = (search: Search | ParallelSearch): Report => {
   const deadline = Date.now() + PATIENCE
-  while (!search.run(Infinity)) if (Date.now() > deadline) throw new Error("the search does not end")
+  while (!search.run(Infinity)) {
+    areStuck ||= Date.now() > deadline
+    if (areStuck) throw new Error("the search does not end")
+  }
   return search.report()
 }
 
