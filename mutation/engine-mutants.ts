@@ -9,6 +9,7 @@
 
 import { checkpointMutants } from "./checkpoint-mutants.ts"
 import { clusterMutants } from "./cluster-mutants.ts"
+import { kernelMutants } from "./kernel-mutants.ts"
 import { livenessMutants } from "./liveness-mutants.ts"
 import { symmetryMutants } from "./symmetry-mutants.ts"
 import { threadMutants } from "./thread-mutants.ts"
@@ -28,6 +29,7 @@ export interface EngineMutant {
 export const engineMutants: ReadonlyArray<EngineMutant> = [
   ...livenessMutants,
   ...threadMutants,
+  ...kernelMutants,
   ...checkpointMutants,
   ...clusterMutants,
   ...symmetryMutants,
@@ -446,8 +448,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "search: what was listed lately is left out on walks",
     file: "explore/exploration.ts",
-    from: " || choice !== undefined",
-    to: "",
+    from: "hearsSteps || selection !== undefined || choice !== undefined",
+    to: "hearsSteps || selection !== undefined",
   },
   {
     name: "walk: a fault is a way out",

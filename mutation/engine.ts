@@ -9,6 +9,7 @@ import { readFileSync } from "node:fs"
 import { endWhenOutputCloses } from "../model-check/cli/closed-output.ts"
 import { Checker } from "./checker.ts"
 import { type EngineMutant, engineMutants } from "./engine-mutants.ts"
+import { ASSEMBLY, BINARY, kernelModule } from "./kernel-binary.ts"
 import { writeMeasured } from "./measured.ts"
 import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
@@ -21,6 +22,8 @@ const THREADS = ["stores/parallel-search"]
 const CHECKPOINTS = ["stores/checkpoint"]
 /** The test that is asked about several machines. */
 const CLUSTER = ["cluster/cluster-search"]
+/** The test that is asked about the kernel. */
+const KERNEL = ["kernel/kernel"]
 /** The tests that are asked about names that are alike: random models come first. */
 const SYMMETRY = ["reduce/orbits", "reduce/random-symmetry", "reduce/symmetry", "small-thresholds"]
 /** The tests that are asked about all else, most of which try random models: those that notice most come first. */
@@ -59,7 +62,8 @@ export const changeOf = ({ file, from, name, to }: EngineMutant): Change => {
 
 /** The first test that notices a change; nothing if none does. */
 const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string | undefined> => {
-  const change = changeOf(mutant)
+  const changed = changeOf(mutant)
+  const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: await kernelModule(changed) } : changed
   const [subject] = mutant.name.split(":")
   const tests = {
     liveness: LIVENESS,
@@ -67,6 +71,7 @@ const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string
     checkpoints: CHECKPOINTS,
     cluster: CLUSTER,
     symmetry: SYMMETRY,
+    kernel: KERNEL,
   }[subject as string] ?? TESTS
   for (const name of tests) {
     const said = await checker.ask({ _tag: "Test", tests: [`test/model-check/engine/${name}.test.ts`], change })

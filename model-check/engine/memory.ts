@@ -29,6 +29,8 @@ export class Memory {
   peak = 0
   /** Whether a limit has been reached: what a user's function made of that does not count. */
   exceeded = false
+  /** How many arrays have been freed that were in a heap; who knows their addresses compares it. */
+  released = 0
 
   readonly #mostEntries: number
   readonly #longest: number
@@ -98,10 +100,11 @@ export class Memory {
     }
   }
 
-  /** Gives the memory of an array back at once, and not only when garbage is collected. It has no element any more. */
+  /** Gives the memory of an array back at once, and not only when garbage is collected. It has no element any more, unless it is in a heap. */
   free(array: Int32Array<ArrayBuffer>): void {
     this.give(array.byteLength)
-    array.buffer.transfer(0)
+    if (array.byteOffset === 0) array.buffer.transfer(0)
+    else this.released++
   }
 
   /** An array of at least `length` numbers, which begins with those of `array`; that one is freed. */

@@ -65,3 +65,11 @@ export const EXACT_PAGE = 1 << 14
 export const SUMMED_CONTENTS = 1 << 16
 /** … and by how much it changes the fingerprint once names are given out anew, for so many, a power of two. */
 export const MOVED_CONTENTS = 1 << 17
+
+/** The kernel begins when so many states have been expanded. */
+export const KERNEL_AFTER = 10_000
+/** The bytes of its first heap, and the most that one may have. */
+export const SMALLEST_HEAP = 2 ** 22
+export const LARGEST_HEAP = 2 ** 28
+/** It builds so many states at once. */
+export const BUILT = 1_024

@@ -55,7 +55,7 @@ export class Claims {
   constructor(compiled: CompiledModel) {
     this.#compiled = compiled
     const { model, transitions } = compiled
-    this.#predicates = new Predicates(transitions.questions, underView(model))
+    this.#predicates = new Predicates(transitions, underView(model))
     this.#refinements = Object.entries(model.properties).flatMap(([name, property]) =>
       property.about === "behaviours" ? [[name, following(model, property)] as const] : []
     )

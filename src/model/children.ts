@@ -31,6 +31,14 @@ export class Children {
     }
   }
 
+  /** Moves the entries to where others can read them too; says where that is, and the mask of their slots. */
+  moveTo(
+    place: { readonly house: (entries: Int32Array<ArrayBuffer>) => Int32Array<ArrayBuffer> },
+  ): { readonly entries: number; readonly mask: number } {
+    this.#entries = place.house(this.#entries)
+    return { entries: this.#entries.byteOffset, mask: this.#mask }
+  }
+
   /** Returns the bytes that this takes: none if the child was there. */
   set(node: number, value: number, child: number): number {
     if (this.#count * 2 > this.#mask) this.#refill(2 * (this.#mask + 1))

@@ -13,6 +13,7 @@
  * @module
  */
 import { Children } from "../../../src/model/children.ts"
+import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import { MOST_CHILDREN } from "../thresholds.ts"
@@ -138,6 +139,17 @@ export class DecisionTrees {
   /** The number of trees. */
   get count(): number {
     return this.#roots.length
+  }
+
+  /** Where a tree begins, for as long as the trees have their shape. */
+  root(tree: number): number {
+    return this.#roots[tree] as number
+  }
+
+  /** As the kernel sees them. */
+  image(heap: Heap): Address {
+    this.#pool = heap.house(this.#pool)
+    return heap.image({ pool: this.#pool.byteOffset, others: heap.image(this.#others.moveTo(heap)) })
   }
 
   /** The answer of a tree for a state, or -1 if it has not been learned. */

@@ -14,7 +14,7 @@ const STEPS = 16
 
 /** Where it is noted that a step is allowed. */
 export interface Allowed {
-  readonly table: LookUpTable<Uint16Array>
+  readonly table: LookUpTable<Uint16Array<ArrayBuffer>>
   /** The bit that is set in its cells then. */
   readonly bit: number
 }

@@ -11,7 +11,6 @@ import { type Frontier, HEADER } from "../explore/frontier.ts"
 import type { Labeller } from "../explore/observer.ts"
 import type { Lasso } from "../liveness/escapes.ts"
 import { Renamed } from "../reduce/renamed.ts"
-import type { Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { type Predicate, type PredicateGroup, Predicates } from "./predicates.ts"
@@ -39,6 +38,14 @@ export interface Found {
   readonly lasso?: Lasso
 }
 
+/** Who runs ahead through the steps in a batch, faster than the checks could, as far as tables know that all is well. */
+export interface Lookout {
+  /** The first step, from a place on, that may not satisfy the predicates of steps; nothing where it cannot tell. */
+  firstUnknownStep(table: StepTable, from: number): number | undefined
+  /** As {@link Refinement.firstUnknown}, or nothing. */
+  firstUnknownRefined(refinement: Refinement, from: number): number | undefined
+}
+
 /** For whom something decides a property. */
 type Deciding = Pick<Found, "parameters" | "renaming">
 
@@ -48,13 +55,12 @@ export class Checks {
   readonly found = new Map<string, Found>()
   /** States at this depth need not be expanded: something as shallow is wrong. */
   stopDepth = Infinity
+  readonly predicates: Predicates
 
   readonly #options: CheckOptions
   readonly #questions: Questions
-  readonly #transitions: Transitions
   readonly #frontier: Frontier
   readonly #successors: Successors
-  readonly #predicates: Predicates
   readonly #stepTable: StepTable
   /** What is asked about states for other reasons than to decide a property. */
   readonly #alsoAsked: ReadonlyArray<{ readonly question: Question }>
@@ -78,13 +84,12 @@ export class Checks {
   ) {
     this.#options = options
     this.#questions = transitions.questions
-    this.#transitions = transitions
     this.#frontier = frontier
     this.#successors = successors
-    this.#predicates = new Predicates(this.#questions, model)
-    this.#stepTable = new StepTable(this.#questions)
+    this.predicates = new Predicates(transitions, model)
+    this.#stepTable = new StepTable(transitions)
     this.#labellers = labellers
-    const { constraint } = this.#predicates
+    const { constraint } = this.predicates
     this.#alsoAsked = [...(constraint === undefined ? [] : [constraint]), ...labellers.flatMap(({ asked }) => asked)]
       .map((question) => ({ question }))
     this.#refinements = Object.entries(model.properties).flatMap(([name, property]) =>
@@ -104,34 +109,34 @@ export class Checks {
 
   /** What is asked about states, the constraint among it. */
   get asked(): ReadonlyArray<{ readonly question: Question }> {
-    return this.#alsoAsked.length === 0 ? this.#predicates.states : [...this.#predicates.states, ...this.#alsoAsked]
+    return this.#alsoAsked.length === 0 ? this.predicates.states : [...this.predicates.states, ...this.#alsoAsked]
   }
 
   /** The properties that have been put to the test, and the left sides that were true: several searches of one model add them up. */
   get put(): Pick<Predicates, "premises" | "tested"> {
-    return this.#predicates
+    return this.predicates
   }
 
   /** How much is asked about a state at most. */
   get work(): number {
-    return this.#predicates.states.length + this.#alsoAsked.length
+    return this.predicates.states.length + this.#alsoAsked.length
   }
 
   /** Whether a record of the current page is within the constraint of the model. */
   isWithin(record: number): boolean {
-    if (this.#predicates.constraint === undefined) return true
+    if (this.predicates.constraint === undefined) return true
     const { current, stride } = this.#frontier
     const at = record * stride
     this.#questions.about(current.words[at + 2] as number, -1)
-    return this.#predicates.isWithin(current.words, at + HEADER)
+    return this.predicates.isWithin(current.words, at + HEADER)
   }
 
   /** Why a property of this name says nothing, if it does: it was never put to the test. */
   vacuity(name: string, property: Property): string | undefined {
     if (property.about === "behaviours" || property.about === "graph") return undefined
-    if (this.#predicates.tested.has(name)) {
+    if (this.predicates.tested.has(name)) {
       const blind = this.#questions.blind(name)
-      return this.#predicates.premises.get(name) === false
+      return this.predicates.premises.get(name) === false
         ? "its left side was never true"
         : blind === undefined
         ? undefined
@@ -151,7 +156,7 @@ export class Checks {
 
   /** @throws InitialStateOutside when an initial state is not within the constraint. */
   refuseOutside(words: Int32Array, index: number): void {
-    this.#predicates.refuseOutside(words, index)
+    this.predicates.refuseOutside(words, index)
   }
 
   /**
@@ -160,7 +165,7 @@ export class Checks {
    * @throws `Paused`, like all checks; then they are done again, and what is known is not asked again.
    */
   initial(words: Int32Array, number: number): void {
-    for (const predicate of this.#predicates.states) this.#check(predicate, words, 0, number, 1)
+    for (const predicate of this.predicates.states) this.#check(predicate, words, 0, number, 1)
     for (const refinement of this.#refinements) {
       if (this.found.has(refinement.property) || refinement.initial(words)) continue
       this.#decide(refinement, { parameters: {} }, number, -1, 0)
@@ -176,7 +181,7 @@ export class Checks {
   /** Checks the new state at `words[base]`, to which a step with this outcome leads. */
   state(outcome: number, words: Int32Array, base: number, number: number, depth: number): void {
     if (this.#labellers.length > 0) this.#label(number, words, base)
-    const groups = this.#predicates.affected(outcome, this.#transitions.outcomes[outcome] as Written)
+    const groups = this.predicates.affected(outcome)
     for (let position = 0; position < groups.length; position++) {
       const { hold, predicates } = groups[position] as PredicateGroup
       const at = hold === undefined ? 0 : hold.at(words, base)
@@ -197,7 +202,7 @@ export class Checks {
    */
   see(words: Int32Array, base: number, number: number): void {
     this.#questions.about(number, -1)
-    for (const { hold, predicates } of this.#predicates.all) {
+    for (const { hold, predicates } of this.predicates.all) {
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold?.cells[at] === 1) continue
       for (const predicate of predicates) this.#deciding(predicate, words, base)
@@ -209,15 +214,15 @@ export class Checks {
   }
 
   /** Checks the steps in the batch; after `Paused`, the next call goes on. */
-  steps(): void {
+  steps(lookout?: Lookout): void {
     if (!this.#predicatesDone) {
-      if (this.#predicates.steps.length > 0) this.#checkSteps()
+      if (this.predicates.steps.length > 0) this.#checkSteps(lookout)
       this.#predicatesDone = true
       this.#stepsDone = 0
     }
     while (this.#refinementsDone < this.#refinements.length) {
       const refinement = this.#refinements[this.#refinementsDone] as Refinement
-      if (!this.found.has(refinement.property)) this.#checkRefinement(refinement)
+      if (!this.found.has(refinement.property)) this.#checkRefinement(refinement, lookout)
       this.#refinementsDone++
       this.#stepsDone = 0
     }
@@ -238,7 +243,7 @@ export class Checks {
     const number = current.words[at + 2] as number
     this.#questions.about(number, -1)
     let decides = false
-    for (const predicate of this.#predicates.ends) {
+    for (const predicate of this.predicates.ends) {
       if ((kinds & predicate.waysOut) !== 0) continue
       // A deadlock is found when its state is expanded, one level later than what is wrong with a state.
       const depth = (current.words[at + 3] as number) + 1
@@ -264,22 +269,22 @@ export class Checks {
     }
   }
 
-  #checkSteps(): void {
+  #checkSteps(lookout: Lookout | undefined): void {
     const { current: { words }, stride } = this.#frontier
-    const { outcomes } = this.#transitions
-    const { count } = this.#successors
-    const batchOutcome = this.#successors.outcomes
-    const batchParent = this.#successors.parents
+    const { count, outcomes, parents } = this.#successors
     for (let index = this.#stepsDone; index < count; index++) {
-      const outcome = batchOutcome[index] as number
-      const writes = outcomes[outcome] as Written
-      const at = (batchParent[index] as number) * stride
+      if (lookout !== undefined && this.#stepTable.covers(this.predicates.steps)) {
+        index = lookout.firstUnknownStep(this.#stepTable, index) ?? index
+        if (index === count) return
+      }
+      const outcome = outcomes[index] as number
+      const at = (parents[index] as number) * stride
       const state = words[at + 2] as number
-      if (this.#stepTable.knows(this.#predicates.steps, outcome, writes, words, at + HEADER, state)) continue
+      if (this.#stepTable.knows(this.predicates.steps, outcome, words, at + HEADER, state)) continue
       this.#stepsDone = index
       this.#checkStep(index)
       this.#stepsDone = index + 1
-      this.#questions.slice.done(this.#predicates.steps.length)
+      this.#questions.slice.done(this.predicates.steps.length)
     }
   }
 
@@ -295,7 +300,7 @@ export class Checks {
     const after = this.#successors.vector(index)
     this.#questions.about(state, instance)
     let holds = true
-    for (const predicate of this.#predicates.steps) {
+    for (const predicate of this.predicates.steps) {
       if (this.#questions.answerStep(predicate.question, words, at + HEADER, after, 0) !== predicate.decisive) continue
       this.#decide(predicate, { parameters: predicate.parameters }, state, instance, depth)
       holds = false
@@ -303,14 +308,15 @@ export class Checks {
     this.#conclude()
     if (!holds) return
     const outcome = this.#successors.outcomes[index] as number
-    this.#stepTable.learn(this.#predicates.steps, outcome, words, at + HEADER, state)
+    this.#stepTable.learn(this.predicates.steps, outcome, words, at + HEADER, state)
   }
 
   /** Checks that the steps in the batch are steps of a more abstract model, until one is not. */
-  #checkRefinement(refinement: Refinement): void {
+  #checkRefinement(refinement: Refinement, lookout: Lookout | undefined): void {
     const { current: { words }, stride } = this.#frontier
     for (;;) {
-      const index = refinement.firstUnknown(this.#successors, this.#stepsDone, this.#frontier)
+      const index = lookout?.firstUnknownRefined(refinement, this.#stepsDone) ??
+        refinement.firstUnknown(this.#successors, this.#stepsDone, this.#frontier)
       if (index === this.#successors.count) return
       const at = (this.#successors.parents[index] as number) * stride
       const state = words[at + 2] as number
@@ -355,7 +361,7 @@ export class Checks {
   /** Everything was asked about a state, or a step: nobody asks any more for what is decided. */
   #conclude(): void {
     if (!this.#isDecided || this.#options.repeats === true) return
-    for (const property of this.found.keys()) this.#predicates.decided(property)
+    for (const property of this.found.keys()) this.predicates.decided(property)
     this.#isDecided = false
   }
 }

@@ -16,10 +16,12 @@ import {
   type StepProperty,
 } from "../../../src/model/property.ts"
 import type { Question, Questions } from "../ask/question.ts"
+import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
 import { bind } from "../step/bindings.ts"
 import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
 import { CHANGE, faulty, STUTTER } from "../step/step-kind.ts"
+import type { Transitions } from "../step/transitions.ts"
 import { GROUP_BITS } from "../thresholds.ts"
 
 const TRUE = 1
@@ -83,11 +85,11 @@ const waysOut = ({ faults, stutters }: DeadlockFree): number => {
 export interface PredicateGroup {
   readonly predicates: ReadonlyArray<Predicate>
   /** Where the cell is 1, none of them is decisive; absent if they depend on too much. */
-  readonly hold: LookUpTable<Uint8Array> | undefined
+  readonly hold: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
 }
 
 /** The predicates of one model. */
-export class Predicates {
+export class Predicates implements KnownByOutcome {
   /** Asked about states. */
   states: ReadonlyArray<Predicate> = []
   /** Asked about steps. */
@@ -104,6 +106,8 @@ export class Predicates {
 
   readonly #model: string
   readonly #questions: Questions
+  readonly #outcomes: ReadonlyArray<Written>
+  #indexed = 0
   readonly #decided = new Set<string>()
   #shape = -1
   #dependents: Array<Array<number>> = []
@@ -114,7 +118,8 @@ export class Predicates {
   /** The bytes that these take. */
   #bytes = 0
 
-  constructor(questions: Questions, model: Model<any>) {
+  constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">, model: Model<any>) {
+    this.#outcomes = outcomes
     this.#model = model.name
     this.#questions = questions
     const { constraint } = model
@@ -194,10 +199,37 @@ export class Predicates {
     return this.#shape !== this.#questions.trees.shape
   }
 
-  /** The state predicates whose answer may differ after an outcome with these writes. */
-  affected(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
+  /** The state predicates whose answer may differ after an outcome. */
+  affected(outcome: number): ReadonlyArray<PredicateGroup> {
     if (this.stale) this.#index()
-    return this.#affected.get(outcome) ?? this.#find(outcome, writes)
+    return this.#affected.get(outcome) ?? this.#find(outcome, this.#outcomes[outcome] as Written)
+  }
+
+  /** Grows whenever the predicates are others, or are grouped anew. */
+  get version(): number {
+    if (this.stale) this.#index()
+    return this.#indexed
+  }
+
+  /** The groups that an outcome affects, as the kernel sees them. */
+  imageOf(heap: Heap, outcome: number): Address {
+    const { trees } = this.#questions
+    const imageOf = ({ hold, predicates }: PredicateGroup) =>
+      heap.image({
+        predicates: heap.list(predicates.flatMap(({ decisive, question }) => [trees.root(question.tree), decisive])),
+        ...hold?.addresses(heap) ?? { runs: NONE, cells: NONE },
+      })
+    const groups = this.affected(outcome)
+    return heap.once(groups, () => heap.list(groups.map(imageOf)))
+  }
+
+  /** What is asked about a state when it is expanded, as the kernel sees it. */
+  endsImage(heap: Heap): Address {
+    const { trees } = this.#questions
+    return heap.image({
+      constraint: heap.list(this.constraint === undefined ? [] : [trees.root(this.constraint.tree)]),
+      ends: heap.list(this.ends.flatMap(({ question, waysOut }) => [waysOut, trees.root(question.tree)])),
+    })
   }
 
   /** All state predicates. */
@@ -252,6 +284,7 @@ export class Predicates {
   #index(): void {
     const { layout, trees } = this.#questions
     this.#shape = trees.shape
+    this.#indexed++
     layout.memory.give(this.#bytes)
     this.#bytes = 0
     this.#dependents = []

@@ -19,6 +19,7 @@ import { DecisionTrees, Inconsistent, type Reader } from "../ask/decision-tree.t
 import type { Question, Questions } from "../ask/question.ts"
 import { NOTHING_WRITTEN } from "../ask/recorder.ts"
 import { type Frontier, HEADER } from "../explore/frontier.ts"
+import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
 import { Facts } from "../reduce/facts.ts"
 import { refuseSpecial } from "../reduce/symmetry.ts"
 import type { Layout } from "../state/layout.ts"
@@ -55,6 +56,8 @@ interface AbstractStep {
 }
 
 const ALLOWED = 0
+/** The image of steps that change nothing that the mapping reads. */
+const UNSEEN = 1
 /** More than there are fields. */
 const ALL_FIELDS = 2 ** 32
 
@@ -68,7 +71,7 @@ interface Mapped {
 }
 
 /** Checks one refinement. */
-export class Refinement {
+export class Refinement implements KnownByOutcome {
   readonly property: string
 
   readonly #questions: Questions
@@ -84,6 +87,8 @@ export class Refinement {
   /** The shape of the trees when it was last looked how many fields the parts read, and that number: it grows with each. */
   #shape = -1
   #reads = 0
+  /** How often outcomes have come to mean something else, or their steps to have tables. */
+  #changes = 0
   /** The step that is being looked at. */
   readonly #before: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
   readonly #after: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
@@ -172,6 +177,26 @@ export class Refinement {
     return true
   }
 
+  /** Grows whenever the images of outcomes are out of date. */
+  get version(): number {
+    this.#revalidate()
+    return this.#changes + this.#trees.shape
+  }
+
+  /** The trees of the steps, as the kernel sees them. */
+  image(heap: Heap): Address {
+    return this.#trees.image(heap)
+  }
+
+  /** The step of an outcome, as the kernel sees it. */
+  imageOf(heap: Heap, outcome: number): Address {
+    const step = this.#stepOf(outcome)
+    if (step === null) return UNSEEN
+    if (step.shape !== this.#trees.shape) this.#tabulate(step)
+    const { runs, cells } = step.allowed?.table.addresses(heap) ?? { runs: NONE, cells: NONE }
+    return heap.image({ root: this.#trees.root(step.tree), bit: step.allowed?.bit ?? 0, runs, cells })
+  }
+
   #part(layout: Layout, slot: Slot, index: number, mapping: Refines["mapping"]): Part {
     const path = slot.place === undefined ? slot.path : slot.path.slice(0, -1)
     const [variable, ...keys] = path as readonly [string, ...ReadonlyArray<string | number>]
@@ -220,8 +245,10 @@ export class Refinement {
         (sum, { question: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
       )
-      if (reads !== this.#reads) this.#ofOutcome.clear()
+      if (reads === this.#reads) return
+      this.#ofOutcome.clear()
       this.#reads = reads
+      this.#changes++
     }
   }
 
@@ -344,7 +371,9 @@ export class Refinement {
       const [first, second] = ["a step of the abstract model", "the same after other reads"]
       throw new ImpureFunction({ asked, first, second, trace: this.#questions.trace() })
     }
-    if (this.#trees.paths(tree) === TABULATED_PATHS) this.#tabulate(step)
+    if (this.#trees.paths(tree) !== TABULATED_PATHS) return
+    this.#tabulate(step)
+    this.#changes++
   }
 
   /** Reads a part of the abstract state through the recorder. */

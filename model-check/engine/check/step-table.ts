@@ -8,34 +8,44 @@
  * @module
  */
 import type { Questions } from "../ask/question.ts"
+import type { Address, Heap, KnownByOutcome } from "../heap.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "../step/gather.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
+import type { Transitions } from "../step/transitions.ts"
 import { STEP_BITS } from "../thresholds.ts"
 import type { Predicate } from "./predicates.ts"
 
 /** What one look-up of one outcome takes, in bytes. */
 const LOOK_UP = 500
 
+/** A table, with 1 where a step is known to satisfy the predicates. */
+interface Table {
+  cells: Uint8Array<ArrayBuffer>
+}
+
 /** Fields that some predicates read, few enough for tables. */
 interface Group {
   readonly fields: Set<number>
-  /** Per selection of writes: the table, with 1 where a step is known to satisfy the predicates. */
-  readonly tables: Map<string, Uint8Array>
+  /** Per selection of writes. */
+  readonly tables: Map<string, Table>
 }
 
 /** What is to be looked up about the steps of one outcome. */
 interface OutcomeSteps {
   /** Per group. */
-  readonly tables: ReadonlyArray<Uint8Array>
+  readonly tables: ReadonlyArray<Table>
   /** Whether it writes what a predicate that reads too much for a table depends on. */
   readonly touches: boolean
 }
 
 /** What is known of the steps of one model. */
-export class StepTable {
+export class StepTable implements KnownByOutcome {
+  /** Grows whenever the tables are made anew. */
+  version = 0
   /** The bytes that the tables take. */
   #bytes = 0
   readonly #questions: Questions
+  readonly #outcomes: ReadonlyArray<Written>
   /** What the tables were made for. */
   #predicates: ReadonlyArray<Predicate> = []
   #count = -1
@@ -56,7 +66,8 @@ export class StepTable {
   /** The last state known to be one that steps may leave where they write no field that is read by a wide predicate. */
   #left = -1
 
-  constructor(questions: Questions) {
+  constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">) {
+    this.#outcomes = outcomes
     this.#questions = questions
   }
 
@@ -68,14 +79,13 @@ export class StepTable {
   knows(
     predicates: ReadonlyArray<Predicate>,
     outcome: number,
-    writes: Written,
     words: Int32Array,
     base: number,
     state: number,
   ): boolean {
     if (this.#isStale(predicates)) this.#index(predicates)
     if (this.#direct) return false
-    const { tables, touches } = this.#ofOutcome.get(outcome) ?? this.#find(outcome, writes)
+    const { tables, touches } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
     if (touches || (this.#wide !== undefined && state !== this.#left)) return false
     const places = this.#places
     if (state !== this.#gathered) {
@@ -83,7 +93,7 @@ export class StepTable {
       this.#gathered = state
     }
     for (let group = 0; group < tables.length; group++) {
-      if ((tables[group] as Uint8Array)[places[group] as number] === 0) return false
+      if ((tables[group] as Table).cells[places[group] as number] === 0) return false
     }
     return true
   }
@@ -96,9 +106,27 @@ export class StepTable {
     this.#gather(words, base, this.#places)
     this.#gathered = state
     tables.forEach((table, group) => {
-      table[this.#places[group] as number] = 1
+      table.cells[this.#places[group] as number] = 1
     })
     if (!touches) this.#left = state
+  }
+
+  /** Whether the tables are about all that these predicates read. Only then is there an image. */
+  covers(predicates: ReadonlyArray<Predicate>): boolean {
+    if (this.#isStale(predicates)) this.#index(predicates)
+    return !this.#direct && this.#wide === undefined
+  }
+
+  /** As the kernel sees it. */
+  image(heap: Heap): Address {
+    const groups = this.#groups.map(({ fields }) => heap.list(runsOf(this.#questions.layout, fields)))
+    return heap.image({ groups: heap.list(groups), places: heap.room(groups.length) })
+  }
+
+  /** Where the kernel finds the tables of an outcome. */
+  imageOf(heap: Heap, outcome: number): Address {
+    const { tables } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
+    return heap.copy(tables.map((table) => (table.cells = heap.house(table.cells)).byteOffset))
   }
 
   /** States are numbered anew from now on. */
@@ -116,6 +144,7 @@ export class StepTable {
 
   #index(predicates: ReadonlyArray<Predicate>): void {
     const { layout, trees } = this.#questions
+    this.version++
     this.#shape = trees.shape
     this.#moves = layout.moves
     this.#isSettled = layout.isSettled
@@ -145,7 +174,8 @@ export class StepTable {
     this.#gathered = -1
   }
 
-  #find(outcome: number, writes: Written): OutcomeSteps {
+  #find(outcome: number): OutcomeSteps {
+    const writes = this.#outcomes[outcome] as Written
     const { layout } = this.#questions
     this.#takes(LOOK_UP * this.#groups.length)
     let touches = false
@@ -160,7 +190,7 @@ export class StepTable {
       if (known !== undefined) return known
       const size = 2 ** bitsOf(layout, fields)
       this.#takes(size)
-      const table = new Uint8Array(size)
+      const table = { cells: new Uint8Array(size) }
       tables.set(name, table)
       return table
     })

@@ -26,6 +26,8 @@ export interface ClusterSizes {
   readonly gift: readonly [fewest: number, most: number]
   /** How much more time there is between two checkpoints than the last one has taken; and so many seconds at least. */
   readonly rest: number
+  /** The states that a runner expands before its kernel begins; as many as a search by itself, unless given. */
+  readonly kernel?: number
 }
 
 /** The states that a runner has found, or was given. */
@@ -65,13 +67,19 @@ export class Runner implements KeptSearch {
   #frontier: RunnerFrontier | undefined
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions, { names, self }: Runners, { batch, page }: ClusterSizes) {
+  constructor(
+    model: Model<any>,
+    options: SearchOptions,
+    { names, self }: Runners,
+    { batch, kernel, page }: ClusterSizes,
+  ) {
     const memory = new Memory()
     const traces = this.traces = new FarTraces(memory)
     const set = this.set = new PartitionedSet(memory, names.length, self)
     this.search = new Search(model, options, {
       memory,
       batch,
+      kernel,
       stores: {
         ...inMemory,
         traces: () => traces,

@@ -13,6 +13,7 @@ import type { Trace } from "../../../src/model/trace.ts"
 import type { Questions } from "../ask/question.ts"
 import { Checks, type Found } from "../check/checks.ts"
 import { Followers } from "../check/followers.ts"
+import { Accelerator } from "../kernel/accelerator.ts"
 import { LivenessChecker } from "../liveness/liveness.ts"
 import { Memory } from "../memory.ts"
 import { Facts } from "../reduce/facts.ts"
@@ -24,7 +25,7 @@ import type { Layout } from "../state/layout.ts"
 import { CHANGE, faulty } from "../step/step-kind.ts"
 import { Successors } from "../step/successors.ts"
 import { compile, type Transitions } from "../step/transitions.ts"
-import { BATCH } from "../thresholds.ts"
+import { BATCH, KERNEL_AFTER } from "../thresholds.ts"
 import { Audience } from "./audience.ts"
 import { Coverage } from "./coverage.ts"
 import { Depths } from "./depths.ts"
@@ -69,6 +70,8 @@ export class Exploration {
   /** Absent where every successor must reach the visited set. */
   readonly #recent: Recent | undefined
   readonly checks: Checks
+  /** Absent where somebody must be told of each state. */
+  readonly #accelerator: Accelerator | undefined
   readonly #store: TraceStore
   readonly paths: Paths
   readonly covered: Coverage
@@ -177,6 +180,14 @@ export class Exploration {
       ...options,
       repeats: choice !== undefined,
     })
+    const searching = {
+      transitions: this.transitions,
+      frontier: this.#frontier,
+      successors: this.#successors,
+      checks: this.checks,
+    }
+    const isFollowed = this.#audience.isThere || reopens || selection !== undefined || choice !== undefined
+    this.#accelerator = isFollowed ? undefined : new Accelerator(searching, parts.kernel ?? KERNEL_AFTER)
     this.findings = new Findings(
       model,
       this.checks,
@@ -314,6 +325,7 @@ export class Exploration {
     if (this.stopped !== undefined) return false
     if (this.#frontier.take()) {
       this.levels.see(this.#frontier.current, this.#frontier.stride)
+      this.#accelerator?.turn()
       this.#record = 0
       return true
     }
@@ -337,6 +349,7 @@ export class Exploration {
         continue
       }
       if (isDone) break
+      if (this.#expandKnown()) continue
       const record = this.#record
       const at = record * this.#frontier.stride
       const depth = current.words[at + 3] as number
@@ -359,6 +372,26 @@ export class Exploration {
       this.questions.slice.done(this.transitions.instances.length)
     }
     this.#record = -1
+  }
+
+  /** Lets the kernel expand records; says whether it has. */
+  #expandKnown(): boolean {
+    if (this.#accelerator?.isOn !== true || this.#enabled >= 0) return false
+    const { questions } = this
+    const from = this.#record
+    const most = Math.min(this.#successors.steady, this.#crossCheckAt - questions.states - 1)
+    if (most <= 0) return false
+    const to = Math.min(this.#frontier.current.count, from + most)
+    const tooDeep = Math.min(this.checks.stopDepth, this.#options.maxDepth ?? Infinity)
+    const listed = this.#accelerator.run((kernel) => kernel.list(from, to, this.#batch, tooDeep))
+    if (listed === undefined || listed.end === from) return false
+    this.#record = listed.end
+    this.generated += listed.generated
+    this.stuttering += listed.stuttering
+    this.outside += listed.outside
+    questions.states += listed.end - from - listed.outside
+    questions.slice.done((listed.end - from) * this.transitions.instances.length)
+    return true
   }
 
   /** Lists the successors of a record. `weight` is 0 when it was expanded before, and so is not counted again. */
@@ -386,9 +419,13 @@ export class Exploration {
   /** Looks the batch up, and puts what is new on the frontier. */
   #flush(): void {
     const batch = this.#successors
+    const accelerator = this.#accelerator?.isOn === true ? this.#accelerator : undefined
     if (this.#successor < 0) {
-      this.checks.steps()
-      this.#recent?.drop(batch, this.#frontier)
+      this.checks.steps(accelerator)
+      const recent = this.#recent
+      if (recent !== undefined) {
+        batch.count = accelerator?.run((kernel) => kernel.drop(recent)) ?? recent.drop(batch, this.#frontier)
+      }
       representSuccessors(this.transitions, batch)
       // Where the set pauses, the batch has its answers when this goes on.
       this.#successor = 0
@@ -397,6 +434,8 @@ export class Exploration {
     const { count, found } = batch
     const { maxStates = Infinity } = this.#options
     for (let index = this.#successor; index < count; index++) {
+      if (accelerator !== undefined && this.#found === 0) index = this.#discoverKnown(accelerator, index, maxStates)
+      if (index === count) break
       const known = found[index] as number
       if (known === FRESH) {
         if (this.distinct < maxStates || this.#found > 0) this.#discover(index)
@@ -413,6 +452,25 @@ export class Exploration {
   #parent(index: number): number {
     return this.#frontier.current
       .words[(this.#successors.parents[index] as number) * this.#frontier.stride + 2] as number
+  }
+
+  /** Lets the kernel build new states, from a place of the batch on; says where it has ended. */
+  #discoverKnown(accelerator: Accelerator, from: number, maxStates: number): number {
+    const built = accelerator.run((kernel) => kernel.build(from, this.distinct, Math.max(0, maxStates - this.distinct)))
+    if (built === undefined) return from
+    const { count, end, records, steps } = built
+    const { stride } = this.#frontier
+    for (let at = 0; at < count; at++) {
+      const parent = steps[2 * at] as number
+      const instance = steps[2 * at + 1] as number
+      this.#store.push(parent, instance)
+      this.covered.found(this.distinct++, parent, instance)
+      this.depth = Math.max(this.depth, records[at * stride + 3] as number)
+    }
+    this.#frontier.pushAll(records, count)
+    this.#successor = end
+    if (count > 0) this.questions.slice.done(count * this.checks.work)
+    return end
   }
 
   #discover(index: number): void {

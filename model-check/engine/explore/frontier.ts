@@ -33,6 +33,8 @@ export interface Frontier {
   readonly stride: number
   /** Makes room for one record, and returns the page that it is on; it is the last one there. */
   push(): Page
+  /** Adds the first so many of some records. */
+  pushAll(records: Int32Array, count: number): void
   /** Takes states to expand, onto the current page; false if there are none. */
   take(): boolean
 }
@@ -83,6 +85,19 @@ export class PagedFrontier implements Frontier {
     page.count++
     this.size++
     return page
+  }
+
+  pushAll(records: Int32Array, count: number): void {
+    const { stride } = this
+    for (let done = 0; done < count;) {
+      const page = this.push()
+      const first = page.count - 1
+      const taken = Math.min(count - done, this.#room - first)
+      page.words.set(records.subarray(done * stride, (done + taken) * stride), first * stride)
+      page.count = first + taken
+      this.size += taken - 1
+      done += taken
+    }
   }
 
   take(): boolean {

@@ -55,6 +55,8 @@ export interface Parts {
   readonly stores?: Stores
   /** How many successors are looked up at once, where the visited set is far away. */
   readonly batch?: number
+  /** How many states are expanded before the kernel begins. */
+  readonly kernel?: number | undefined
   readonly representative?: (layout: Layout) => Representative
   readonly selection?: (transitions: Transitions) => Selection
   /** Which one step is taken out of each state. What is decided is asked again then: see {@link Search.restart}. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Successors } from "../step/successors.ts"
 import { RECENT } from "../thresholds.ts"
@@ -11,7 +12,7 @@ import type { Frontier } from "./frontier.ts"
 /** The fingerprints that were listed last. */
 export class Recent {
   /** Their lanes, at `2 · (lo mod RECENT)`. */
-  readonly #lanes: Int32Array<ArrayBuffer>
+  #lanes: Int32Array<ArrayBuffer>
   readonly #classOf: ((state: number) => number) | undefined
 
   /** @param classOf - where it matters by whom they were listed: states of one class and one depth count as one, others do not. */
@@ -23,8 +24,13 @@ export class Recent {
     this.#lanes[0] = 1
   }
 
-  /** Drops them from a batch of successors of the current page, and notes the others. */
-  drop(batch: Successors, { current: { words }, stride }: Frontier): void {
+  /** Where the kernel finds them. */
+  address(heap: Heap): Address {
+    return (this.#lanes = heap.house(this.#lanes)).byteOffset
+  }
+
+  /** Drops them from a batch of successors of the current page, and notes the others; says how many these are. */
+  drop(batch: Successors, { current: { words }, stride }: Frontier): number {
     const { count, hi, instances, lo, outcomes, parents } = batch
     const lanes = this.#lanes
     const classOf = this.#classOf
@@ -51,6 +57,6 @@ export class Recent {
       // 1 unless it is 0. No processor could foresee a branch here.
       kept += (differs | (0 - differs)) >>> 31
     }
-    batch.count = kept
+    return kept
   }
 }

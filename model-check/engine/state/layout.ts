@@ -14,6 +14,7 @@
 import { encode } from "../../../src/model/encoding.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
+import type { Address, Heap } from "../heap.ts"
 import { Memory } from "../memory.ts"
 import { COUNT_BITS, DENSE_BITS, INTERNED_BITS, WORD_BITS } from "../thresholds.ts"
 import { type Key, key } from "./fingerprint.ts"
@@ -267,6 +268,12 @@ export class Layout {
     fields.push(field)
     // Who begins to listen meanwhile, knows this one.
     for (const listener of [...this.#onElement]) listener(slot, field, element)
+  }
+
+  /** As the kernel sees it. */
+  image(heap: Heap): Address {
+    const names = ["word", "shift", "mask", "keyBase", "keyLo", "keyHi"] as const
+    return heap.copy(names.map((name) => (this[name] = heap.house(this[name])).byteOffset))
   }
 
   /** Reads a field of a vector. */

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { type Address, type Heap, NONE } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 
 /** What knows that nothing is enabled behind some gates. */
@@ -72,7 +73,7 @@ export class Gates {
    * @returns how many they are.
    */
   scan(words: Int32Array, base: number, openings?: Openings): number {
-    if (this.#stale || this.#moves !== this.#layout.moves) this.#index()
+    if (this.#isStale) this.#index()
     const masks = this.#masks
     const fields = this.#fields
     const { mask, shift } = this.#layout
@@ -104,6 +105,20 @@ export class Gates {
   /** For each of them: how many copies there are of its element; 1 if it has none. */
   get copies(): Int32Array {
     return this.#copies
+  }
+
+  /** As the kernel sees them, until there are more of them or fields move. */
+  image(heap: Heap): Address {
+    if (this.#isStale) this.#index()
+    return heap.image({
+      masks: heap.list(this.#masks),
+      fields: heap.copy(this.#fields),
+      behind: heap.list(Array.from(this.#behind, (instances) => instances === undefined ? NONE : heap.list(instances))),
+    })
+  }
+
+  get #isStale(): boolean {
+    return this.#stale || this.#moves !== this.#layout.moves
   }
 
   #grow(): void {

@@ -11,6 +11,7 @@
  * @module
  */
 import { Children } from "../../../src/model/children.ts"
+import type { Address, Heap } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { REST } from "../thresholds.ts"
 import { DISABLED, type Instance, type Transitions } from "./transitions.ts"
@@ -147,6 +148,22 @@ export class JointTrees {
     }
     this.#sort(count)
     return count
+  }
+
+  /** The node with which a tree begins; 0 where it does not know anything now. */
+  root(tree: number): number {
+    const isReady = this.#changes === this.#transitions.questions.trees.changes && this.#rest === 0
+    return isReady ? this.#roots[tree] as number : 0
+  }
+
+  /** As the kernel sees them. */
+  image(heap: Heap): Address {
+    return heap.image({
+      pool: (this.#pool = heap.house(this.#pool)).byteOffset,
+      fields: (this.#fields = heap.house(this.#fields)).byteOffset,
+      children: heap.image(this.#children.moveTo(heap)),
+      waiting: (this.#waiting = heap.house(this.#waiting)).byteOffset,
+    })
   }
 
   /** Brings what was found into the order of the instances, so that steps are taken as they were declared. */

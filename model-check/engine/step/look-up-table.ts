@@ -6,6 +6,7 @@
  *
  * @module
  */
+import type { Address, Heap, Numbers } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { gathered, type Runs, runsOf } from "./gather.ts"
 
@@ -17,10 +18,10 @@ export const denseBits = (layout: Layout, fields: Iterable<number>): number => {
 }
 
 /** A table with a cell for each combination of the values of some fields. */
-export class LookUpTable<Cells extends Int32Array | Uint16Array | Uint8Array = Int32Array<ArrayBuffer>> {
+export class LookUpTable<Cells extends Numbers = Int32Array<ArrayBuffer>> {
   readonly fields: ReadonlySet<number>
   /** What is known, or 0. */
-  readonly cells: Cells
+  cells: Cells
   /** Where the bits of the fields are. */
   readonly runs: Runs
 
@@ -33,6 +34,12 @@ export class LookUpTable<Cells extends Int32Array | Uint16Array | Uint8Array = I
     this.runs = runsOf(layout, fields)
     this.fields = fields
     this.cells = make(1 << bits)
+  }
+
+  /** Where the kernel finds it. */
+  addresses(heap: Heap): { readonly runs: Address; readonly cells: Address } {
+    this.cells = heap.house(this.cells)
+    return { runs: heap.once(this.runs, () => heap.list(this.runs)), cells: this.cells.byteOffset }
   }
 
   /** The place of the cell for the state at `words[base]`. */

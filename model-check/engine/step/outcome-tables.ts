@@ -10,6 +10,7 @@
  * @module
  */
 import { Children } from "../../../src/model/children.ts"
+import type { Address, Heap } from "../heap.ts"
 import { OUTCOME_BITS } from "../thresholds.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "./gather.ts"
 import { DISABLED, type Instance, type Transitions } from "./transitions.ts"
@@ -183,6 +184,23 @@ export class OutcomeTables {
     if (this.#epoch !== this.#transitions.epoch) return
     this.#cells[row + (this.#columnOf[instance] as number)] = outcome + 1
     if (outcome === DISABLED) this.#close(instance, row)
+  }
+
+  /** As the kernel sees them, until they are revalidated. */
+  image(heap: Heap): Address {
+    const { instances, layout } = this.#transitions
+    const perInstance = (numbers: ArrayLike<number>) => heap.copy(instances.map((_, at) => numbers[at] ?? 0))
+    return heap.image({
+      tables: heap.list(this.#tables.map(({ fields }) => heap.once(fields, () => heap.list(runsOf(layout, fields))))),
+      rows: heap.image(this.#rows.moveTo(heap)),
+      cells: (this.#cells = heap.house(this.#cells)).byteOffset,
+      stride: this.#stride,
+      alwaysOpen: heap.copy(this.#alwaysOpen),
+      tableOf: perInstance(this.#tableOf),
+      columnOf: perInstance(this.#columnOf),
+      isWhole: perInstance(this.#isWhole),
+      entered: heap.room(this.#entered.length),
+    })
   }
 
   /** Closes the gate of an instance in a row, if nothing there that is behind it is enabled. */

@@ -6,6 +6,7 @@
 import type { Questions } from "../ask/question.ts"
 import { type Frontier, HEADER } from "../explore/frontier.ts"
 import type { Batch } from "../explore/visited-set.ts"
+import type { Address, Heap } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { BATCH, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
 import type { Written } from "./outcomes.ts"
@@ -52,6 +53,9 @@ export interface Listing {
 /** Visits are counted in 32 bits, so tables are made anew after so many states at the latest. */
 const MOST_VISITS = 2 ** 30
 
+/** What a batch has of each successor. */
+const BATCHED = ["instances", "outcomes", "lo", "hi", "parents", "found"] as const
+
 /** The batch of successors. All of one state lie together. */
 export class Successors implements Batch {
   count = 0
@@ -66,11 +70,11 @@ export class Successors implements Batch {
   outcomes: Int32Array<ArrayBuffer> = new Int32Array(0)
   /** The position, on the current page, of the record whose successor it is. */
   parents: Int32Array<ArrayBuffer> = new Int32Array(0)
+  readonly table: TransitionTable
 
   readonly #layout: Layout
   readonly #questions: Questions
   readonly #transitions: Transitions
-  readonly #table: TransitionTable
   readonly #frontier: Frontier
   readonly #batch: number
   readonly #notesStutters: boolean
@@ -99,7 +103,7 @@ export class Successors implements Batch {
     this.#layout = transitions.layout
     this.#questions = transitions.questions
     this.#transitions = transitions
-    this.#table = new TransitionTable(transitions)
+    this.table = new TransitionTable(transitions)
     this.#frontier = frontier
     this.#notesStutters = stutters
     this.#choice = choice
@@ -107,9 +111,19 @@ export class Successors implements Batch {
     this.#makeRoom()
   }
 
+  /** How many records others may list by the tables as they are. */
+  get steady(): number {
+    return this.isPaused || this.table.stale ? 0 : this.#rebuildAt - this.#questions.states
+  }
+
+  /** Where the kernel finds the batch. */
+  addresses(heap: Heap): { readonly [name: string]: Address } {
+    return Object.fromEntries(BATCHED.map((name) => [name, (this[name] = heap.house(this[name])).byteOffset]))
+  }
+
   /** Per instance: how often it was enabled. */
   coverage(): ReadonlyArray<number> {
-    return this.#table.coverage()
+    return this.table.coverage()
   }
 
   /**
@@ -124,7 +138,7 @@ export class Successors implements Batch {
     const { current: { words }, stride } = this.#frontier
     const at = record * stride
     if (!this.isPaused) this.#begin(words, at, weight)
-    const { clusters, gates } = this.#table
+    const { clusters, gates } = this.table
     if (clusters.length > 0 && !this.#areClustersListed) {
       this.#findLists(record, words, at)
       this.#listClusters(record, words, at, weight)
@@ -137,13 +151,13 @@ export class Successors implements Batch {
   }
 
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
-    if (this.#table.stale) this.#revalidate()
+    if (this.table.stale) this.#revalidate()
     if (this.#questions.states >= this.#rebuildAt) {
       this.#rebuildAt = this.#questions.states + MOST_VISITS
-      this.#table.rebuild()
+      this.table.rebuild()
     }
     this.#questions.states += weight
-    if (this.#table.gates.areAny) this.#table.outcomes.enter(words, at + HEADER)
+    if (this.table.gates.areAny) this.table.outcomes.enter(words, at + HEADER)
     if (this.#notesStutters) this.stutters.length = 0
     this.#next = this.count
     this.#areClustersListed = false
@@ -154,7 +168,7 @@ export class Successors implements Batch {
 
   /** Finds the lists that the tables of clusters have for the state of a record, and fills the cells that have none yet. */
   #findLists(record: number, words: Int32Array, at: number): void {
-    const { clusters, gather, places } = this.#table
+    const { clusters, gather, places } = this.table
     gather(words, at + HEADER, places)
     for (let index = 0; index < clusters.length; index++) {
       const cluster = clusters[index] as Cluster
@@ -165,7 +179,7 @@ export class Successors implements Batch {
 
   /** Lists what these say. Nothing is asked meanwhile. */
   #listClusters(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
-    const { clusters, places } = this.#table
+    const { clusters, places } = this.table
     const { hi, instances, lo, outcomes, parents } = this
     const parentLo = words[at] as number
     const parentHi = words[at + 1] as number
@@ -201,7 +215,7 @@ export class Successors implements Batch {
 
   /** Lists the steps of the loose instances that are looked at in every state. */
   #listUngated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
-    const { joint, loose } = this.#table
+    const { joint, loose } = this.table
     if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
     for (; this.#ungated < this.#walked; this.#ungated++) {
       const instance = joint.instances[this.#ungated] as number
@@ -213,7 +227,7 @@ export class Successors implements Batch {
 
   /** Lists the steps of the instances whose elements are present. */
   #listGated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
-    const { gates, outcomes } = this.#table
+    const { gates, outcomes } = this.table
     if (this.#open < 0) {
       this.#gated = gates.ungated
       this.#open = gates.scan(words, at + HEADER, outcomes)
@@ -233,10 +247,10 @@ export class Successors implements Batch {
 
   /** Lists the successor that is chosen. What changes nothing is chosen by those alone who want it. */
   #listOne(choice: Choice, record: number): number {
-    if (this.#table.stale) this.#revalidate()
+    if (this.table.stale) this.#revalidate()
     const { words } = this.#frontier.current
     const at = record * this.#frontier.stride + HEADER
-    const { gates } = this.#table
+    const { gates } = this.table
     const open = gates.scan(words, at)
     this.#questions.about(words[at - HEADER + 2] as number, -1)
     const { instance, kinds } = choice(gates.instances, open, words, at)
@@ -252,7 +266,7 @@ export class Successors implements Batch {
 
   /** Fills the cell of a cluster for the state of a record, and says where its list is. */
   #fill(cluster: Cluster, place: number, record: number): number {
-    const { joint } = this.#table
+    const { joint } = this.table
     const { current, stride } = this.#frontier
     const found: Array<number> = []
     const count = joint.walk(cluster.tree, current.words, record * stride + HEADER)
@@ -262,13 +276,13 @@ export class Successors implements Batch {
       const outcome = known < 0 ? this.#ask(instance, record) : known
       if (outcome !== DISABLED) found.push(instance, outcome)
     }
-    return this.#table.fill(cluster, place, found, current.words, record * stride + HEADER)
+    return this.table.fill(cluster, place, found, current.words, record * stride + HEADER)
   }
 
   /** Lists the successor that an outcome gives, unless it stutters. */
   #listLoose(instance: number, outcome: number, record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     this.#enabled++
-    ;(this.#table.enabled[instance] as number) += weight
+    ;(this.table.enabled[instance] as number) += weight
     const layout = this.#layout
     const { keyBase, mask, shift, word } = layout
     let { keyHi, keyLo } = layout
@@ -341,7 +355,7 @@ export class Successors implements Batch {
 
   #revalidate(): void {
     const { states } = this.#questions
-    this.#table.revalidate()
+    this.table.revalidate()
     this.#rebuildAt = states + Math.min(STABLE_MOST, Math.max(STABLE_LEAST, states >> 2))
     this.#makeRoom()
   }
@@ -349,7 +363,7 @@ export class Successors implements Batch {
   /** The batch has room for all successors of one state beyond the number at which it is looked up. */
   #makeRoom(): void {
     const room = this.#batch + this.#transitions.instances.length
-    for (const name of ["lo", "hi", "found", "instances", "outcomes", "parents"] as const) {
+    for (const name of BATCHED) {
       this[name] = this.#layout.memory.grown(this[name], room)
     }
   }

@@ -9,6 +9,7 @@
  *
  * @module
  */
+import { type Address, type Heap, NONE } from "../heap.ts"
 import { CLUSTER_BITS, SMALL_BITS } from "../thresholds.ts"
 import { Gates } from "./gates.ts"
 import { type Gather, gatherer } from "./gather.ts"
@@ -70,13 +71,19 @@ export class TransitionTable {
   /** Per instance: how often it was enabled, as far as that is known from loose answers and from former clusters. */
   readonly enabled: Array<number> = []
 
+  /** Grows whenever it is revalidated. */
+  version = 0
+
   readonly #transitions: Transitions
+  /** Per loose instance: how often the kernel has found it enabled. */
+  #counted: Int32Array<ArrayBuffer>
   #epoch = -1
   #instances = 0
 
   constructor(transitions: Transitions) {
     this.#transitions = transitions
     this.places = transitions.layout.memory.words(16)
+    this.#counted = transitions.layout.memory.words(0)
     this.gates = new Gates(transitions.layout)
     this.joint = new JointTrees(transitions)
     this.loose = this.joint.plant()
@@ -93,9 +100,11 @@ export class TransitionTable {
    * outcome tables likewise; new instances become loose. The layout must have settled.
    */
   revalidate(): void {
-    const { instances } = this.#transitions
+    const { instances, layout } = this.#transitions
     this.#epoch = this.#transitions.epoch
+    this.version++
     const loosen = (number: number): void => this.#loosen(number)
+    this.#counted = layout.memory.grown(this.#counted, instances.length)
     while (this.#instances < instances.length) {
       this.enabled[this.#instances] = 0
       loosen(this.#instances++)
@@ -212,9 +221,28 @@ export class TransitionTable {
 
   /** Per instance: how often it was enabled. */
   coverage(): ReadonlyArray<number> {
-    const enabled = [...this.enabled]
+    const enabled = this.enabled.map((times, instance) => times + (this.#counted[instance] ?? 0))
     for (const cluster of this.clusters) this.#count(cluster, enabled)
     return enabled
+  }
+
+  /** As the kernel sees it. It must not be stale. */
+  image(heap: Heap): Address {
+    const { instances, questions: { trees } } = this.#transitions
+    const { gates, joint, outcomes } = this
+    const clusters = this.clusters.map((cluster) => {
+      cluster.lists = heap.house(cluster.lists)
+      return heap.image({ ...cluster.table.addresses(heap), lists: cluster.lists.byteOffset, list: 0 })
+    })
+    return heap.image({
+      clusters: heap.list(clusters),
+      joint: gates.ungated > 0 ? joint.image(heap) : NONE,
+      gates: gates.areAny ? gates.image(heap) : NONE,
+      outcomes: gates.areAny ? outcomes.image(heap) : NONE,
+      roots: heap.copy(instances.map(({ question }) => trees.root(question.tree))),
+      enabled: (this.#counted = heap.house(this.#counted)).byteOffset,
+      steps: heap.room(2 * instances.length),
+    })
   }
 
   #loosen(number: number): void {

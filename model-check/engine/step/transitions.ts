@@ -16,6 +16,7 @@ import { type Slot, slots } from "../../../src/model/slot.ts"
 import type { Trace, TraceStep } from "../../../src/model/trace.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/update.ts"
 import { type Asker, type Question, Questions, type Says } from "../ask/question.ts"
+import type { Address, Heap, KnownByOutcome } from "../heap.ts"
 import { Memory } from "../memory.ts"
 import { Equivariance } from "../reduce/equivariance.ts"
 import type { SymmetricNames } from "../reduce/symmetric-names.ts"
@@ -72,7 +73,9 @@ export const compile = (
 }
 
 /** The instances and outcomes of one model. */
-export class Transitions {
+export class Transitions implements KnownByOutcome {
+  /** An outcome writes the same for ever. */
+  readonly version = 0
   readonly questions: Questions
   readonly layout: Layout
   readonly actions: ReadonlyArray<string>
@@ -177,6 +180,12 @@ export class Transitions {
   /** The number of the outcome that writes this. */
   outcomeOf(writes: Writes, isFault: boolean): number {
     return this.#outcomes.number(writes, isFault)
+  }
+
+  /** An outcome as the kernel sees it. */
+  imageOf(heap: Heap, outcome: number): Address {
+    const writes = this.outcomes[outcome] as Written
+    return heap.copy([Number(this.faults[outcome]), writes.length, ...writes])
   }
 
   /** The outcome of an instance in a state. */

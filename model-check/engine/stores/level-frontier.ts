@@ -38,6 +38,10 @@ export abstract class LevelFrontier implements Frontier {
     return this.next.push()
   }
 
+  pushAll(records: Int32Array, count: number): void {
+    this.next.pushAll(records, count)
+  }
+
   abstract take(): boolean
 
   /** Begins the next level. */

@@ -73,6 +73,7 @@ export class Member {
     this.#parts = parts
     this.search = new Search(model, options, {
       memory,
+      kernel: shared.sizes.kernel,
       stores: {
         ...inMemory,
         traces: () => traces,

@@ -100,6 +100,8 @@ export interface Sizes {
   readonly parcel: number
   /** How much more time there is between two checkpoints than the last one has taken; and so many seconds at least. */
   readonly rest: number
+  /** The states that a thread expands before its kernel begins; as many as one that is alone, unless given. */
+  readonly kernel?: number
 }
 
 /**

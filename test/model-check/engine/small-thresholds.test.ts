@@ -60,6 +60,10 @@ vi.mock("../../../model-check/engine/thresholds.ts", () => ({
     return drawn.contents
   },
   MOVED_CONTENTS: 4,
+  KERNEL_AFTER: 0,
+  SMALLEST_HEAP: 2 ** 14,
+  LARGEST_HEAP: 2 ** 20,
+  BUILT: 2,
 }))
 
 it("is as narrow as can be", () => {

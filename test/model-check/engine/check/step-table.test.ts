@@ -2,7 +2,6 @@ import * as fc from "fast-check"
 import { afterAll, expect, it, vi } from "vitest"
 import { Predicates } from "../../../../model-check/engine/check/predicates.ts"
 import { StepTable } from "../../../../model-check/engine/check/step-table.ts"
-import type { Written } from "../../../../model-check/engine/step/outcomes.ts"
 import { compile, DISABLED } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { goThrough, makeRoom } from "../../../random-way.ts"
@@ -27,17 +26,16 @@ it("knows only steps that satisfy all predicates, and comes to know them", () =>
     fc.property(soundDescription, fc.array(fc.nat(), { minLength: 10, maxLength: 30 }), (description, choices) => {
       const model = randomModel(description)
       const transitions = compile(model)
-      const { instances, layout, outcomes, questions } = transitions
-      const { steps } = new Predicates(questions, model)
-      const table = new StepTable(questions)
+      const { instances, layout, questions } = transitions
+      const { steps } = new Predicates(transitions, model)
+      const table = new StepTable(transitions)
       goThrough(model, transitions, choices, (words, state) => {
         for (const instance of instances.keys()) {
           const outcome = transitions.outcome(instance, words, 0)
           makeRoom(transitions, outcome, words)
           // What has turned up just now has no place yet.
           if (outcome === DISABLED || !layout.isSettled) continue
-          const writes = outcomes[outcome] as Written
-          const isKnown = table.knows(steps, outcome, writes, words, 0, state)
+          const isKnown = table.knows(steps, outcome, words, 0, state)
           const after = words.slice()
           transitions.apply(outcome, after, 0)
           const holds = steps.every(({ decisive, question }) =>

@@ -11,7 +11,7 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import type { Model } from "../../../../src/index.ts"
 
 /** States move in the smallest model, and there is a checkpoint at the end of each level. */
-export const TINY: ClusterSizes = { page: 2, batch: 3, gift: [1, 2], rest: 0 }
+export const TINY: ClusterSizes = { page: 2, batch: 3, gift: [1, 2], rest: 0, kernel: 0 }
 
 class Killed extends Error {}
 

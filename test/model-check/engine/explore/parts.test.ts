@@ -66,6 +66,11 @@ class Unpacked implements Frontier {
     return this.#last = { words: new Int32Array(this.stride), count: 1 }
   }
 
+  pushAll(records: Int32Array, count: number): void {
+    const { stride } = this
+    for (let at = 0; at < count; at++) this.push().words.set(records.subarray(at * stride, (at + 1) * stride))
+  }
+
   take(): boolean {
     this.#keep()
     const record = this.#order === "bfs" ? this.#records.shift() : this.#records.pop()

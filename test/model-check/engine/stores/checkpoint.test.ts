@@ -36,7 +36,7 @@ afterAll(() => fs.rmSync(root, { recursive: true }))
 const MOST = 200
 
 /** A checkpoint at the end of each level, and pages of one state. */
-const sizes = { alone: 0, again: Infinity, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0 }
+const sizes = { alone: 0, again: Infinity, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0, kernel: 0 }
 
 const alone = new Threads(0)
 

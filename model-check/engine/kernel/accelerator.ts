@@ -1,0 +1,73 @@
+/**
+ * The accelerator: gives a search its kernel once that is worth it, and another one when the heap is full.
+ *
+ * @module
+ */
+import type { Lookout } from "../check/checks.ts"
+import type { Refinement } from "../check/refinement.ts"
+import type { StepTable } from "../check/step-table.ts"
+import { HeapFull } from "../heap.ts"
+import { LARGEST_HEAP, SMALLEST_HEAP } from "../thresholds.ts"
+import { instantiate } from "./instance.ts"
+import { Kernel, type Searching } from "./kernel.ts"
+
+/** A heap takes at most this part of the memory that is left: states need it more. */
+const PART = 1 / 8
+
+/** A heap that is full before one state has been expanded for so many of its bytes is too small. */
+const BYTES_PER_STATE = 16
+
+/** The kernels of one search. */
+export class Accelerator implements Lookout {
+  readonly #searching: Searching
+  #kernel: Kernel | undefined
+  /** How many states have been expanded when the last kernel was made, or when the next one is to be. */
+  #from: number
+  #bytes = SMALLEST_HEAP
+
+  /** @param after - the states that are expanded without a kernel. */
+  constructor(searching: Searching, after: number) {
+    this.#searching = searching
+    this.#from = after
+  }
+
+  /** Whether there is a kernel. */
+  get isOn(): boolean {
+    return this.#kernel !== undefined
+  }
+
+  /** Another page is the current one. */
+  turn(): void {
+    const { layout: { memory }, questions: { states } } = this.#searching.transitions
+    this.#kernel?.turn()
+    if (this.#kernel !== undefined || states < this.#from) return
+    const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / PART)
+      ? instantiate(this.#bytes)
+      : undefined
+    this.#from = instance === undefined ? Infinity : states
+    if (instance === undefined) return
+    memory.take(this.#bytes)
+    this.#kernel = new Kernel(instance, this.#searching)
+  }
+
+  /** What the kernel makes of something; nothing where there is none. */
+  run<A>(work: (kernel: Kernel) => A): A | undefined {
+    try {
+      return this.#kernel && work(this.#kernel)
+    } catch (error) {
+      if (!(error instanceof HeapFull)) throw error
+      const { layout: { memory }, questions: { states } } = this.#searching.transitions
+      memory.give(this.#bytes)
+      if (BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
+      return this.#kernel = undefined
+    }
+  }
+
+  firstUnknownStep(table: StepTable, from: number): number | undefined {
+    return this.run((kernel) => kernel.firstUnknownStep(table, from))
+  }
+
+  firstUnknownRefined(refinement: Refinement, from: number): number | undefined {
+    return this.run((kernel) => kernel.firstUnknownRefined(refinement, from))
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * What the kernel exports.
+ *
+ * @module
+ */
+export { build } from "./states"
+export { dropRecent, firstUnknownRefined, firstUnknownStep } from "./steps"
+export { list } from "./successors"

@@ -1,0 +1,97 @@
+/**
+ * The new states of a batch: their records are built, as long as it is known that they decide no property.
+ *
+ * @module
+ */
+import { ByOutcome, HEADER, List, NONE, Outcome, Runs, said, Search, Words } from "./images"
+
+/** As in `visited-set.ts`. */
+const FRESH = -1
+
+/** Of `predicates.ts`: state predicates that are asked together. */
+@unmanaged
+class PredicateGroup {
+  /** Per predicate: where its tree begins, followed by the answer that decides its property. */
+  predicates: List<i32>
+  /** The table in which it is noted that none of them is decisive, if there is one. */
+  runs: Runs
+  cells: usize
+}
+
+/** Whether it is known that none of the predicates is decisive. */
+
+function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool {
+  for (let index = 0; index < groups.length; index++) {
+    const group = groups[index]
+    const cell = group.cells == NONE ? NONE : group.cells + group.runs.gathered(vector)
+    if (cell != NONE && load<u8>(cell) == 1) continue
+    for (let at = 0; at < group.predicates.length; at += 2) {
+      const answer = search.trees.walk(group.predicates[at], search.layout, vector)
+      if (answer < 0 || answer == group.predicates[at + 1]) return false
+    }
+    if (cell != NONE) store<u8>(cell, 1)
+  }
+  return true
+}
+
+/** Makes a step, in place; false where there is no room for what it writes. */
+
+function apply(search: Search, outcome: Outcome, vector: Words): bool {
+  const layout = search.layout
+  for (let at = 0; at < outcome.length; at += 2) {
+    const field = outcome.writes[at]
+    const word = vector.from(layout.word[field])
+    const shift = layout.shift[field]
+    const mask = layout.mask[field]
+    const written = outcome.writes[at + 1]
+    const number = written < 0 ? ((word[0] >>> shift) & mask) - written : written
+    if ((number & ~mask) != 0) return false
+    word[0] = (word[0] & ~(mask << shift)) | (number << shift)
+  }
+  return true
+}
+
+/**
+ * Builds the records of the successors that are new, from a place of the batch on.
+ *
+ * @param built - where they are put, so many at most.
+ * @param steps - per record: the number of its parent, followed by the instance.
+ * @param first - the number of the first of them.
+ * @returns the place before which it has ended.
+ */
+export function build(
+  search: Search,
+  outcomes: ByOutcome<Outcome>,
+  affected: ByOutcome<List<PredicateGroup>>,
+  built: Words,
+  most: i32,
+  steps: Words,
+  first: i32,
+  from: i32,
+  count: i32,
+): i32 {
+  const found = search.found
+  const stride = search.stride
+  for (let index = from; index < count; index++) {
+    if (found[index] >= 0) continue
+    if (found[index] != FRESH || said.count == most) return index
+    const outcome = search.outcomes[index]
+    if (!outcomes.has(outcome) || !affected.has(outcome)) {
+      said.wanted = outcome
+      return index
+    }
+    const parent = search.record(search.parents[index])
+    const record = built.from(said.count * stride)
+    record[0] = search.lo[index]
+    record[1] = search.hi[index]
+    record[2] = first + said.count
+    record[3] = parent[3] + 1
+    for (let word = HEADER; word < stride; word++) record[word] = parent[word]
+    const vector = record.from(HEADER)
+    if (!apply(search, outcomes.get(outcome), vector) || !hold(search, affected.get(outcome), vector)) return index
+    steps[2 * said.count] = parent[2]
+    steps[2 * said.count + 1] = search.instances[index]
+    said.count++
+  }
+  return count
+}

@@ -1,0 +1,114 @@
+/**
+ * The steps of a batch: of which it is known that they are allowed, and which were listed a short while ago.
+ *
+ * @module
+ */
+import { ByOutcome, HEADER, List, Runs, said, Search, Trees, Words } from "./images"
+
+/** `step-table.ts`. */
+@unmanaged
+class StepTable {
+  groups: List<Runs>
+  places: Words
+}
+
+/** The first step, from a place on, of which it is not known that it satisfies the predicates of steps. Per outcome there is a table for each group. */
+export function firstUnknownStep(
+  search: Search,
+  table: StepTable,
+  tables: ByOutcome<Words>,
+  from: i32,
+  count: i32,
+): i32 {
+  const groups = table.groups
+  const places = table.places
+  let record = -1
+  for (let index = from; index < count; index++) {
+    const outcome = search.outcomes[index]
+    if (!tables.has(outcome)) {
+      said.wanted = outcome
+      return index
+    }
+    if (search.parents[index] != record) {
+      record = search.parents[index]
+      const vector = search.record(record).from(HEADER)
+      for (let group = 0; group < groups.length; group++) places[group] = groups[group].gathered(vector)
+    }
+    for (let group = 0; group < groups.length; group++) {
+      if (load<u8>(tables.get(outcome)[group] + places[group]) == 0) return index
+    }
+  }
+  return count
+}
+
+/** Of `refinement.ts`: all steps that write the same to what the mapping reads. */
+@unmanaged
+class AbstractStep {
+  root: i32
+  /** Its bit in the cells of a table; 0 if it has none. */
+  bit: i32
+  runs: Runs
+  cells: i32
+}
+
+/** What stands for steps that change nothing that the mapping reads. */
+const UNSEEN: usize = 1
+const ALLOWED = 0
+
+/** The first step, from a place on, of which it is not known that the abstract model allows it. */
+export function firstUnknownRefined(
+  search: Search,
+  trees: Trees,
+  steps: ByOutcome<AbstractStep>,
+  from: i32,
+  count: i32,
+): i32 {
+  /** The cell that was looked at last, its table, and its state: most steps out of one state have the same. */
+  let cell = 0
+  let cells = 0
+  let record = -1
+  for (let index = from; index < count; index++) {
+    const outcome = search.outcomes[index]
+    if (!steps.has(outcome)) {
+      said.wanted = outcome
+      return index
+    }
+    const step = steps.get(outcome)
+    if (changetype<usize>(step) == UNSEEN) continue
+    const vector = search.record(search.parents[index]).from(HEADER)
+    if (step.bit != 0) {
+      if (step.cells != cells || search.parents[index] != record) {
+        cells = step.cells
+        record = search.parents[index]
+        cell = cells + 2 * step.runs.gathered(vector)
+      }
+      if ((load<u16>(cell) & step.bit) != 0) continue
+    }
+    if (trees.walk(step.root, search.layout, vector) != ALLOWED) return index
+    if (step.bit != 0) store<u16>(cell, load<u16>(cell) | step.bit)
+  }
+  return count
+}
+
+/** `recent.ts`, where it does not matter by whom a successor was listed. Says how many are left. */
+export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32): i32 {
+  const instances = search.instances
+  const outcomes = search.outcomes
+  const parents = search.parents
+  const lo = search.lo
+  const hi = search.hi
+  let kept = 0
+  for (let index = 0; index < count; index++) {
+    const nextLo = lo[index]
+    const nextHi = hi[index]
+    const slot = lanes.from((nextLo & (slots - 1)) << 1)
+    const differs = (slot[0] ^ nextLo) | (slot[1] ^ nextHi)
+    slot[0] = lo[kept] = nextLo
+    slot[1] = hi[kept] = nextHi
+    instances[kept] = instances[index]
+    outcomes[kept] = outcomes[index]
+    parents[kept] = parents[index]
+    kept += i32(differs != 0)
+  }
+  return kept
+}

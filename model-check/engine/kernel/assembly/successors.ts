@@ -1,0 +1,315 @@
+/**
+ * `step/successors.ts`, where tables know everything: the same successors, in the same order.
+ *
+ * @module
+ */
+import { ByOutcome, Children, HEADER, List, NONE, Outcome, Runs, said, Search, Words } from "./images"
+
+/** As in `transition-table.ts`. */
+const VISITS = 0
+const ENABLED = 1
+const CHANGING = 2
+const KINDS = 3
+const FIRST = 4
+const EMPTY = 1
+const LISTED = 4
+/** As in `joint-trees.ts`. */
+const NOTHING = 1
+/** As in `step-kind.ts`. */
+const STUTTER = 1
+const CHANGE = 2
+const FAULTY = 2
+
+const DISABLED = 0
+const TRUE = 1
+/** What is returned in place of a count where something is not known. */
+const UNKNOWN = -1
+
+@unmanaged
+class Cluster {
+  runs: Runs
+  cells: Words
+  lists: Words
+  /** The list of the state that is being listed. */
+  list: i32
+}
+
+/** `joint-trees.ts`. */
+@unmanaged
+class JointTrees {
+  pool: Words
+  fields: Words
+  children: Children
+  waiting: Words
+}
+
+/** `gates.ts`. */
+@unmanaged
+class Gates {
+  masks: List<i32>
+  fields: Words
+  behind: List<List<i32>>
+}
+
+/** `outcome-tables.ts`. */
+@unmanaged
+class OutcomeTables {
+  tables: List<Runs>
+  rows: Children
+  cells: Words
+  stride: i32
+  alwaysOpen: Words
+  tableOf: Words
+  columnOf: Words
+  isWhole: Words
+  entered: Words
+}
+
+/** `transition-table.ts`. */
+@unmanaged
+class TransitionTable {
+  clusters: List<Cluster>
+  /** Each is absent where no instance needs it. */
+  joint: JointTrees
+  gates: Gates
+  outcomes: OutcomeTables
+  /** Per instance: where its tree begins, and how often it was enabled. */
+  roots: Words
+  enabled: Words
+  /** The steps of loose instances out of the state that is being listed: each instance, followed by its outcome. */
+  steps: Words
+}
+
+/** `predicates.ts`: what is asked about a state when it is expanded. */
+@unmanaged
+class Ends {
+  /** Where the tree of the constraint begins, if there is one. */
+  constraint: List<i32>
+  /** Per predicate of the last states: the kinds of steps by which a behaviour goes on, followed by where its tree begins. */
+  ends: List<i32>
+}
+
+/** Notes the steps of the instances without a gate, in their order; says how many numbers that takes. */
+function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
+  if (root == 0) return UNKNOWN
+  const joint = table.joint
+  const steps = table.steps
+  let count = 0
+  let length = 0
+  joint.waiting[length++] = root
+  while (length > 0) {
+    const node = joint.pool.from(joint.waiting[--length])
+    // These have no trees.
+    if (node[1] > 0) return UNKNOWN
+    let at = 3
+    for (let left = node[0]; left > 0; left--, at += 2, count += 2) {
+      let to = count
+      for (; to > 0 && steps[to - 2] > node[at]; to -= 2) {
+        steps[to] = steps[to - 2]
+        steps[to + 1] = steps[to - 1]
+      }
+      steps[to] = node[at]
+      steps[to + 1] = node[at + 1]
+    }
+    for (let left = node[2]; left > 0; left--, at++) {
+      const child = joint.children.get(node[at], search.layout.get(vector, joint.fields[node[at]]))
+      if (child == 0) return UNKNOWN
+      if (child != NOTHING) joint.waiting[length++] = child
+    }
+  }
+  return count
+}
+
+/** The outcome of an instance behind a gate. It is unknown too where a table has yet to learn it from the tree. */
+
+function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
+  const tables = table.outcomes
+  const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
+  const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
+  if (cell > 0) return cell - 1
+  const outcome = search.trees.walk(table.roots[instance], search.layout, vector)
+  return row != 0 && (outcome == DISABLED || tables.isWhole[instance] != 0) ? UNKNOWN : outcome
+}
+
+/** Notes the steps of the instances whose elements are present, behind the numbers that there are; says how many there are then. */
+function noteGated(search: Search, table: TransitionTable, count: i32, vector: Words): i32 {
+  const gates = table.gates
+  const tables = table.outcomes
+  const entered = tables.entered
+  const last = tables.tables.length
+  for (let number = 1; number <= last; number++) {
+    entered[number] = tables.rows.get(number, tables.tables[number - 1].gathered(vector))
+    if (entered[number] == 0) return UNKNOWN
+  }
+  for (let word = 0; word < gates.masks.length; word++) {
+    const present = vector[word] & gates.masks[word]
+    if (present == 0) continue
+    let open = tables.alwaysOpen[word]
+    if (word < tables.stride) {
+      for (let number = 1; number <= last; number++) open |= tables.cells[entered[number] + word]
+    }
+    for (let bits = present & open; bits != 0;) {
+      const field = gates.fields[(word << 5) + 31 - clz(bits)]
+      const shift = search.layout.shift[field]
+      const copies = (present >>> shift) & search.layout.mask[field]
+      bits &= ~(copies << shift)
+      const behind = gates.behind[field]
+      for (let index = 0; index < behind.length; index++) {
+        const outcome = gatedOutcome(search, table, behind[index], copies, vector)
+        if (outcome == DISABLED) continue
+        if (outcome < 0) return UNKNOWN
+        table.steps[count++] = behind[index]
+        table.steps[count++] = outcome
+      }
+    }
+  }
+  return count
+}
+
+/** Of the state that is being listed: where its next successor is listed, how many instances are enabled, and of which kinds the steps are. */
+let next = 0
+let enabled = 0
+let kinds = 0
+
+/** Lists what the clusters say; false if one of them does not know. */
+
+function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
+  const record = search.record(number)
+  const parentLo = record[0]
+  const parentHi = record[1]
+  const instances = search.instances
+  const outcomes = search.outcomes
+  const parents = search.parents
+  const lo = search.lo
+  const hi = search.hi
+  let to = said.count
+  let sum = 0
+  let all = 0
+  for (let index = 0; index < clusters.length; index++) {
+    const cluster = clusters[index]
+    const at = cluster.list = cluster.cells[cluster.runs.gathered(record.from(HEADER))]
+    if (at == EMPTY) continue
+    if (at == 0) return false
+    const list = cluster.lists.from(at)
+    sum += list[ENABLED]
+    all |= list[KINDS]
+    for (let entry = list.from(FIRST), end = to + list[CHANGING]; to < end; to++, entry = entry.from(LISTED)) {
+      instances[to] = entry[0]
+      outcomes[to] = entry[1]
+      lo[to] = parentLo ^ entry[2]
+      hi[to] = parentHi ^ entry[3]
+      parents[to] = number
+    }
+  }
+  next = to
+  enabled = sum
+  kinds = all
+  return true
+}
+
+/** Lists the steps that were noted; false if something is new. */
+function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
+  const record = search.record(number)
+  const layout = search.layout
+  const keyLo = layout.keyLo
+  const keyHi = layout.keyHi
+  for (let step = 0; step < count; step += 2) {
+    if (!outcomes.has(steps[step + 1])) {
+      said.wanted = steps[step + 1]
+      return false
+    }
+    const outcome = outcomes.get(steps[step + 1])
+    let lo = record[0]
+    let hi = record[1]
+    let changed = 0
+    for (let at = 0; at < outcome.length; at += 2) {
+      const field = outcome.writes[at]
+      const keys = layout.keyBase[field]
+      const before = layout.get(record.from(HEADER), field)
+      let after = outcome.writes[at + 1]
+      if (after < 0) {
+        after = before - after
+        // So many copies have no room yet, or no key.
+        if ((after & ~layout.mask[field]) != 0 || (keyLo[keys + after] | keyHi[keys + after]) == 0) return false
+      }
+      changed |= before ^ after
+      lo ^= keyLo[keys + before] ^ keyLo[keys + after]
+      hi ^= keyHi[keys + before] ^ keyHi[keys + after]
+    }
+    kinds |= (changed == 0 ? STUTTER : CHANGE) << (FAULTY * outcome.isFault)
+    if (changed == 0) continue
+    search.instances[next] = steps[step]
+    search.outcomes[next] = steps[step + 1]
+    search.lo[next] = lo
+    search.hi[next] = hi
+    search.parents[next++] = number
+  }
+  enabled += count >> 1
+  return true
+}
+
+/** Whether it is known that a behaviour may end in a state, for all who take it for the last one. */
+function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
+  for (let at = 0; at < ends.length; at += 2) {
+    if ((kinds & ends[at]) == 0 && search.trees.walk(ends[at + 1], search.layout, vector) != TRUE) return false
+  }
+  return true
+}
+
+/** Lists the successors of a record; false if that cannot be done here. Nothing is counted before everything is known. */
+
+function listRecord(
+  search: Search,
+  table: TransitionTable,
+  root: i32,
+  ends: Ends,
+  outcomes: ByOutcome<Outcome>,
+  number: i32,
+): bool {
+  const vector = search.record(number).from(HEADER)
+  if (ends.constraint.length > 0) {
+    const within = search.trees.walk(ends.constraint[0], search.layout, vector)
+    if (within == 0) said.outside++
+    if (within != TRUE) return within == 0
+  }
+  if (!listClusters(search, table.clusters, number)) return false
+  let count = changetype<usize>(table.joint) == NONE ? 0 : noteUngated(search, table, root, vector)
+  if (count != UNKNOWN && changetype<usize>(table.gates) != NONE) count = noteGated(search, table, count, vector)
+  if (count == UNKNOWN || (count > 0 && !listNoted(search, table.steps, count, outcomes, number))) return false
+  if ((kinds & CHANGE) == 0 && !mayEnd(search, ends.ends, vector)) return false
+
+  for (let index = 0; index < table.clusters.length; index++) {
+    const cluster = table.clusters[index]
+    cluster.lists[cluster.list + VISITS] += 1
+  }
+  for (let step = 0; step < count; step += 2) table.enabled[table.steps[step]] += 1
+  said.count = next
+  said.generated += enabled
+  if (enabled > 0 && (kinds & (CHANGE | (CHANGE << FAULTY))) == 0) said.stuttering++
+  return true
+}
+
+/**
+ * Lists the successors of records, until the batch has enough, one of them is too deep, or something is not known.
+ *
+ * @param root - where the joint tree of the instances without a gate begins; 0 if it does not know anything.
+ * @returns the record before which it has ended.
+ */
+export function list(
+  search: Search,
+  table: TransitionTable,
+  root: i32,
+  ends: Ends,
+  outcomes: ByOutcome<Outcome>,
+  from: i32,
+  to: i32,
+  enough: i32,
+  tooDeep: i32,
+): i32 {
+  let number = from
+  while (
+    number < to && said.count < enough && search.record(number)[3] < tooDeep &&
+    listRecord(search, table, root, ends, outcomes, number)
+  ) number++
+  return number
+}

@@ -1,0 +1,219 @@
+/**
+ * The kernel: the inner loops of a search as WebAssembly, for all that tables know already.
+ *
+ * It never calls a model, and decides nothing. Each of its loops ends before the first state or step of which something is not known; JavaScript does that one, and
+ * learns what there is to learn. So a search finds the same, in the same order, with the kernel and without it.
+ *
+ * @module
+ */
+import type { Checks, Lookout } from "../check/checks.ts"
+import type { Refinement } from "../check/refinement.ts"
+import type { StepTable } from "../check/step-table.ts"
+import type { Frontier } from "../explore/frontier.ts"
+import type { Recent } from "../explore/recent.ts"
+import { type Address, type Heap, type KnownByOutcome } from "../heap.ts"
+import type { Successors } from "../step/successors.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { BUILT, RECENT } from "../thresholds.ts"
+import { Image, OutcomeImages } from "./images.ts"
+import type { Functions } from "./instance.ts"
+
+/** The parts of a search whose tables the kernel reads. */
+export interface Searching {
+  readonly transitions: Transitions
+  readonly frontier: Frontier
+  readonly successors: Successors
+  readonly checks: Checks
+}
+
+/** What the records come to that were listed. */
+export interface Listed {
+  /** The record before which that has ended. */
+  readonly end: number
+  readonly generated: number
+  readonly stuttering: number
+  readonly outside: number
+}
+
+/** New states. */
+export interface Built {
+  /** The place in the batch before which they have ended. */
+  readonly end: number
+  readonly count: number
+  readonly records: Int32Array
+  /** Per state: the number of its parent, followed by the instance. */
+  readonly steps: Int32Array
+}
+
+/** The places of `Said`. */
+const [WANTED, COUNT, GENERATED, STUTTERING, OUTSIDE, SAID] = [0, 1, 2, 3, 4, 5]
+
+/** The kernel of one search, in one heap. All that it does throws `HeapFull` where that is full, and has changed nothing then. */
+export class Kernel implements Lookout {
+  readonly #functions: Functions
+  readonly #heap: Heap
+  readonly #searching: Searching
+  readonly #search: Image
+  readonly #table: Image
+  readonly #ends: Image
+  readonly #byOutcome = new Map<KnownByOutcome, OutcomeImages>()
+  readonly #images = new Map<StepTable | Refinement, Image>()
+  /** A copy of the current page, and how often the layout had settled when it was made; -1 if it is of another page. */
+  #page = new Int32Array(0)
+  #copied = -1
+  #records = new Int32Array(0)
+  #steps = new Int32Array(0)
+
+  constructor({ functions, heap }: { readonly functions: Functions; readonly heap: Heap }, searching: Searching) {
+    const { checks, frontier, successors, transitions: { layout, questions } } = searching
+    this.#functions = functions
+    this.#heap = heap
+    this.#searching = searching
+    this.#table = new Image(() => successors.table.image(heap))
+    this.#ends = new Image(() => checks.predicates.endsImage(heap))
+    this.#search = new Image(() => {
+      this.#page = this.#atLeast(this.#page, frontier.current.words.length)
+      this.#records = this.#atLeast(this.#records, BUILT * frontier.stride)
+      this.#steps = this.#atLeast(this.#steps, 2 * BUILT)
+      return heap.image({
+        layout: layout.image(heap),
+        trees: questions.trees.image(heap),
+        page: this.#page.byteOffset,
+        stride: frontier.stride,
+        ...successors.addresses(heap),
+      })
+    })
+  }
+
+  /** Another page is the current one. */
+  turn(): void {
+    this.#copied = -1
+  }
+
+  /**
+   * Lists the successors of records, as {@link Successors.list} would, until the batch has enough of them. The layout must have settled.
+   *
+   * @param tooDeep - it ends before a record of this depth.
+   */
+  list(from: number, to: number, enough: number, tooDeep: number): Listed {
+    const { checks, successors, transitions } = this.#searching
+    const { joint, loose, version } = successors.table
+    const said = this.#heap.words
+    const search = this.#current()
+    const table = this.#table.at(version + transitions.layout.memory.released)
+    const ends = this.#ends.at(checks.predicates.version)
+    const outcomes = this.#imagesOf(transitions)
+    // Nothing is counted twice: what has no image is looked for in the first record alone.
+    do {
+      said.fill(0, 0, SAID)[COUNT] = successors.count
+      const depth = Math.min(tooDeep, 2 ** 31 - 1)
+      const end = this.#functions.list(
+        search,
+        table,
+        joint.root(loose),
+        ends,
+        outcomes.address,
+        from,
+        to,
+        enough,
+        depth,
+      )
+      if (end === from) continue
+      successors.count = said[COUNT] as number
+      const [generated, stuttering, outside] = [said[GENERATED], said[STUTTERING], said[OUTSIDE]] as [
+        number,
+        number,
+        number,
+      ]
+      return { end, generated, stuttering, outside }
+    } while (this.#added(outcomes))
+    return { end: from, generated: 0, stuttering: 0, outside: 0 }
+  }
+
+  firstUnknownStep(table: StepTable, from: number): number {
+    return this.#firstUnknown(this.#functions.firstUnknownStep, table, from)
+  }
+
+  firstUnknownRefined(refinement: Refinement, from: number): number {
+    return this.#firstUnknown(this.#functions.firstUnknownRefined, refinement, from)
+  }
+
+  /** As {@link Recent.drop}. */
+  drop(recent: Recent): number {
+    const { successors } = this.#searching
+    return this.#functions.dropRecent(this.#current(), recent.address(this.#heap), RECENT, successors.count)
+  }
+
+  /**
+   * Builds the states that are new, from a place of the batch on, for as long as it is known that they decide nothing.
+   *
+   * @param first - the number that the first of them gets.
+   */
+  build(from: number, first: number, most: number): Built {
+    const { checks, successors, transitions } = this.#searching
+    const said = this.#heap.words.fill(0, 0, SAID)
+    const search = this.#current()
+    const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
+    const [records, steps] = [this.#records, this.#steps]
+    let end = from
+    do {
+      said[WANTED] = 0
+      end = this.#functions.build(
+        search,
+        outcomes.address,
+        affected.address,
+        records.byteOffset,
+        Math.min(most, BUILT),
+        steps.byteOffset,
+        first,
+        end,
+        successors.count,
+      )
+    } while (this.#added(outcomes) && this.#added(affected))
+    return { end, count: said[COUNT] as number, records, steps }
+  }
+
+  #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {
+    const { successors, transitions: { layout } } = this.#searching
+    const search = this.#current()
+    let image = this.#images.get(source)
+    if (image === undefined) this.#images.set(source, image = new Image(() => source.image(this.#heap)))
+    const address = image.at(source.version + layout.memory.released)
+    const images = this.#imagesOf(source)
+    let index = from
+    do {
+      this.#heap.words[WANTED] = 0
+      index = run(search, address, images.address, index, successors.count)
+    } while (this.#added(images))
+    return index
+  }
+
+  /** Adds the image that the kernel has missed; false if it has missed none. */
+  #added(images: OutcomeImages): boolean {
+    const wanted = this.#heap.words[WANTED] as number
+    if (wanted > 0) images.add(wanted)
+    return wanted > 0
+  }
+
+  #imagesOf(source: KnownByOutcome): OutcomeImages {
+    let images = this.#byOutcome.get(source)
+    if (images === undefined) this.#byOutcome.set(source, images = new OutcomeImages(this.#heap, source))
+    return images
+  }
+
+  /** The image of the search as it stands, with its current page. */
+  #current(): Address {
+    const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#searching
+    const search = this.#search.at(settled + memory.released)
+    if (this.#copied !== settled) this.#page.set(current.words.subarray(0, current.count * stride))
+    this.#copied = settled
+    return search
+  }
+
+  /** Room for at least so many numbers: this, or another one. */
+  #atLeast(room: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
+    return length <= room.length
+      ? room
+      : new Int32Array(this.#heap.words.buffer, this.#heap.room(2 * length), 2 * length)
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * Mutants of the kernel, and of what keeps its images true. Each of them must be noticed by searches that are done with it and without it.
+ *
+ * @module
+ */
+
+const SUCCESSORS = "kernel/assembly/successors.ts"
+const STEPS = "kernel/assembly/steps.ts"
+const STATES = "kernel/assembly/states.ts"
+const KERNEL = "kernel/kernel.ts"
+const EXPLORATION = "explore/exploration.ts"
+
+const mutant = (name: string, file: string, from: string, to = "") => ({ name: `kernel: ${name}`, file, from, to })
+
+/** The mistakes. */
+export const kernelMutants = [
+  mutant(
+    "steps are taken in the order in which they are found",
+    SUCCESSORS,
+    "to > 0 && steps[to - 2] > node[at]",
+    "false",
+  ),
+  mutant("instances without trees are not enabled", SUCCESSORS, "    if (node[1] > 0) return UNKNOWN\n"),
+  mutant("tables are about any number of copies", SUCCESSORS, "copies == 1 ?", "true ?"),
+  mutant("gates without a table are closed", SUCCESSORS, "let open = tables.alwaysOpen[word]", "let open = 0"),
+  mutant("copies need no key", SUCCESSORS, " || (keyLo[keys + after] | keyHi[keys + after]) == 0"),
+  mutant("a fault is a step like others", SUCCESSORS, " << (FAULTY * outcome.isFault)"),
+  mutant(
+    "a behaviour may end anywhere",
+    SUCCESSORS,
+    "  if ((kinds & CHANGE) == 0 && !mayEnd(search, ends.ends, vector)) return false\n",
+  ),
+  mutant(
+    "a state is within the constraint unless it is known not to be",
+    SUCCESSORS,
+    "if (within != TRUE)",
+    "if (within == 0)",
+  ),
+  mutant("no state is too deep", SUCCESSORS, "[3] < tooDeep", "[3] <= tooDeep"),
+  mutant("the visits of clusters are not counted", SUCCESSORS, "VISITS] += 1", "VISITS] += 0"),
+  mutant(
+    "all steps are looked up as if they left the first state",
+    STEPS,
+    "    if (search.parents[index] != record) {",
+    "    if (record < 0) {",
+  ),
+  mutant(
+    "the cell of one state is taken for that of the next",
+    STEPS,
+    "step.cells != cells || search.parents[index] != record",
+    "step.cells != cells",
+  ),
+  mutant("a step is allowed where another one is", STEPS, "(load<u16>(cell) & step.bit) != 0", "load<u16>(cell) != 0"),
+  mutant("what is decisive holds", STATES, "answer < 0 || answer == group.predicates[at + 1]", "answer < 0"),
+  mutant("what is not known holds", STATES, "answer < 0 || answer ==", "answer =="),
+  mutant("there is no limit of states", EXPLORATION, "Math.max(0, maxStates - this.distinct)", "Infinity"),
+  mutant("the model is not asked again", EXPLORATION, "this.#crossCheckAt - questions.states - 1", "Infinity"),
+  mutant(
+    "a state whose checks were paused is built again",
+    EXPLORATION,
+    "accelerator !== undefined && this.#found === 0",
+    "accelerator !== undefined",
+  ),
+  mutant("it goes on with the last page", KERNEL, "    this.#copied = -1\n  }", "  }"),
+  mutant("its page does not move with the layout", KERNEL, "this.#copied !== settled", "this.#copied < 0"),
+  mutant(
+    "arrays are looked for where they were",
+    KERNEL,
+    "this.#search.at(settled + memory.released)",
+    "this.#search.at(settled)",
+  ),
+  mutant("it knows nothing of tables that were revalidated", "step/transition-table.ts", "    this.version++\n"),
+  mutant(
+    "it knows nothing of predicates that read more",
+    "check/predicates.ts",
+    "    this.#indexed++\n",
+    "    this.#indexed = 1\n",
+  ),
+  mutant("it knows nothing of predicates of steps that read more", "check/step-table.ts", "    this.version++\n"),
+  mutant(
+    "it knows nothing of steps of a refinement that read more",
+    "check/refinement.ts",
+    "this.#changes + this.#trees.shape",
+    "this.#changes",
+  ),
+  mutant(
+    "tables of steps are about all predicates",
+    "check/step-table.ts",
+    "return !this.#direct && this.#wide === undefined",
+    "return true",
+  ),
+]

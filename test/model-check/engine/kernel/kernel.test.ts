@@ -1,0 +1,138 @@
+import * as fc from "fast-check"
+import { afterAll, expect, it, vi } from "vitest"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
+import { suites } from "../../../../model-check/suites/index.ts"
+import { TwoPhase } from "../../../../spec/tla/index.ts"
+import type { Model } from "../../../../src/index.ts"
+import { isModelError } from "../../../../src/model/errors.ts"
+import { models, replay } from "../../../replay.ts"
+import { everyKind, load } from "../stores/random-source.ts"
+
+// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => void vi.resetModules())
+
+/** The values that thresholds have, from model to model. */
+const drawn = vi.hoisted(() => ({
+  among: {
+    WORD_BITS: [1, 8, 32],
+    INTERNED_BITS: [1, 4],
+    COUNT_BITS: [1, 2],
+    MOST_CHILDREN: [1, 16],
+    FEW_BYTES: [2 ** 10, 2 ** 20, 2 ** 20],
+    TABULATED_PATHS: [1, 3, 64],
+    REFINEMENT_BYTES: [2 ** 13, 2 ** 26],
+    CLUSTER_BITS: [0, 4, 12],
+    STABLE_LEAST: [0, 5, 64],
+    STEP_BITS: [4, 12],
+    GROUP_BITS: [2, 12],
+    REST: [0, 1],
+    BATCH: [3, 2_048],
+    RECENT: [4, 64],
+    FRONTIER_PAGE: [2, 16],
+    SMALLEST_HEAP: [2 ** 12, 2 ** 20],
+    BUILT: [1, 8],
+  },
+  now: {} as { [name: string]: number },
+}))
+
+vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => {
+  const usual = await original<{ readonly [name: string]: number }>()
+  const getters = Object.keys(usual).map((
+    name,
+  ) => [name, { enumerable: true, get: () => drawn.now[name] ?? usual[name] }])
+  return Object.defineProperties({}, Object.fromEntries(getters))
+})
+
+const thresholds = fc.record(
+  Object.fromEntries(Object.entries(drawn.among).map(([name, values]) => [name, fc.constantFrom(...values)])),
+)
+
+const options: fc.Arbitrary<SearchOptions> = fc.record({
+  keepGoing: fc.constantFrom(true, true, false),
+  search: fc.constantFrom("bfs", "bfs", "dfs"),
+  exact: fc.constantFrom(false, false, true),
+  maxDepth: fc.constantFrom(undefined, undefined, undefined, 6),
+  maxStates: fc.integer({ min: 100, max: 3_000 }),
+}).map(({ maxDepth, ...others }) => maxDepth === undefined ? others : { ...others, maxDepth })
+
+/** All that a search says, but for its time and its memory: the traces too, and how often it has called the model. */
+const said = (model: Model<any>, options: SearchOptions, kernel: number, slice = Infinity) => {
+  try {
+    const search = new Search(model, options, { kernel })
+    while (!search.run(slice));
+    const { memoryBytes: _, peakMemoryBytes: __, seconds: ___, ...report } = search.report()
+    return report
+  } catch (error) {
+    if (!isModelError(error)) throw error
+    return error.message
+  }
+}
+
+const configurations = suites.flatMap(({ configurations, name }) =>
+  configurations.map((configuration) => ({ ...configuration, name: `${name}/${configuration.name}` }))
+)
+
+/** Random models are odd, and small. Those of the suites have more states that look alike, as tables need it. */
+const sources = [
+  ...everyKind({ graphs: 20, models: 150, systems: 30, "models with a constraint": 30, "symmetric models": 30 })
+    .filter(({ kind }) => kind !== "models of rich values")
+    .map(({ described, kind, runs }) => ({
+      described,
+      kind,
+      runs,
+      make: (described: unknown) => load({ kind, described }),
+    })),
+  {
+    described: fc.noBias(fc.constantFrom(...configurations.map(({ name }) => name))) as fc.Arbitrary<unknown>,
+    kind: "configurations of the suites",
+    runs: models(50),
+    make: (wanted: unknown) => {
+      const { constants, model } = configurations.find(({ name }) => name === wanted)!
+      return model(constants)
+    },
+  },
+]
+
+it.each(sources)(
+  "says exactly the same with the kernel and without it, of $runs random $kind",
+  ({ described, make, runs }) => {
+    const built = vi.spyOn(Kernel.prototype, "build")
+    let states = 0
+    fc.assert(
+      fc.property(
+        described,
+        options,
+        thresholds,
+        fc.constantFrom(Infinity, Infinity, 0),
+        (described, options, now, slice) => {
+          drawn.now = now
+          const model = make(described)
+          expect(said(model, options, 0, slice)).toEqual(said(model, options, Infinity))
+          for (const { type, value } of built.mock.results) if (type === "return") states += value.count
+          built.mockClear()
+        },
+      ),
+      { numRuns: runs, ...replay },
+    )
+    built.mockRestore()
+    expect(states).toBeGreaterThan(runs / 2)
+  },
+  7_200_000,
+)
+
+it("does without the kernel where there is no WebAssembly", () => {
+  drawn.now = {}
+  const model = TwoPhase({ rms: 5 })
+  const listed = vi.spyOn(Kernel.prototype, "list")
+  const withIt = said(model, {}, 0)
+  expect(listed).toHaveBeenCalled()
+  listed.mockClear()
+  vi.stubGlobal("WebAssembly", undefined)
+  expect(said(model, {}, 0)).toEqual(withIt)
+  vi.unstubAllGlobals()
+  expect(listed).not.toHaveBeenCalled()
+  listed.mockRestore()
+})
