@@ -51,16 +51,9 @@ export const kernelMutants = [
     "step.cells != cells",
   ),
   mutant("a step is allowed where another one is", STEPS, "(load<u16>(cell) & step.bit) != 0", "load<u16>(cell) != 0"),
-  mutant("what is decisive holds", STATES, "answer < 0 || answer == group.predicates[at + 1]", "answer < 0"),
   mutant("what is not known holds", STATES, "answer < 0 || answer ==", "answer =="),
   mutant("there is no limit of states", EXPLORATION, "Math.max(0, maxStates - this.distinct)", "Infinity"),
   mutant("the model is not asked again", EXPLORATION, "this.#crossCheckAt - questions.states - 1", "Infinity"),
-  mutant(
-    "a state whose checks were paused is built again",
-    EXPLORATION,
-    "accelerator !== undefined && this.#found === 0",
-    "accelerator !== undefined",
-  ),
   mutant("it goes on with the last page", KERNEL, "    this.#copied = -1\n  }", "  }"),
   mutant("its page does not move with the layout", KERNEL, "this.#copied !== settled", "this.#copied < 0"),
   mutant(

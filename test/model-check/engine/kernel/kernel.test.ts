@@ -1,3 +1,4 @@
+import { Schema } from "effect"
 import * as fc from "fast-check"
 import { afterAll, expect, it, vi } from "vitest"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
@@ -5,10 +6,11 @@ import { Search } from "../../../../model-check/engine/explore/search.ts"
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import type { Model } from "../../../../src/index.ts"
+import { add, fault, type Model, range, record, set, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 import { models, replay } from "../../../replay.ts"
 import { everyKind, load } from "../stores/random-source.ts"
+import { withSecondRound } from "./second-round.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.
 vi.hoisted(() => vi.resetModules())
@@ -107,9 +109,10 @@ it.each(sources)(
         options,
         thresholds,
         fc.constantFrom(Infinity, Infinity, 0),
-        (described, options, now, slice) => {
+        fc.boolean(),
+        (described, options, now, slice, isTwice) => {
           drawn.now = now
-          const model = make(described)
+          const model = isTwice ? withSecondRound(make(described)) : make(described)
           expect(said(model, options, 0, slice)).toEqual(said(model, options, Infinity))
           for (const { type, value } of built.mock.results) if (type === "return") states += value.count
           built.mockClear()
@@ -122,6 +125,69 @@ it.each(sources)(
   },
   7_200_000,
 )
+
+/** Its bits are set in any order, so there are many states before the last one, and every table has been asked long before. */
+const { action, deadlockFree, each, model, step } = variables({
+  bits: record(range(1, 8), Schema.Boolean),
+  lamp: Schema.Boolean,
+  seen: set(Schema.Int),
+})
+const count = ({ bits }: { readonly bits: { readonly [bit: number]: boolean } }) =>
+  range(1, 8).filter((bit) => bits[bit]).length
+const begin = { bits: () => false, lamp: false, seen: [] }
+const raise = action({ bit: range(1, 8) }, (s, { bit }) => !s.bits[bit] && { bits: { [bit]: true } })
+const flickers = (s: { readonly lamp: boolean }) => ({ lamp: !s.lamp })
+
+it.each([
+  {
+    what: "a deadlock in which only something may go wrong",
+    violated: model({
+      name: "late",
+      initial: begin,
+      actions: { raise, flicker: fault(action(flickers)) },
+      properties: { late: deadlockFree(() => false) },
+    }),
+  },
+  {
+    what: "a step that is wrong in few states",
+    violated: model({
+      name: "late",
+      initial: begin,
+      actions: { raise, flicker: action(flickers) },
+      properties: { late: step((s, t) => s.lamp === t.lamp || count(s) !== 6 || s.bits[1] === true) },
+    }),
+  },
+  {
+    what: "a step that is wrong for an element that turns up late",
+    violated: model({
+      name: "late",
+      initial: { ...begin, seen: [0] },
+      actions: {
+        raise,
+        flicker: action(flickers),
+        see: action((s) => count(s) === 5 && { seen: add(1) }),
+      },
+      properties: { late: step({ one: each("seen") }, (s, t, { one }) => one === 0 || s.lamp === t.lamp) },
+    }),
+  },
+])("finds $what", ({ violated }) => {
+  drawn.now = { CLUSTER_BITS: 0 }
+  const report = said(violated, {}, 0)
+  expect(report).toMatchObject({ verdict: "violated" })
+  expect(report).toEqual(said(violated, {}, Infinity))
+})
+
+it("does not expand a state before it is known to be within the constraint", () => {
+  drawn.now = {}
+  const bounded = model({
+    name: "few",
+    initial: begin,
+    actions: { raise },
+    properties: {},
+    constraint: (s) => count(s) < 5,
+  })
+  expect(said(bounded, {}, 0)).toMatchObject({ distinct: 1 + 8 + 28 + 56 + 70 + 56, outside: 56 })
+})
 
 it("does without the kernel where there is no WebAssembly", () => {
   drawn.now = {}
