@@ -178,7 +178,7 @@ it.each([
 })
 
 it("does not expand a state before it is known to be within the constraint", () => {
-  drawn.now = {}
+  drawn.now = { CLUSTER_BITS: 0 }
   const bounded = model({
     name: "few",
     initial: begin,

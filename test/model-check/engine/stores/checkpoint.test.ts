@@ -312,7 +312,9 @@ it("reads the ways to states from the disk where memory is short", () => {
         ...checkpoint && { kept: checkpoint },
       }),
     )
-  const all = searched(Infinity)
+  // That is enough for the states, and too little for a kernel.
+  const all = searched(2 ** 25)
+  expect(all.verdict).toBe("holds")
   // The steps to all states take 4 MiB.
   const memory = all.memoryBytes - 2 ** 21
   expect(searched(memory).stopped).toBe("memory")
