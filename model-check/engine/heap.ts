@@ -84,12 +84,9 @@ export class Heap {
   }
 }
 
-/** Something that has an image, which is out of date when its version is another one. */
-export interface Versioned {
-  readonly version: number
-}
-
 /** Something that has an image for each outcome. */
-export interface KnownByOutcome extends Versioned {
+export interface KnownByOutcome {
+  /** Grows whenever they are out of date. */
+  readonly version: number
   imageOf(heap: Heap, outcome: number): Address
 }

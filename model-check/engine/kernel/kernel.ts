@@ -11,7 +11,7 @@ import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
 import type { Frontier } from "../explore/frontier.ts"
 import type { Recent } from "../explore/recent.ts"
-import { type Address, type Heap, type KnownByOutcome } from "../heap.ts"
+import type { Address, Heap, KnownByOutcome } from "../heap.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { BUILT, RECENT } from "../thresholds.ts"
@@ -47,6 +47,9 @@ export interface Built {
 
 /** The places of `Said`. */
 const [WANTED, COUNT, GENERATED, STUTTERING, OUTSIDE, SAID] = [0, 1, 2, 3, 4, 5]
+
+/** The largest number that the kernel has. */
+const DEEPEST = 2 ** 31 - 1
 
 /** The kernel of one search, in one heap. All that it does throws `HeapFull` where that is full, and has changed nothing then. */
 export class Kernel implements Lookout {
@@ -101,33 +104,17 @@ export class Kernel implements Lookout {
     const said = this.#heap.words
     const search = this.#current()
     const table = this.#table.at(version + transitions.layout.memory.released)
-    const ends = this.#ends.at(checks.predicates.version)
+    const tables = [table, joint.root(loose), this.#ends.at(checks.predicates.version)]
     const outcomes = this.#imagesOf(transitions)
-    // Nothing is counted twice: what has no image is looked for in the first record alone.
+    let end: number
+    // An image is added only while nothing is listed: where the heap is full then, nothing has been counted.
     do {
       said.fill(0, 0, SAID)[COUNT] = successors.count
-      const depth = Math.min(tooDeep, 2 ** 31 - 1)
-      const end = this.#functions.list(
-        search,
-        table,
-        joint.root(loose),
-        ends,
-        outcomes.address,
-        from,
-        to,
-        enough,
-        depth,
-      )
-      if (end === from) continue
-      successors.count = said[COUNT] as number
-      const [generated, stuttering, outside] = [said[GENERATED], said[STUTTERING], said[OUTSIDE]] as [
-        number,
-        number,
-        number,
-      ]
-      return { end, generated, stuttering, outside }
-    } while (this.#added(outcomes))
-    return { end: from, generated: 0, stuttering: 0, outside: 0 }
+      end = this.#functions.list(search, ...tables, outcomes.address, from, to, enough, Math.min(tooDeep, DEEPEST))
+    } while (end === from && this.#added(outcomes))
+    const of = (place: number) => said[place] as number
+    successors.count = of(COUNT)
+    return { end, generated: of(GENERATED), stuttering: of(STUTTERING), outside: of(OUTSIDE) }
   }
 
   firstUnknownStep(table: StepTable, from: number): number {

@@ -27,7 +27,7 @@ import {
 import { naiveTwin } from "../../../naive-twin.ts"
 import { replay } from "../../../replay.ts"
 import { everyKind, listsInstances, load, options } from "./random-source.ts"
-import { ended, outcome, said, verdicts } from "./said.ts"
+import { ended, outcome, said, until, verdicts } from "./said.ts"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-checkpoint-"))
 afterAll(() => fs.rmSync(root, { recursive: true }))
@@ -177,7 +177,7 @@ it.each(
       fs.rmSync(join(root, "kept"), { recursive: true, force: true })
       for (const [threads, states, isTorn] of interrupts) {
         const search = kept(model, options, { threads: helpers[threads], given })
-        while (!search.run(0) && search.progress().distinct < states);
+        until(() => search.run(0) || search.progress().distinct >= states)
         search.stop("interrupted")
         ended(search)
         if (isTorn) tear()

@@ -13,13 +13,18 @@ const PATIENCE = 60_000
 /** Then they come to no other search either. */
 let areStuck = false
 
-/** Searches to the end. */
-export const ended = (search: Search | ParallelSearch): Report => {
+/** Goes on with a search until it says that it is done. */
+export const until = (isDone: () => boolean): void => {
   const deadline = Date.now() + PATIENCE
-  while (!search.run(Infinity)) {
+  while (!isDone()) {
     areStuck ||= Date.now() > deadline
     if (areStuck) throw new Error("the search does not end")
   }
+}
+
+/** Searches to the end. */
+export const ended = (search: Search | ParallelSearch): Report => {
+  until(() => search.run(Infinity))
   return search.report()
 }
 
