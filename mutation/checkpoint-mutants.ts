@@ -31,6 +31,12 @@ export const checkpointMutants = [
     to: "helpers: 0",
   },
   {
+    name: "checkpoints: one that still rests writes its part of the next level",
+    file: "stores/member.ts",
+    from: " || this.barrier.isResting",
+    to: "",
+  },
+  {
     name: "checkpoints: a part is missing",
     file: CHECKPOINT,
     from: "isWhole: parts.length > others.length && ",

@@ -59,6 +59,11 @@ export class LevelBarrier {
     return Atomics.load(this.#words, this.#own) === BUSY
   }
 
+  /** Whether this thread has yet to hear what there is to do. The others may be in the next level already. */
+  get isResting(): boolean {
+    return this.#isResting
+  }
+
   /** Whether a thread was let in. */
   hasHelped(thread: number): boolean {
     return (Atomics.load(this.#words, Word.helpers) & (1 << thread)) !== 0

@@ -161,7 +161,8 @@ export class Member {
     // All threads are told the same at the end of a level, and before they expand anything of the next one.
     const { sizes: { rest }, words } = this.#shared
     const number = Atomics.load(words, Word.checkpoint)
-    if (number === this.#checkpoint) return
+    // One that still rests has not begun that level: its part would have none of the states that wait.
+    if (number === this.#checkpoint || this.barrier.isResting) return
     this.#checkpoint = number
     const began = clock()
     keeper.keep(kept, { number, helpers: Atomics.load(words, Word.helpers) })

@@ -190,6 +190,27 @@ it.each(
   )
 }, 7_200_000)
 
+it("loses no state where a level ends while a thread that rests looks at the world", () => {
+  // Whenever the others wake this thread, its time to wait is just over.
+  const { wait } = Atomics
+  vi.spyOn(Atomics, "wait").mockImplementation((...given) => {
+    wait(...given)
+    return "timed-out"
+  })
+  const edges = Array.from({ length: 40 }, (_, at) => [at + 1, 2 * at, 3 * at + 1])
+  const given = { kind: "graphs", described: { edges, bad: 60, goal: 60 } } as const
+  const model = load(given)
+  const one = whole(model, {})
+  for (let states = 5; states < 100; states += 5) {
+    fs.rmSync(join(root, "kept"), { recursive: true, force: true })
+    const search = kept(model, {}, { threads: helpers[2], given })
+    until(() => search.run(0) || search.progress().distinct >= states)
+    search.stop("interrupted")
+    ended(search)
+    expect(said(ended(kept(model, {})))).toEqual(one)
+  }
+}, 600_000)
+
 const language = variables({ n: Schema.Int, other: [0, 1] })
 const counter = (
   { bound = 90, first = 0, name = "counter", step = 1 }: {
