@@ -14,8 +14,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: an example keeps the names of the state that was explored",
     file: "check/checks.ts",
-    from: "return { parameters: error.parameters, renaming: error.renaming }",
-    to: "return { parameters: error.parameters }",
+    from: "{ parameters: error.parameters, renaming: error.renaming }",
+    to: "{ parameters: error.parameters }",
   },
   {
     name: "symmetry: an example is sought only in the state that was explored",

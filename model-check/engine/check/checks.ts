@@ -73,6 +73,8 @@ export class Checks {
   #stepsDone = 0
   /** Whether a property is decided that is still asked for. */
   #isDecided = false
+  /** Examples under other names, which no tree learns: a unit of work that is taken up again finds them here, or it would never get past them. */
+  readonly #renamed = new Map<Question, { readonly unit: number; readonly deciding: Deciding }>()
 
   constructor(
     model: Model<any>,
@@ -261,11 +263,16 @@ export class Checks {
   }
 
   #deciding({ decisive, parameters, question }: Predicate, words: Int32Array, base: number): Deciding | undefined {
+    const { slice } = this.#questions
+    const kept = this.#renamed.size === 0 ? undefined : this.#renamed.get(question)
+    if (kept !== undefined && slice.isCurrent(kept.unit)) return kept.deciding
     try {
       return this.#questions.answer(question, words, base) === decisive ? { parameters } : undefined
     } catch (error) {
-      if (error instanceof Renamed) return { parameters: error.parameters, renaming: error.renaming }
-      throw error
+      if (!(error instanceof Renamed)) throw error
+      const deciding = { parameters: error.parameters, renaming: error.renaming }
+      this.#renamed.set(question, { unit: slice.unit, deciding })
+      return deciding
     }
   }
 

@@ -1,0 +1,22 @@
+import { Schema } from "effect"
+import { expect, it } from "vitest"
+import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { names, record, variables } from "../../../../src/index.ts"
+
+it("gets on in the shortest slices where an example is found under other names", () => {
+  const PROCESSES = names("p", 2)
+  const { action, always, model, reachable } = variables({ isUp: record(PROCESSES, Schema.Boolean) })
+  const search = new Search(model({
+    name: "up",
+    symmetric: [PROCESSES],
+    initial: { isUp: () => false },
+    actions: { rise: action({ p: PROCESSES }, (s, { p }) => !s.isUp[p] && { isUp: { [p]: true } }) },
+    properties: {
+      second: reachable((s) => !s.isUp["p1"] !== !s.isUp["p2"] && s.isUp["p2"] === true),
+      few: always((s) => PROCESSES.filter((p) => s.isUp[p]).length <= 2),
+    },
+  }))
+  let slices = 0
+  while (!search.run(0) && slices < 1_000) slices++
+  expect(search.report()).toMatchObject({ verdict: "holds", distinct: 3 })
+})
