@@ -1,14 +1,13 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { Search } from "../../../../model-check/engine/explore/search.ts"
-import { names, record, variables } from "../../../../src/index.ts"
+import { names, record, symmetric, variables } from "../../../../src/index.ts"
 
 it("gets on in the shortest slices where an example is found under other names", () => {
-  const PROCESSES = names("p", 2)
+  const PROCESSES = symmetric(names("p", 2))
   const { action, always, model, reachable } = variables({ isUp: record(PROCESSES, Schema.Boolean) })
   const search = new Search(model({
     name: "up",
-    symmetric: [PROCESSES],
     initial: { isUp: () => false },
     actions: { rise: action({ p: PROCESSES }, (s, { p }) => !s.isUp[p] && { isUp: { [p]: true } }) },
     properties: {
