@@ -86,7 +86,8 @@ describe("the packed package", () => {
       !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js|d\.ts\.map)$/.test(file)
     )
     expect(superfluous).toEqual([])
-    const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file))
+    // Of the AssemblyScript, `kernel/binary.ts` is made.
+    const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file) && !file.includes("/assembly/"))
     expect(sources.length).toBeGreaterThan(50)
     for (const source of sources) {
       for (const made of [".js", ".d.ts", ".d.ts.map"]) {

@@ -141,7 +141,7 @@ export class SharedSet implements VisitedSet {
     }
     const log2 = words[Word.log2] as number
     if (2 ** log2 === places) {
-      // It takes nothing that states may need.
+      // Only where there is room for far more: it is to take nothing that states may need.
       const larger = log2 + (log2 + 2 <= FOURFOLD && this.#canGrow(4) ? 2 : 1)
       spread(this.#table, log2, larger)
       words[Word.log2] = larger
