@@ -125,7 +125,8 @@ const EWD840 = (nodes: number): Promised => {
 }
 
 const measure = (model: Model<any>): { readonly report: Report; readonly seconds: number } => {
-  const search = new Search(model)
+  // What must happen in the end has no kernel, whose heap would hide the bytes that it takes.
+  const search = new Search(model, {}, { kernel: Infinity })
   const before = process.cpuUsage()
   while (!search.run(Infinity));
   const { system, user } = process.cpuUsage(before)
