@@ -2,8 +2,8 @@
  * The heap: memory of WebAssembly, in which tables are where both JavaScript and the kernel can read and write them.
  *
  * An array moves there when the kernel first needs it, and its owner goes on using it as before. What is no array is described by an *image*: numbers and
- * addresses, as `kernel/assembly` expects them. Nothing here is ever freed or used twice, so an address that is out of date shows old facts, and never
- * those of another table. When a heap is full, what is still needed moves to a new one.
+ * addresses, as `kernel/assembly` expects them. No room is ever freed and given out again, so an address that is out of date never shows
+ * another table. When a heap is full, what is still needed moves to a new one.
  *
  * @module
  */

@@ -21,7 +21,7 @@ const BYTES_PER_STATE = 16
 export class Accelerator implements Lookout {
   readonly #searching: Searching
   #kernel: Kernel | undefined
-  /** How many states have been expanded when the last kernel was made, or when the next one is to be. */
+  /** There is no kernel before so many states have been expanded. Once there is one: how many there were when it was made. */
   #from: number
   #bytes = SMALLEST_HEAP
 
