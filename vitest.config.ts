@@ -62,7 +62,7 @@ export default defineConfig({
         },
       },
     ],
-    setupFiles: ["test/replay.ts"],
+    setupFiles: ["test/replay.ts", "test/globals.ts"],
     testTimeout: 600_000,
     hookTimeout: 600_000,
     maxConcurrency: 3,

@@ -63,7 +63,7 @@ export const changeOf = ({ file, from, name, to }: EngineMutant): Change => {
 /** The first test that notices a change; nothing if none does. */
 const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string | undefined> => {
   const changed = changeOf(mutant)
-  const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: await kernelModule(changed) } : changed
+  const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: kernelModule(changed) } : changed
   const [subject] = mutant.name.split(":")
   const tests = {
     liveness: LIVENESS,

@@ -3,9 +3,11 @@
  *
  * @module
  */
-import { main } from "assemblyscript/asc"
-import { readFileSync, writeFileSync } from "node:fs"
-import { resolve } from "node:path"
+import { execFileSync } from "node:child_process"
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
 
@@ -15,27 +17,28 @@ export const [ASSEMBLY, BINARY] = ["model-check/engine/kernel/assembly/", "model
 /** Neither a runtime nor static data: all memory is the heap's. */
 const OPTIONS = ["-O3", "--runtime", "stub", "--noAssert", "--importMemory", "--noExportMemory", "--use", "abort="]
 
+/** The compiler has a process of its own: it defines a hundred global names, such as `min` and `select`. */
+const compiled = (change?: Change): Buffer => {
+  const folder = mkdtempSync(join(tmpdir(), "touchstone-kernel-"))
+  try {
+    cpSync(ROOT + ASSEMBLY, join(folder, ASSEMBLY), { recursive: true })
+    if (change !== undefined) writeFileSync(join(folder, change.file), change.text)
+    const compiler = fileURLToPath(import.meta.resolve("assemblyscript/bin/asc.js"))
+    execFileSync(process.execPath, [compiler, `${ASSEMBLY}index.ts`, "-o", "kernel.wasm", ...OPTIONS], { cwd: folder })
+    return readFileSync(join(folder, "kernel.wasm"))
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
 /**
  * The text of the module.
  *
  * @param change - one of the sources, with another text.
  * @throws what the compiler says is wrong.
  */
-export const kernelModule = async (change?: Change): Promise<string> => {
-  let binary = ""
-  const { error, stderr } = await main(
-    [`${ASSEMBLY}index.ts`, "--baseDir", ROOT, "-o", "kernel.wasm", ...OPTIONS],
-    {
-      readFile: (name) => {
-        if (!name.startsWith(ASSEMBLY)) return null
-        return name === change?.file ? change.text : readFileSync(resolve(ROOT, name), "utf8")
-      },
-      writeFile: (_name, contents) => {
-        binary = Buffer.from(contents).toString("base64")
-      },
-    },
-  )
-  if (error !== null) throw new Error(stderr.toString())
+export const kernelModule = (change?: Change): string => {
+  const binary = compiled(change).toString("base64")
   return [
     "/**",
     " * The kernel as WebAssembly. `npm run build:kernel` has made this of the folder `assembly`: change that, and not this.",
@@ -51,4 +54,4 @@ export const kernelModule = async (change?: Change): Promise<string> => {
   ].join("\n")
 }
 
-if (import.meta.main) writeFileSync(ROOT + BINARY, await kernelModule())
+if (import.meta.main) writeFileSync(ROOT + BINARY, kernelModule())

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { Window } from "happy-dom"
-import { beforeAll, describe, expect, it } from "vitest"
+import { beforeAll, describe, expect, it, vi } from "vitest"
 import { NotASystem, sequenceDiagram } from "../../../model-check/report/sequence-diagram.ts"
 import { changes, stateLines, stepLines, traceLines } from "../../../model-check/report/trace.ts"
 import {
@@ -307,9 +307,11 @@ describe("Mermaid", () => {
 
   beforeAll(async () => {
     const window = new Window()
-    Object.assign(globalThis, { window, document: window.document })
+    // Mermaid itself defines the last one.
+    vi.stubGlobal("window", window).stubGlobal("document", window.document).stubGlobal("injected", undefined)
     const { default: mermaid } = await import("mermaid")
     parse = (text) => mermaid.parse(text)
+    return () => void vi.unstubAllGlobals()
   })
 
   it("reads the diagram", async () => {

@@ -3,6 +3,6 @@ import { expect, it } from "vitest"
 import { BINARY, kernelModule } from "../../../../mutation/kernel-binary.ts"
 import { ROOT } from "../../../../mutation/root.ts"
 
-it("is what `npm run build:kernel` makes of the sources", async () => {
-  expect(readFileSync(ROOT + BINARY, "utf8")).toBe(await kernelModule())
+it("is what `npm run build:kernel` makes of the sources", () => {
+  expect(readFileSync(ROOT + BINARY, "utf8")).toBe(kernelModule())
 }, 120_000)

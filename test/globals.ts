@@ -1,0 +1,16 @@
+/**
+ * Files of tests share a process, in an order that differs from run to run. So a file fails that leaves a global name behind: a `window`, for example, makes libraries
+ * believe that they are in a browser. vitest loads this before each file.
+ *
+ * @module
+ */
+import { afterAll, expect } from "vitest"
+
+/** Libraries find their own state by names that begin with a sign, which nobody else reads. */
+const names = (): Array<string> => Object.getOwnPropertyNames(globalThis).filter((name) => /^[a-z]/i.test(name))
+
+const before = new Set(names())
+
+afterAll(() => {
+  expect(names().filter((name) => !before.has(name)), "global names that this file leaves behind").toEqual([])
+})
