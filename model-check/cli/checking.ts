@@ -3,22 +3,19 @@
  *
  * @module
  */
-import { Console, Duration, Effect, Option } from "effect"
+import { Console, Effect, Option } from "effect"
 import { channel } from "node:diagnostics_channel"
 import { findPackageJSON } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { check, type CheckOptions, graph, nothingFound } from "../check.ts"
+import { check, type CheckOptions, nothingFound } from "../check.ts"
 import type { ClusterOptions } from "../cluster/join.ts"
 import type { Report } from "../engine/report.ts"
-import { dot } from "../report/dot.ts"
 import type { Expressions } from "../report/expression.ts"
+import { asJson } from "../report/json.ts"
 import type { Outcome } from "../report/judgement.ts"
-import { mermaid } from "../report/mermaid.ts"
-import { NotASystem, sequenceDiagram } from "../report/sequence-diagram.ts"
-import { traceSvg } from "../report/space-time-drawing.ts"
-import { spaceTimeOf } from "../report/space-time.ts"
-import { legibleData } from "../report/string.ts"
+import { inWords } from "../report/outcome-text.ts"
+import type { Renderer } from "../report/rendered.ts"
 import type { Expected } from "../suite.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
@@ -33,12 +30,6 @@ import { threadsFor } from "./thread-count.ts"
 import type { Position } from "./thread-model.ts"
 import { write } from "./written-file.ts"
 
-/** The state graph of a larger model is of no use to anybody. */
-const LARGEST_GRAPH = 2_000
-
-/** Characters of the longest text that Mermaid draws, unless whoever uses it says otherwise (its setting `maxTextSize`). */
-const LARGEST_MERMAID = 50_000
-
 /** From where other threads load what is checked. */
 const THREAD_MODEL = new URL(
   import.meta.url.endsWith(".ts") ? "./thread-model.ts" : "./thread-model.js",
@@ -48,16 +39,6 @@ const THREAD_MODEL = new URL(
 /** Said where a memory limit was reached that nobody gave. */
 const GUESSED_MEMORY = "touchstone: the memory limit was a guess, nine tenths of what was free; --memory 8G sets it. " +
   "The heap of JavaScript has a limit of its own: NODE_OPTIONS=--max-old-space-size=8000 sets that, in MiB"
-
-/** Writes a diagram, unless it is too large to be drawn. */
-const writeMermaid = (file: string, what: string, instead: string, text: string): Effect.Effect<void, Refused> =>
-  text.length > LARGEST_MERMAID
-    ? new Refused(
-      `Mermaid draws texts of at most ${LARGEST_MERMAID} characters, and this ${what} has ${text.length}; ${instead}`,
-    )
-    : write(file, text)
-
-const isPicture = (file: string): boolean => file.toLowerCase().endsWith(".svg")
 
 /** The flags that are only for walks, and those that are for none. */
 const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay" } as const
@@ -74,46 +55,6 @@ const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected
   const { depth: _, ...counts } = expected
   return counts
 }
-
-/** The files into which a state graph is drawn. */
-interface Drawn {
-  readonly dot: Option.Option<string>
-  readonly mermaid: Option.Option<string>
-}
-
-/** The supervisor wants this thread to end. */
-const stopped = Effect.callback<void>((resume) => {
-  if (stopping.aborted) resume(Effect.void)
-  else stopping.addEventListener("abort", () => resume(Effect.void), { once: true })
-})
-
-/**
- * Writes the state graph of a configuration, unless it is stopped before.
- *
- * @returns how the configuration can be checked in the time that is left.
- */
-const drawing = Effect.fnUntraced(function*(
-  only: Selected,
-  drawn: Drawn,
-  how: CheckOptions,
-) {
-  const draw = Effect.gen(function*() {
-    const found = yield* graph(only.model, LARGEST_GRAPH, how)
-    if (Option.isSome(drawn.dot)) yield* write(drawn.dot.value, dot(only.model, found))
-    if (Option.isSome(drawn.mermaid)) {
-      const text = mermaid(only.model, found)
-      yield* writeMermaid(drawn.mermaid.value, "state graph", "write it with --dot, for Graphviz", text)
-    }
-  })
-  const { maxSeconds = Infinity } = how
-  const [spent] = yield* Effect.timed(Effect.raceAllFirst([
-    // A model at fault has no graph; the check that follows says what is wrong with it, and where.
-    Effect.catchTag(draw, "CheckFailed", () => Effect.void),
-    stopped,
-    Effect.sleep(Duration.seconds(maxSeconds)),
-  ]))
-  return { ...how, maxSeconds: Math.max(0, maxSeconds - Duration.toSeconds(spent)) }
-})
 
 /**
  * Checks a model in the time that there is. A search counts only its own: what is published meanwhile takes some too, and who waits for the
@@ -136,6 +77,14 @@ const withinTime = (model: Selected["model"], options: CheckOptions) => {
   ))
 }
 
+const drawings = Effect.promise(() => import("./drawings.ts"))
+
+/** How outcomes are told. What draws them for a page is loaded only then. */
+const rendererFor = ({ html, json }: CheckFlags): Effect.Effect<Renderer<unknown, unknown>> =>
+  Option.isSome(html)
+    ? Effect.promise(async () => (await import("../report/page.ts")).withDiagrams(inWords))
+    : Effect.succeed(json ? asJson : inWords)
+
 /** For who observes the process: each outcome as a value, with its traces, of which what is shown is the text. */
 const outcomes = channel("touchstone:outcome")
 
@@ -143,15 +92,16 @@ const outcomes = channel("touchstone:outcome")
 const outcomeOf = Effect.fnUntraced(function*(
   selected: Selected,
   given: CheckOptions,
-  json: boolean,
-  drawn: Drawn & { readonly html: Option.Option<string> },
+  flags: CheckFlags,
   expressions: Expressions,
 ) {
   const expected = anyLength(selected.expected, given.search)
   const about = { ...selected, expected }
-  const publisher = new Publisher(about, json, Option.isSome(drawn.html), expressions)
+  const publisher = new Publisher(about, yield* rendererFor(flags), expressions)
   publisher.begun(nothingFound(selected.model))
-  const how = Option.isSome(drawn.dot) || Option.isSome(drawn.mermaid) ? yield* drawing(selected, drawn, given) : given
+  const how = Option.isSome(flags.dot) || Option.isSome(flags.mermaid)
+    ? yield* (yield* drawings).drawGraph(selected, flags, given)
+    : given
   const outcome = yield* withinTime(selected.model, { ...how, ...publisher.options }).pipe(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
@@ -159,21 +109,6 @@ const outcomeOf = Effect.fnUntraced(function*(
   publisher.checked(outcome)
   outcomes.publish(outcome)
   return outcome
-})
-
-/** Writes the counterexample of a check, or else the path to a reachable state, as a sequence diagram: as a picture where the file is one. */
-const drawSequence = Effect.fnUntraced(function*(outcome: Outcome, file: string) {
-  const { configuration, model, report, suite } = outcome
-  const traced = report.properties.filter(({ trace }) => trace !== undefined)
-  const { trace } = traced.find(({ verdict }) => verdict === "violated") ?? traced[0] ?? {}
-  if (trace === undefined) {
-    return yield* new Refused(
-      `${suite}/${configuration} has neither a counterexample nor a path to a reachable state, so there is no sequence to draw`,
-    )
-  }
-  yield* isPicture(file)
-    ? write(file, traceSvg(legibleData(spaceTimeOf(model, trace))))
-    : writeMermaid(file, "sequence diagram", "a file that ends in .svg is drawn at once", sequenceDiagram(model, trace))
 })
 
 /** The files of models in the project around the working directory. A checkout of Touchstone is no such project; nor is a folder with too many files. */
@@ -247,17 +182,8 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   if (selected.length === 0) return yield* nothingIn(flags.targets.join(", "))
   const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")
   const shownOf = yield* expressionsOf(selected, names)
-  const [only] = selected
   if ([flags.dot, flags.mermaid, flags.sequence].some(Option.isSome)) {
-    if (only === undefined || selected.length > 1) {
-      return yield* new Refused(
-        `--dot, --mermaid and --sequence draw one configuration, and ${selected.length} are chosen; name one as suite/configuration`,
-      )
-    }
-    const { processes } = only.model
-    if (Option.exists(flags.sequence, (file) => !isPicture(file)) && processes === undefined) {
-      return yield* new NotASystem({ model: only.model.name })
-    }
+    yield* (yield* drawings).refuseUndrawable(selected, flags)
   }
   if ((cluster !== undefined || Option.isSome(flags.checkpoint)) && selected.length > 1) {
     const one = cluster === undefined ? "--checkpoint keeps the search of" : "a cluster searches"
@@ -306,12 +232,11 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
         }),
         ...(cluster && { cluster: yield* joined({ ...cluster, given: searched() }) }),
       },
-      json,
       flags,
       shownOf(configuration),
     )
     isFull ||= outcome.report.stopped === "memory"
-    if (Option.isSome(flags.sequence)) yield* drawSequence(outcome, flags.sequence.value)
+    if (Option.isSome(flags.sequence)) yield* (yield* drawings).drawSequence(outcome, flags.sequence.value)
   }
   if (isFull && Option.isNone(flags.memory)) yield* Console.error(GUESSED_MEMORY)
   publish({ _tag: "Finished" })

@@ -11,7 +11,6 @@ import { checkFlags } from "./check-flags.ts"
 import { asCheck, clusterFlags } from "./cluster-flags.ts"
 import { exploreCommand } from "./explore.ts"
 import { withFiles } from "./found-files.ts"
-import { judgeCommand } from "./judge.ts"
 import { allSuites, suitesFor } from "./loaded-suites.ts"
 import { Refused } from "./refusal.ts"
 import { resumeFlags } from "./resume-flags.ts"
@@ -105,30 +104,32 @@ const listCommand = (name: Argument.Argument<string>) =>
       Command.withDescription("Shows suites with their configurations, constants and expected verdicts"),
     )
 
-const touchstoneWith = (target: Argument.Argument<string>, suite: Argument.Argument<string>) =>
-  Command.make("touchstone").pipe(
+/** Shells complete what is typed: there the names of the suites are all that there is. */
+const suiteName = Effect.map(
+  allSuites,
+  (suites) => Argument.Literals("suite", suites.flatMap(({ aliases, name }) => [name, ...aliases])),
+)
+
+/** The command `touchstone`, as far as these words need it. */
+export const touchstoneFor = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
+  const completed = args.some((arg) => arg.startsWith("--completions")) ? yield* suiteName : undefined
+  const target = completed ?? Argument.String("suite | suite/configuration | file | folder")
+  // The flags of `judge` name all objects, and bring them along: a check need not wait for that.
+  const judge = args[0] === "check" && completed === undefined
+    ? []
+    : [(yield* Effect.promise(() => import("./judge.ts"))).judgeCommand]
+  return Command.make("touchstone").pipe(
     Command.withDescription("A model checker, and verified reference implementations of distributed protocols"),
     Command.withSubcommands([
       initCommand,
-      listCommand(suite),
+      listCommand(completed ?? Argument.String("suite | file | folder")),
       checkCommand(target),
       resumeCommand,
       clusterCommand,
       exploreCommand(target),
-      judgeCommand,
+      ...judge,
     ]),
   )
-
-/** The command `touchstone`. */
-export const touchstone = touchstoneWith(
-  Argument.String("suite | suite/configuration | file | folder"),
-  Argument.String("suite | file | folder"),
-)
-
-/** The same, for shells that are to complete what is typed: there the names of the suites are all that there is. */
-export const completed = Effect.map(allSuites, (suites) => {
-  const name = Argument.Literals("suite", suites.flatMap(({ aliases, name }) => [name, ...aliases]))
-  return touchstoneWith(name, name)
 })
 
 /** What is wrong with a command line, in one line. */

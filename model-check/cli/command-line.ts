@@ -10,7 +10,7 @@ import { findPackageJSON } from "node:module"
 import { ExitStatus } from "../report/exit-status.ts"
 import { legible } from "../report/string.ts"
 import { cliServices } from "./cli-services.ts"
-import { completed, noShortFlags, presenter, touchstone } from "./cli.ts"
+import { noShortFlags, presenter, touchstoneFor } from "./cli.ts"
 
 /** This file runs from the sources and from `dist`: the package is the nearest one above. */
 const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url) ?? "package.json", "utf8")) as {
@@ -25,7 +25,7 @@ const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url) ?? 
  */
 export const run = (args: ReadonlyArray<string>): Effect.Effect<number> =>
   noShortFlags(args).pipe(
-    Effect.andThen(args.some((arg) => arg.startsWith("--completions")) ? completed : Effect.succeed(touchstone)),
+    Effect.andThen(touchstoneFor(args)),
     Effect.flatMap((chosen) => Command.runWith(chosen, { version })(args)),
     Effect.as(ExitStatus.asExpected),
     Effect.catch((error) => {

@@ -28,6 +28,7 @@ export const allSuites: Effect.Effect<ReadonlyArray<Suite>> = Effect.promise(asy
 export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<ReadonlyArray<Suite>> => {
   if (targets.length === 0) return allSuites
   const named = targets.filter((target) => !isPlace(target))
+  if (named.length === 0) return Effect.succeed([])
   const files = readdirSync(FOLDER, { encoding: "utf8", recursive: true })
     .filter((file) => /^\w+\/[\w-]+\.[jt]s$/.test(file))
   const meant = named.map((target) => files.filter((file) => mayMean(target, file)))

@@ -21,6 +21,8 @@ import {
 import { dirname, extname, join, resolve as resolvePath } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { compileFunction } from "node:vm"
+import { indexFor } from "./effect-index.ts"
+import { isOurs } from "./known-modules.ts"
 import { pathsOf } from "./type-settings.ts"
 
 /** The packages that every file of models imports. Where the folder of the file has none, it gets ours. */
@@ -132,7 +134,7 @@ const isModule = (source: string): boolean => {
   }
 }
 
-const resolve: ResolveHookSync = (specifier, context, next) => {
+const located: ResolveHookSync = (specifier, context, next) => {
   try {
     return next(specifier, context)
   } catch (error) {
@@ -147,6 +149,15 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   }
 }
 
+/** The ES modules of a user's own, as they were loaded, by their addresses. */
+const sources = new Map<string, string>()
+
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  const resolved = located(specifier, context, next)
+  const source = specifier === "effect" ? sources.get(context.parentURL ?? "") : undefined
+  return source === undefined ? resolved : { ...resolved, url: indexFor(source, resolved.url) }
+}
+
 /** The files of a user's own that have been loaded, or were to be: what depends on them. */
 export const loadedFiles = new Set<string>()
 
@@ -154,7 +165,8 @@ export const loadedFiles = new Set<string>()
 export const loadedTexts = new Map<string, string>()
 
 const load: LoadHookSync = (url, context, next) => {
-  if (!OF_A_USER.test(url)) return next(url, context)
+  // A checkout that is built, or linked into a project, is in no `node_modules`, and is a package all the same.
+  if (!OF_A_USER.test(url) || (isOurs(url) && url.endsWith(".js"))) return next(url, context)
   const path = fileURLToPath(url)
   loadedFiles.add(path)
   const text = readFileSync(path, "utf8")
@@ -171,6 +183,7 @@ const load: LoadHookSync = (url, context, next) => {
   if (isModule(source)) {
     // JavaScript is asked about only for what may be wrong with it: the place is in no error of an import.
     if (!isTypeScript) compiled(path, text)
+    sources.set(url, source)
     return { format: "module", source, shortCircuit: true }
   }
   if (isRequired) return { format: "commonjs", source, shortCircuit: true }

@@ -10,10 +10,8 @@ import type { CheckOptions } from "../check.ts"
 import type { PropertyResult, Report } from "../engine/report.ts"
 import { ExitStatus } from "../report/exit-status.ts"
 import { type Expressions, withShown } from "../report/expression.ts"
-import { asJson } from "../report/json.ts"
 import { type Outcome, statusOf } from "../report/judgement.ts"
-import { errorText, inWords } from "../report/outcome-text.ts"
-import { withDiagrams } from "../report/page.ts"
+import { errorText } from "../report/outcome-text.ts"
 import { type RenderedProperty, type Renderer, renderOutcome, renderProperty } from "../report/rendered.ts"
 import { legible } from "../report/string.ts"
 import type { Assignment, Publication } from "./publication.ts"
@@ -79,13 +77,13 @@ export class Publisher {
   readonly #rendered = new WeakMap<object, RenderedProperty<unknown, unknown>>()
   readonly #published = new WeakSet<object>()
 
-  /**
-   * @param isDrawn - whether traces are to be drawn.
-   * @param expressions - what is shown along traces.
-   */
-  constructor(about: Omit<Outcome, "report" | "error">, json: boolean, isDrawn: boolean, expressions: Expressions) {
+  /** @param expressions - what is shown along traces. */
+  constructor(
+    about: Omit<Outcome, "report" | "error">,
+    renderer: Renderer<unknown, unknown>,
+    expressions: Expressions,
+  ) {
     this.#about = about
-    const renderer: Renderer<unknown, unknown> = json ? asJson : isDrawn ? withDiagrams(inWords) : inWords
     this.#renderer = {
       ...renderer,
       trace: (model, trace) => renderer.trace(model, withShown(model, trace, expressions)),

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, describe, expect, it } from "vitest"
 import { cliServices } from "../../model-check/cli/cli-services.ts"
-import { presenter, touchstone } from "../../model-check/cli/cli.ts"
+import { presenter, touchstoneFor } from "../../model-check/cli/cli.ts"
 import { models } from "../replay.ts"
 import { run as runInProcess } from "./cli/in-process.ts"
 import { type Run, touchstone as runProcess } from "./touchstone.ts"
@@ -24,7 +24,7 @@ const run = async (args: ReadonlyArray<string>) => {
   }
   process.exitCode = undefined
   const exit = await Effect.runPromiseExit(
-    Command.runWith(touchstone, { version: "0" })(args).pipe(
+    Effect.flatMap(touchstoneFor(args), (touchstone) => Command.runWith(touchstone, { version: "0" })(args)).pipe(
       Effect.provide([cliServices, CliOutput.layerPresenter(presenter)]),
       Effect.provideService(Console.Console, { ...console, error: print, log: print }),
     ),

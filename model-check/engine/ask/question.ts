@@ -32,7 +32,8 @@ import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
 import { FEW_BYTES, WORTHWHILE } from "../thresholds.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
 import { PartsGiven } from "./parts-given.ts"
-import { ComparedWhole, Recorder, Sought, Undeclared } from "./recorder.ts"
+import { ComparedWhole, Recorder, Sought } from "./recorder.ts"
+import { Undeclared } from "./views.ts"
 
 /** A path of more reads than this is long: to walk it saves little, and when there are so many it is known what they save. */
 const LONG_PATH = 64

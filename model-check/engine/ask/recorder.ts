@@ -12,8 +12,9 @@ import { UnencodableValue } from "../../../src/model/errors.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import { VIEW } from "../../../src/model/view.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
-import { isUnchanged, refuseChange, snapshot } from "../state/snapshot.ts"
+import { isUnchanged, snapshot } from "../state/snapshot.ts"
 import type { PartsGiven } from "./parts-given.ts"
+import { collectionView, listView, recordView } from "./views.ts"
 
 /** A search of a set or a bag: which elements it looks at. */
 interface Search {
@@ -38,17 +39,6 @@ const FOUND = 12
 
 type Pattern = { readonly [field: string]: unknown }
 
-/** A user's function asked a view for something that was never declared. Whoever runs it makes a full error of this. */
-export class Undeclared extends Error {
-  readonly variable: string
-  readonly known: ReadonlyArray<string>
-  constructor(variable: string, known: ReadonlyArray<string>) {
-    super(variable)
-    this.variable = variable
-    this.known = known
-  }
-}
-
 /** A user's function looked in a set or a bag for what can never be there. Whoever runs it makes a full error of this. */
 export class Sought extends Error {
   readonly reason: OutsideDomain | UnencodableValue
@@ -69,48 +59,12 @@ export class ComparedWhole extends Error {
   }
 }
 
-/** What who compares two objects asks first, besides their prototypes: whether they are of one kind. */
-const KIND: ReadonlySet<string | symbol> = new Set(["constructor", Symbol.toStringTag])
-
 const seek = <A>(look: () => A): A => {
   try {
     return look()
   } catch (cause) {
     throw cause instanceof OutsideDomain || cause instanceof UnencodableValue ? new Sought(cause) : cause
   }
-}
-
-/** What a view is asked for besides what it has: by template strings and `JSON.stringify`, and not in order to know a value. */
-const MAY_BE_ASKED: ReadonlySet<string> = new Set(["toJSON", "toString", "valueOf", "hasOwnProperty", "constructor"])
-
-/**
- * A view that refuses to be read where it has nothing: `undefined` would be a wrong answer, and a property might hold by it.
- * Each time it is asked for it is a new object, since whoever compares objects (`Equal`) may remember what came of it, and a
- * view shows another state later.
- *
- * @param getters - those of the view, which are had faster here where its keys are numbers.
- * @param compared - refuses the view of a set or a bag to whoever compares it as a whole.
- */
-const guarded = (
-  view: object,
-  path: ReadonlyArray<string | number>,
-  getters: ReadonlyMap<string | symbol, () => unknown> = new Map(),
-  compared?: () => never,
-): () => object => {
-  Object.freeze(view)
-  const handler: ProxyHandler<{ readonly [key: PropertyKey]: unknown }> = {
-    ...(compared !== undefined && { getPrototypeOf: compared }),
-    get: (target, key) => {
-      const getter = getters.get(key)
-      if (getter !== undefined) return getter()
-      if (compared !== undefined && KIND.has(key)) compared()
-      if (typeof key === "string" && !Object.hasOwn(target, key) && !MAY_BE_ASKED.has(key)) {
-        throw new Undeclared([...path, key].join("."), Object.keys(target))
-      }
-      return target[key]
-    },
-  }
-  return () => new Proxy(view as { readonly [key: PropertyKey]: unknown }, handler)
 }
 
 const PATTERNS: ReadonlySet<unknown> = new Set([Object.prototype, Array.prototype, null])
@@ -367,7 +321,6 @@ export class Recorder {
         slots,
         (index) => (this.#layout.slots[index] as Slot).path[path.length] as string | number,
       )
-      const view = {}
       const getters = new Map<string, () => unknown>()
       for (const [key, indices] of below) {
         const index = indices[0] as number
@@ -385,10 +338,9 @@ export class Recorder {
         const get = whole === undefined
           ? this.#getter(side, index)
           : () => this.given?.give(whole(), name) ?? whole()
-        Object.defineProperty(view, key, { enumerable: true, get })
         getters.set(String(key), get)
       }
-      return guarded(view, path, getters)
+      return recordView(getters, path)
     }
     return part([...this.#layout.slots.keys()], [])
   }
@@ -404,34 +356,9 @@ export class Recorder {
       const field = this.#layout.valueField[slot] as number
       return this.#layout.value(field, read(field))
     }
-    const at = (key: string | symbol): number =>
-      typeof key === "string" && /^(?:0|[1-9]\d*)$/.test(key) ? Number(key) : -1
     const item = (place: number): ReadonlyArray<unknown> =>
       place < places.length ? held(places[place] as number) as ReadonlyArray<unknown> : []
-    return new Proxy<Array<unknown>>([], {
-      get: (target, key, receiver) =>
-        key === "length"
-          ? held(length as number)
-          : at(key) >= 0
-          ? item(at(key))[0]
-          : Reflect.get(target, key, receiver) as unknown,
-      has: (target, key) => at(key) >= 0 ? item(at(key)).length > 0 : Reflect.has(target, key),
-      ownKeys: () => [
-        ...Array.from({ length: held(length as number) as number }, (_, place) => String(place)),
-        "length",
-      ],
-      getOwnPropertyDescriptor: (target, key) => {
-        if (key === "length") return { ...Reflect.getOwnPropertyDescriptor(target, key), value: held(length as number) }
-        const [value] = at(key) >= 0 ? item(at(key)) : []
-        return at(key) >= 0 && item(at(key)).length > 0
-          ? { value, configurable: true, enumerable: true, writable: false }
-          : undefined
-      },
-      set: () => refuseChange(),
-      defineProperty: () => refuseChange(),
-      deleteProperty: () => refuseChange(),
-      preventExtensions: () => refuseChange(),
-    })
+    return listView(() => held(length as number) as number, item)
   }
 
   /** A set or a bag as the user's functions see it. It is no `Set` and no array, so none would be equal to it, whatever it holds. */
@@ -439,7 +366,7 @@ export class Recorder {
     const compared = () => {
       throw this.compared = new ComparedWhole(slot)
     }
-    return guarded(this.#membersView(side, index, slot, given), slot.path, undefined, compared)
+    return collectionView(this.#membersView(side, index, slot, given), slot.path, compared)
   }
 
   /** What that is made of. */

@@ -1,0 +1,97 @@
+/**
+ * Views: the objects that a user's function gets in place of records, lists, sets and bags. They hold nothing, and ask whoever made them.
+ *
+ * A view refuses to be changed, and to be read where it has nothing: `undefined` would be a wrong answer, and a property might hold by it. Each time it is
+ * asked for it is a new object, since whoever compares objects (`Equal`) may remember what came of it, and a view shows another state later.
+ *
+ * @module
+ */
+import { refuseChange } from "../state/snapshot.ts"
+
+type Path = ReadonlyArray<string | number>
+
+/** A user's function asked a view for something that was never declared. Whoever runs it makes a full error of this. */
+export class Undeclared extends Error {
+  readonly variable: string
+  readonly known: ReadonlyArray<string>
+  constructor(variable: string, known: ReadonlyArray<string>) {
+    super(variable)
+    this.variable = variable
+    this.known = known
+  }
+}
+
+/** What a view is asked for besides what it has: by template strings and `JSON.stringify`, and not in order to know a value. */
+const MAY_BE_ASKED: ReadonlySet<string> = new Set(["toJSON", "toString", "valueOf", "hasOwnProperty", "constructor"])
+
+/** What who compares two objects asks first, besides their prototypes: whether they are of one kind. */
+const KIND: ReadonlySet<string | symbol> = new Set(["constructor", Symbol.toStringTag])
+
+/** What an object has under a key, if it may be asked for that. */
+const declared = (object: object, path: Path, key: string | symbol): unknown => {
+  if (typeof key === "string" && !Object.hasOwn(object, key) && !MAY_BE_ASKED.has(key)) {
+    throw new Undeclared([...path, key].join("."), Object.keys(object))
+  }
+  return Reflect.get(object, key)
+}
+
+/**
+ * Makes views of a record: frozen objects with these getters.
+ *
+ * V8 is slow to ask a proxy for a key that is a number. An ordinary object would be fast, and could refuse only through a prototype of its own: then it
+ * would be unequal to every plain object for whoever compares prototypes, in silence.
+ */
+export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Path): () => object => {
+  const record = {}
+  for (const [key, get] of getters) Object.defineProperty(record, key, { enumerable: true, get })
+  Object.freeze(record)
+  const handler: ProxyHandler<object> = {
+    get: (_, key) => {
+      const getter = getters.get(key as string)
+      return getter === undefined ? declared(record, path, key) : getter()
+    },
+  }
+  return () => new Proxy(record, handler)
+}
+
+/**
+ * Makes views of a set or a bag, which have these methods.
+ *
+ * @param compared - refuses the view to whoever compares it as a whole.
+ */
+export const collectionView = (methods: object, path: Path, compared: () => never): () => object => {
+  Object.freeze(methods)
+  const handler: ProxyHandler<object> = {
+    getPrototypeOf: compared,
+    get: (_, key) => KIND.has(key) ? compared() : declared(methods, path, key),
+  }
+  return () => new Proxy(methods, handler)
+}
+
+/** The place in a list that a key names; −1 if it names none. */
+const at = (key: string | symbol): number => typeof key === "string" && /^(?:0|[1-9]\d*)$/.test(key) ? Number(key) : -1
+
+/**
+ * The view of a list: an array, of which what is looked at is read, and nothing else.
+ *
+ * @param item - what is at a place, in a list of its own; that is empty beyond the end.
+ */
+export const listView = (
+  length: () => number,
+  item: (place: number) => ReadonlyArray<unknown>,
+): ReadonlyArray<unknown> =>
+  new Proxy<Array<unknown>>([], {
+    get: (target, key, receiver) =>
+      key === "length" ? length() : at(key) >= 0 ? item(at(key))[0] : Reflect.get(target, key, receiver) as unknown,
+    has: (target, key) => at(key) >= 0 ? item(at(key)).length > 0 : Reflect.has(target, key),
+    ownKeys: () => [...Array.from({ length: length() }, (_, place) => String(place)), "length"],
+    getOwnPropertyDescriptor: (target, key) => {
+      if (key === "length") return { ...Reflect.getOwnPropertyDescriptor(target, key), value: length() }
+      const held = at(key) >= 0 ? item(at(key)) : []
+      return held.length > 0 ? { value: held[0], configurable: true, enumerable: true, writable: false } : undefined
+    },
+    set: refuseChange,
+    defineProperty: refuseChange,
+    deleteProperty: refuseChange,
+    preventExtensions: refuseChange,
+  })
