@@ -97,6 +97,7 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
   "maxStates",
   "maxSeconds",
   "memory",
+  "expectedStates",
   "exact",
   "symmetry",
   "seed",

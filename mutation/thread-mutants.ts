@@ -107,7 +107,7 @@ export const threadMutants = [
   {
     name: "threads: what others have put to the test is not known",
     file: TALLY,
-    from: "  for (const property of tested) put.tested.add(property)\n",
+    from: "  for (const property of tested) predicates.tested.add(property)\n",
     to: "",
   },
   {

@@ -220,12 +220,14 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     if (stopping.aborted) break
     if (position < skip) continue
     const given: Position = { targets: flags.targets, set: flags.set, all: flags.all, position, texts: loadedTexts }
-    const count = threadsFor(flags, configuration.expected)
+    const { expected } = configuration
+    const count = threadsFor(flags, expected)
     const searched = () => givenOf(configuration, flags.set)
     const outcome = yield* outcomeOf(
       configuration,
       {
         ...how,
+        ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
         threads: { count, module: THREAD_MODEL, given },
         ...(Option.isSome(flags.checkpoint) && {
           checkpoint: { folder: flags.checkpoint.value, given: cluster ? searched() : resumable(searched()) },

@@ -15,8 +15,10 @@ const NAMESPACE = /^export \* as (\w+) from .*$/gm
  * The address of as much of the index as a module needs: all of it, unless the module takes from it by names alone.
  *
  * @param text - the module. What only looks like an import, in a comment or a string, leads to more than is needed, and never to less.
+ * @param url - the address of the index, or of any part of it.
  */
-export const indexFor = (text: string, index: string): string => {
+export const indexFor = (text: string, url: string): string => {
+  const index = url.replace(/\?only=.*/, "")
   const named = Array.from(text.matchAll(NAMED), ([, names]) => names)
   if (named.length !== text.match(MENTION)?.length) return index
   return `${index}?only=${[...new Set(named.join().match(/\w+/g))].toSorted().join()}`

@@ -114,11 +114,6 @@ export class Checks {
     return this.#alsoAsked.length === 0 ? this.predicates.states : [...this.predicates.states, ...this.#alsoAsked]
   }
 
-  /** The properties that have been put to the test, and the left sides that were true: several searches of one model add them up. */
-  get put(): Pick<Predicates, "premises" | "tested"> {
-    return this.predicates
-  }
-
   /** How much is asked about a state at most. */
   get work(): number {
     return this.predicates.states.length + this.#alsoAsked.length

@@ -156,7 +156,8 @@ export class Exploration {
       this.transitions,
     )
     const { hearsSteps } = this.#audience
-    const visited = stores.visited(this.#layout, exact, reopens || hearsSteps || this.#liveness !== undefined)
+    const numbered = reopens || hearsSteps || this.#liveness !== undefined
+    const visited = stores.visited(this.#layout, exact, numbered, options.expectedStates)
     this.#frontier = stores.frontier(this.#layout, search)
     this.levels = new Levels(this.#layout)
     this.#facts = names && new Facts(this.#layout, names)

@@ -20,8 +20,11 @@ export interface Stores {
   /** What numbers the values. */
   readonly interner: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
   readonly frontier: (layout: Layout, order: "bfs" | "dfs") => Frontier
-  /** @param numbered - whether the set must know the numbers of states. */
-  readonly visited: (layout: Layout, exact: boolean, numbered: boolean) => VisitedSet
+  /**
+   * @param numbered - whether the set must know the numbers of states.
+   * @param expected - about how many there will be, if that is known.
+   */
+  readonly visited: (layout: Layout, exact: boolean, numbered: boolean, expected?: number) => VisitedSet
   readonly traces: (memory: Memory) => TraceStore
 }
 
@@ -29,7 +32,8 @@ export interface Stores {
 export const inMemory: Stores = {
   interner: (slots, memory) => new LocalInterner(slots, memory),
   frontier: (layout, order) => new PagedFrontier(layout, order),
-  visited: (layout, exact, numbered) => exact ? new ExactSet(layout) : new FingerprintSet(layout.memory, numbered),
+  visited: (layout, exact, numbered, expected) =>
+    exact ? new ExactSet(layout) : new FingerprintSet(layout.memory, numbered, expected),
   traces: (memory) => new ChunkedTraceStore(memory),
 }
 

@@ -16,6 +16,11 @@ export interface SearchOptions {
   readonly maxStates?: number
   /** The search ends when it has taken so many seconds, and the call of a user's function that is under way has returned. */
   readonly maxSeconds?: number
+  /**
+   * About how many distinct states there are, where that is known. The table of fingerprints then gets its final size early, if memory is ample, and need not double
+   * again and again. A wrong number costs time or memory, and changes no verdict.
+   */
+  readonly expectedStates?: number
   /** The bytes that the search may hold. */
   readonly memory?: number
   /** Store whole states instead of fingerprints. */
@@ -44,10 +49,11 @@ export const validate = (options: SearchOptions): void => {
       reason: `the search order is ${show(search)}; let it be "bfs", "dfs", "dfid" or "walk"`,
     })
   }
-  for (const limit of ["maxDepth", "maxStates", "maxSeconds", "memory"] as const) {
-    const value: unknown = options[limit] ?? 0
+  for (const name of ["maxDepth", "maxStates", "maxSeconds", "memory", "expectedStates"] as const) {
+    const value: unknown = options[name] ?? 0
     if (typeof value !== "number" || !(value >= 0)) {
-      throw new InvalidDefinition({ reason: `the limit ${limit} is ${show(value)}; give a number from 0` })
+      const what = name === "expectedStates" ? name : `the limit ${name}`
+      throw new InvalidDefinition({ reason: `${what} is ${show(value)}; give a number from 0` })
     }
   }
 }

@@ -53,6 +53,11 @@ const SMALLEST_LOG2 = Math.max(1, VISITED_LOG2 - SEGMENTS_LOG2)
 const LEAST_LOAD = 0.65
 const SPREAD = 0.2
 
+/** A table gets the size for all states that are expected once this part of them is there, … */
+export const BELIEVED = 1 / 64
+/** … and there is room for so many times that size. */
+export const AMPLE = 4
+
 /** The fingerprints that begin with the same bits: a table that grows by itself. */
 interface Segment {
   table: Int32Array<ArrayBuffer>
@@ -74,11 +79,16 @@ export class FingerprintSet implements VisitedSet {
   count = 0
   readonly #segments: ReadonlyArray<Segment>
   readonly #memory: Memory
+  readonly #expected: number
   #isFull = false
 
-  /** @param numbered - whether to keep the numbers of states, for 4 more bytes per slot. */
-  constructor(memory: Memory, numbered: boolean) {
+  /**
+   * @param numbered - whether to keep the numbers of states, for 4 more bytes per slot.
+   * @param expected - about how many states there will be.
+   */
+  constructor(memory: Memory, numbered: boolean, expected = 0) {
     this.#memory = memory
+    this.#expected = expected
     this.#segments = Array.from({ length: 2 ** SEGMENTS_LOG2 }, (_, index) => ({
       table: memory.words(2 * 2 ** SMALLEST_LOG2),
       numbers: numbered ? memory.words(2 ** SMALLEST_LOG2) : undefined,
@@ -140,21 +150,30 @@ export class FingerprintSet implements VisitedSet {
     return Math.floor((LEAST_LOAD + SPREAD * place / 2 ** SEGMENTS_LOG2) * 2 ** log2)
   }
 
-  /** Doubles the table of a segment, or where there is no memory for that, lets it fill up; false if it has. */
+  /** How many times the table of a segment doubles at once: as often as the states that are expected need it. */
+  #doublings(place: number, log2: number, bytes: number): number {
+    if (this.count < BELIEVED * this.#expected) return 1
+    let last = log2 + 1
+    while (last < MOST_LOG2 - SEGMENTS_LOG2 && this.#roomAt(place, last) * 2 ** SEGMENTS_LOG2 < this.#expected) last++
+    return this.#memory.fits(AMPLE * 2 ** SEGMENTS_LOG2 * 2 ** (last - log2) * bytes) ? last - log2 : 1
+  }
+
+  /** Enlarges the table of a segment, or where there is no memory for that, lets it fill up; false if it has. */
   #grow(place: number): boolean {
     const segment = this.#segments[place] as Segment
     const { log2, numbers, table } = segment
     if (this.#isFull) return false
-    const bytes = 2 * (table.byteLength + (numbers?.byteLength ?? 0))
-    if (log2 === MOST_LOG2 - SEGMENTS_LOG2 || !this.#memory.fits(bytes)) {
+    const bytes = table.byteLength + (numbers?.byteLength ?? 0)
+    if (log2 === MOST_LOG2 - SEGMENTS_LOG2 || !this.#memory.fits(2 * bytes)) {
       const last = Math.floor(LAST_LOAD * 2 ** log2)
       this.#isFull = segment.room === last
       segment.room = last
       return !this.#isFull
     }
-    const larger = this.#memory.words(2 * table.length)
-    const largerNumbers = numbers === undefined ? undefined : this.#memory.words(2 * numbers.length)
-    const shift = 32 - log2 - 1
+    const doublings = this.#doublings(place, log2, bytes)
+    const larger = this.#memory.words(table.length << doublings)
+    const largerNumbers = numbers === undefined ? undefined : this.#memory.words(numbers.length << doublings)
+    const shift = 32 - log2 - doublings
     const mask = larger.length - 1
     for (let from = 0; from < table.length; from += 2) {
       const lo = table[from] as number
@@ -168,7 +187,7 @@ export class FingerprintSet implements VisitedSet {
     }
     segment.table = larger
     segment.numbers = largerNumbers
-    segment.log2++
+    segment.log2 += doublings
     segment.room = this.#roomAt(place, segment.log2)
     this.#memory.free(table)
     if (numbers !== undefined) this.#memory.free(numbers)

@@ -7,8 +7,8 @@
 import { CheckpointFailed, lastOf, node, type Part, type Place, removeOthers, runsIn, working } from "./checkpoint.ts"
 import { difference, type Searched } from "./identity.ts"
 
-/** It changes whenever older files can no longer be read. */
-const FORMAT = 1
+/** It changes whenever older files can no longer be read, or trusted: in format 1, the part of a thread may lack states that were waiting. */
+const FORMAT = 2
 
 /** A folder in which a search is kept: where this process writes, and the checkpoint from which it goes on, if there is one. */
 export interface Kept {

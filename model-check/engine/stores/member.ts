@@ -68,7 +68,7 @@ export class Member {
     const barrier = this.barrier = new LevelBarrier(shared, thread)
     const memory = new Memory()
     const traces = this.traces = new FarTraces(memory)
-    const set = this.#set = new SharedSet(shared, barrier)
+    const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
     const keeper = this.#keeper = shared.place && new Keeper(shared.place, thread)
     this.#parts = parts
     this.search = new Search(model, options, {

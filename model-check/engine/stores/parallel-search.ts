@@ -166,7 +166,9 @@ export class ParallelSearch {
     const { stopped } = this
     const isWhole = stopped === undefined || stopped === "violation" || stopped === "max-depth"
     // Without what one of them has found, the others would say that all is well.
-    if (barrier.ending === "error" || (isWhole && this.#others.length < this.#helpers.length)) {
+    const isLacking = barrier.ending === "error" || (isWhole && this.#others.length < this.#helpers.length)
+    const found = isLacking ? undefined : this.#found()
+    if (found === undefined) {
       this.#alone = new Search(this.#model, this.#left)
       return false
     }
@@ -174,9 +176,7 @@ export class ParallelSearch {
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search
     const decidedAlone = new Set(search.found.keys().take(this.#member.decidedAlone))
-    exploration.memory.lift()
-    const found = [this.#member.tally(), ...this.#others].flatMap(({ found }) => found)
-    enterFound(exploration, this.#member.traces, found.map((far) => ({ ...far, way: this.#whole(far.way) })))
+    enterFound(exploration, this.#member.traces, found)
     for (const tally of this.#others) enter(exploration, tally)
     const byChance = [...search.found.keys()].filter((name) =>
       this.#helpers.length > 0 && this.#model.properties[name]?.sought === "counterexample" &&
@@ -203,12 +203,24 @@ export class ParallelSearch {
     return [...this.#tallies.values()].filter((tally) => tally !== undefined)
   }
 
+  /** What all threads have found, with the whole ways there; nothing if one of them is lost. */
+  #found(): Tally["found"] | undefined {
+    this.#member.search.exploration.memory.lift()
+    const all = []
+    for (const far of [this.#member.tally(), ...this.#others].flatMap(({ found }) => found)) {
+      const way = this.#whole(far.way)
+      if (way === undefined) return undefined
+      all.push({ ...far, way })
+    }
+    return all
+  }
+
   /** A way from an initial state on: each thread is asked for the part that it knows. */
-  #whole({ start, steps }: NamedWay): NamedWay {
+  #whole({ start, steps }: NamedWay): NamedWay | undefined {
     if ("initial" in start) return { start, steps }
     const { state, thread } = start
     const before = thread === 0 ? this.#member.way(state) : this.#help.threads.way(thread, state)
-    return this.#whole({ start: before.start, steps: [...before.steps, ...steps] })
+    return before && this.#whole({ start: before.start, steps: [...before.steps, ...steps] })
   }
 
   /** As {@link Search.stop}. */

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Batch, FRESH, FULL, KNOWN, type VisitedSet } from "../explore/visited-set.ts"
+import { AMPLE, type Batch, BELIEVED, FRESH, FULL, KNOWN, type VisitedSet } from "../explore/visited-set.ts"
 import type { LevelBarrier } from "./level-barrier.ts"
 import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
 
@@ -29,8 +29,11 @@ export class SharedSet implements VisitedSet {
   readonly #barrier: LevelBarrier
   /** Per place: the two lanes of a fingerprint; 0 where there is none. */
   readonly #table: Int32Array<SharedArrayBuffer>
+  readonly #expected: number
 
-  constructor(shared: SharedMemory, barrier: LevelBarrier) {
+  /** @param expected - about how many states all threads together will find. */
+  constructor(shared: SharedMemory, barrier: LevelBarrier, expected = 0) {
+    this.#expected = expected
     this.#shared = shared
     this.#table = new Int32Array(shared.table)
     this.#barrier = barrier
@@ -122,6 +125,14 @@ export class SharedSet implements VisitedSet {
     if (Atomics.sub(words, Word.inside, 1) === 1) Atomics.notify(words, Word.inside)
   }
 
+  /** How many times the table doubles at once. More than once only where there is room for far more: it is to take nothing that states may need. */
+  #doublings(log2: number): number {
+    const needed = Math.ceil(Math.log2(this.#expected / LOAD)) - log2
+    const isBelieved = LOAD * 2 ** log2 >= BELIEVED * this.#expected
+    if (needed > 0 && isBelieved && this.#canGrow(needed + Math.log2(AMPLE))) return needed
+    return log2 + 2 <= FOURFOLD && this.#canGrow(4) ? 2 : 1
+  }
+
   /** Whether there is room to double the table so many times. */
   #canGrow(times: number): boolean {
     const { memory, words } = this.#shared
@@ -141,8 +152,7 @@ export class SharedSet implements VisitedSet {
     }
     const log2 = words[Word.log2] as number
     if (2 ** log2 === places) {
-      // Only where there is room for far more: it is to take nothing that states may need.
-      const larger = log2 + (log2 + 2 <= FOURFOLD && this.#canGrow(4) ? 2 : 1)
+      const larger = log2 + this.#doublings(log2)
       spread(this.#table, log2, larger)
       words[Word.log2] = larger
     }
@@ -152,7 +162,7 @@ export class SharedSet implements VisitedSet {
 }
 
 /**
- * Spreads a table over more places, where it is. A fingerprint moves from about `p` to about `2p`, or `4p`; so from the end on, each finds its new place where everything has moved already. The
+ * Spreads a table over more places, where it is. A fingerprint moves from about `p` to about `2p`, or further; so from the end on, each finds its new place where everything has moved already. The
  * few near the beginning, of which this is not true, wait until the end.
  */
 const spread = (table: Int32Array, log2: number, larger: number): void => {

@@ -40,7 +40,7 @@ export interface Tally extends Counts {
 
 /** What a search has counted. */
 export const countsOf = (exploration: Exploration, progress: Progress): Counts => {
-  const { checks: { put: { premises, tested } }, outside, stuttering, transitions: { milestones } } = exploration
+  const { checks: { predicates: { premises, tested } }, outside, stuttering, transitions: { milestones } } = exploration
   return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises }
 }
 
@@ -106,8 +106,8 @@ export const enter = (
   for (const count of ["distinct", "generated", "outside", "stuttering"] as const) exploration[count] += counts[count]
   exploration.depth = Math.max(exploration.depth, depth)
   exploration.covered.enter(coverage)
-  const { checks: { put }, transitions } = exploration
+  const { checks: { predicates }, transitions } = exploration
   for (const milestone of milestones) transitions.milestones.add(milestone)
-  for (const property of tested) put.tested.add(property)
-  for (const [property, isTrue] of premises) if (isTrue) put.premises.set(property, true)
+  for (const property of tested) predicates.tested.add(property)
+  for (const [property, isTrue] of premises) if (isTrue) predicates.premises.set(property, true)
 }

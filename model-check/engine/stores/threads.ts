@@ -64,9 +64,12 @@ export class Threads {
   readonly #threads: Array<Thread> = []
   /** The number of the search that they help. */
   #search = 0
+  readonly #patience: number
 
-  constructor(count: number) {
+  /** @param patience - milliseconds after which a thread that does not answer a question counts as lost. */
+  constructor(count: number, patience = 60_000) {
     this.count = count
+    this.#patience = patience
   }
 
   /** Their numbers. That of this thread is 0. */
@@ -106,15 +109,20 @@ export class Threads {
     }
   }
 
-  /** Asks a thread, whose search is over, how a state was reached. */
-  way(thread: number, state: number): NamedWay {
+  /** Asks a thread, whose search is over, how a state was reached; nothing if it is lost. While this waits, Node cannot say that it has ended. */
+  way(thread: number, state: number): NamedWay | undefined {
     this.#send(thread, { state })
     const pause = new Int32Array(new SharedArrayBuffer(4))
-    for (;;) {
+    for (let waited = 0; waited < this.#patience; waited += LOOK_EVERY) {
       const answer = this.#receive(thread)
       if (answer !== undefined && "way" in answer) return answer.way
       Atomics.wait(pause, 0, 0, LOOK_EVERY)
     }
+    // An answer that came later would be taken for that of another question.
+    const lost = this.#threads[thread - 1] as Thread
+    lost.isLost = true
+    void lost.worker.terminate()
+    return undefined
   }
 
   /** Ends all of them. */

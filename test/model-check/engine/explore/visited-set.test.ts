@@ -103,6 +103,32 @@ describe("a set of fingerprints", () => {
     expect(insert(set, all.slice(0, room), 1_000)).toEqual(range(0, room - 1))
   })
 
+  describe("that is told how many there will be", () => {
+    const all = many(60_000, (index) => [mixed(index), mixed(~index)])
+    /** The bytes that it holds after a tenth of them, and after all. */
+    const held = (expected: number, limit = Infinity) => {
+      const memory = Object.assign(new Memory(), { limit })
+      const set = new FingerprintSet(memory, true, expected)
+      insert(set, all.slice(0, 6_000), 2_048)
+      const early = memory.held
+      insert(set, all.slice(6_000), 2_048)
+      expect(insert(set, all, 2_048)).toEqual(range(0, all.length - 1))
+      return [early, memory.held] as const
+    }
+
+    it("has its last size early, and loses none", () => {
+      const [[small, last], [early, late]] = [held(0), held(all.length)]
+      expect(small).toBeLessThan(last / 4)
+      expect(early).toBeGreaterThan(0.9 * last)
+      expect(late).toBeLessThan(1.1 * last)
+    })
+
+    it("grows as ever where the number is far too large, or too small, or memory is not ample", () => {
+      const usual = held(0)
+      expect([held(1e9), held(100), held(all.length, 2 * usual[1])]).toEqual([usual, usual, usual])
+    })
+  })
+
   it("says how many bytes it holds", () => {
     for (const [numbered, bytes] of [[false, 8], [true, 12]] as const) {
       const memory = new Memory()

@@ -263,8 +263,8 @@ it.each<{ readonly other: Model<any>; readonly options?: CheckOptions; readonly 
 it("does not go on with another constant, or another format", async () => {
   const checkpoint = { ...keptAt("given"), given: { "the region": "eu" } }
   expect(await refusal(counter(), { checkpoint })).toContain("is of another search: the region is new; ")
-  fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 2, "search": {} }`)
-  expect(await refusal(counter(), { checkpoint })).toContain("is of format 2, and this version reads 1")
+  fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 1, "search": {} }`)
+  expect(await refusal(counter(), { checkpoint })).toContain("is of format 1, and this version reads 2")
 })
 
 it("says that states are damaged", async () => {

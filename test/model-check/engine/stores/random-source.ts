@@ -18,6 +18,7 @@ import { models } from "../../../replay.ts"
 export const options: fc.Arbitrary<SearchOptions> = fc.record({
   keepGoing: fc.boolean(),
   seed: fc.nat(),
+  expectedStates: fc.constantFrom(0, 0, 20, 150, Infinity),
   maxDepth: fc.constantFrom(Infinity, Infinity, 4),
 })
 
