@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { afterAll, expect } from "vitest"
+import { afterAll } from "vitest"
 
 /** Libraries find their own state by names that begin with a sign, which nobody else reads. */
 const names = (): Array<string> => Object.getOwnPropertyNames(globalThis).filter((name) => /^[a-z]/i.test(name))
@@ -12,5 +12,6 @@ const names = (): Array<string> => Object.getOwnPropertyNames(globalThis).filter
 const before = new Set(names())
 
 afterAll(() => {
-  expect(names().filter((name) => !before.has(name)), "global names that this file leaves behind").toEqual([])
+  const left = names().filter((name) => !before.has(name))
+  if (left.length > 0) throw new Error(`this file leaves global names behind: ${left.join(", ")}`)
 })

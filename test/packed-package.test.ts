@@ -203,6 +203,23 @@ describe("installed into an empty folder", () => {
     expect((await execute(command, ["--version"], folder)).output).toMatch(/\d+\.\d+\.\d+/)
   })
 
+  it("is a command that starts a check without what that does not use", async () => {
+    write("model.ts", model)
+    // Each thread notes what the hooks of the command are asked to load.
+    write(
+      "note.cjs",
+      `const node = require("node:module"), { registerHooks } = node, { appendFileSync } = require("node:fs")
+      const note = (url) => appendFileSync("loaded.txt", url + "\\n")
+      node.registerHooks = ({ load, resolve }) => registerHooks({ resolve, load: (url, ...rest) => (note(url), load(url, ...rest)) })`,
+    )
+    const args = ["--require", "./note.cjs", "node_modules/touchstone/dist/model-check/main.js", "check", "./model.ts"]
+    expect((await execute(process.execPath, args, folder)).status).toBe(0)
+    const loaded = readFileSync(join(folder, "loaded.txt"), "utf8")
+    const used = ["effect/dist/Schema", "cli/checking"]
+    const unused = ["effect/dist/index", "effect/dist/Stream", "effect/dist/cli/Command", "cli/judge", "report/page"]
+    expect([...used, ...unused].filter((name) => loaded.includes(`/${name}.js\n`))).toEqual(used)
+  })
+
   it("is a command that begins a project, which works by what it prints", async () => {
     const command = join(folder, "node_modules/.bin/touchstone")
     const begun = await execute(command, ["init", "my-protocol"], folder)

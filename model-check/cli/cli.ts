@@ -4,10 +4,14 @@
  * @module
  */
 import { Console, Effect } from "effect"
-import { Argument, type CliError, CliOutput, Command } from "effect/cli"
+import { Argument, CliError, CliOutput, Command } from "effect/cli"
+import { readFileSync } from "node:fs"
+import { findPackageJSON } from "node:module"
 import { styleText } from "node:util"
+import { ExitStatus } from "../report/exit-status.ts"
 import { listText, type Paint } from "../report/text.ts"
 import { checkFlags } from "./check-flags.ts"
+import { cliServices } from "./cli-services.ts"
 import { asCheck, clusterFlags } from "./cluster-flags.ts"
 import { exploreCommand } from "./explore.ts"
 import { withFiles } from "./found-files.ts"
@@ -17,7 +21,7 @@ import { resumeFlags } from "./resume-flags.ts"
 import { suitesNamed } from "./selection.ts"
 
 /** Fails where an argument looks like several flags of one letter, of which `-h` and `-v` must not be taken out: there are only these two. */
-export const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, Refused> => {
+const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, Refused> => {
   const flags = args.includes("--") ? args.slice(0, args.indexOf("--")) : args
   const argument = flags.find((arg) => /^-[^-\d]./.test(arg))
   return argument === undefined
@@ -150,3 +154,21 @@ export const presenter: CliOutput.Presenter = {
       ].join("\n"))
       : CliOutput.defaultPresenter.present(event),
 }
+
+/** This file runs from the sources and from `dist`: the package is the nearest one above. */
+const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url) ?? "package.json", "utf8")) as {
+  readonly version: string
+}
+
+/** Parses the words behind `touchstone`, and runs the command that they name. What is wrong with the words is shown at once, and comes to an exit status. */
+export const parseAndRun = (args: ReadonlyArray<string>) =>
+  noShortFlags(args).pipe(
+    Effect.andThen(touchstoneFor(args)),
+    Effect.flatMap((touchstone) => Command.runWith(touchstone, { version })(args)),
+    Effect.as(ExitStatus.asExpected),
+    Effect.catchIf(CliError.isCliError, (error) => {
+      const isHelp = error._tag === "ShowHelp" && error.errors.length === 0
+      return Effect.succeed(isHelp ? ExitStatus.asExpected : ExitStatus.notCarriedOut)
+    }),
+    Effect.provide([cliServices, CliOutput.layerPresenter(presenter)]),
+  )

@@ -6,6 +6,7 @@
 import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
 import { type CheckFlags, checkFlags } from "./check-flags.ts"
+import { plainCheck } from "./plain-check.ts"
 
 const { checkpoint, full, html, json, keepGoing, maxDepth, maxSeconds, maxStates, memory, ...others } = checkFlags(
   Argument.String("target"),
@@ -33,11 +34,4 @@ export const clusterFlags = {
 /** The flags by which `touchstone check` does the same search alone. */
 export const asCheck = (
   { target, ...flags }: Command.Command.Config.Infer<typeof clusterFlags>,
-): CheckFlags => {
-  const none = Option.none()
-  return {
-    ...flags,
-    ...{ targets: [target], all: false, search: "bfs", exact: false, threads: Option.some(1), verbose: false },
-    ...{ walks: none, depth: none, replay: none, dot: none, mermaid: none, typecheck: false, watch: false },
-  }
-}
+): CheckFlags => ({ ...plainCheck([target]), ...flags, threads: Option.some(1) })

@@ -11,6 +11,7 @@ import { searchedIn } from "../engine/stores/checkpoint-folder.ts"
 import { digest, optionsIn, type Searched } from "../engine/stores/identity.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { loadedFiles } from "./module-loader.ts"
+import { plainCheck } from "./plain-check.ts"
 import { Refused } from "./refusal.ts"
 import type { ResumeFlags } from "./resume-flags.ts"
 import type { Selected } from "./selection.ts"
@@ -55,12 +56,15 @@ export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: Res
     [name, value],
   ) => [name.slice(SET.length), value])
   const { keepGoing = false, seed = 0, symmetry } = optionsIn(search)
-  const none = Option.none()
   const command: CheckFlags = {
+    ...plainCheck([configuration]),
     ...flags,
-    ...{ targets: [configuration], set: Object.fromEntries(set) as CheckFlags["set"], all: false },
-    ...{ search: "bfs", exact: false, seed, keepGoing, symmetry: Option.fromUndefinedOr(symmetry) },
-    ...{ walks: none, depth: none, replay: none, dot: none, mermaid: none, typecheck: false, watch: false },
+    ...{
+      set: Object.fromEntries(set) as CheckFlags["set"],
+      seed,
+      keepGoing,
+      symmetry: Option.fromUndefinedOr(symmetry),
+    },
     checkpoint: Option.some(folder),
   }
   return command

@@ -9,17 +9,17 @@
 import { readFileSync } from "node:fs"
 import type { LoadHookSync, RegisterHooksOptions, ResolveFnOutput, ResolveHookSync } from "node:module"
 import { fileURLToPath } from "node:url"
-import { indexFor, partOf } from "./effect-index.ts"
+import { partFor, partOf, whole } from "./partial-index.ts"
 
 /** Where our modules are: compiled ones, or their sources, beside which there are files of others, such as those of the tests. */
 const ROOT = new URL("../../", import.meta.url).href
 const OURS = /^(?:src|spec|model-check)\/.*\.[jt]s$/
-const EFFECT = /^.*\/node_modules\/effect\/dist\/(?!.*\/node_modules\/).*\.js(?:\?only=.*)?$/
+const EFFECT = /^.*\/node_modules\/effect\/dist\/(?!.*\/node_modules\/).*\.js$/
 
 /** Whether a module is one of Touchstone's. */
-export const isOurs = (url: string): boolean => url.startsWith(ROOT) && OURS.test(url.slice(ROOT.length))
-const isKnown = (url: string): boolean => isOurs(url) || EFFECT.test(url)
-const formatOf = (url: string): string => url.endsWith(".ts") ? "module-typescript" : "module"
+export const isOurs = (url: string): boolean => url.startsWith(ROOT) && OURS.test(whole(url).slice(ROOT.length))
+const isKnown = (url: string): boolean => isOurs(url) || EFFECT.test(whole(url))
+const formatOf = (url: string): string => whole(url).endsWith(".ts") ? "module-typescript" : "module"
 const textOf = (url: string): string => readFileSync(fileURLToPath(url), "utf8")
 
 /** What our own modules import of others. */
@@ -34,14 +34,12 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   if (!isOurs(parentURL)) return next(specifier, context)
   const found = packages.get(specifier) ?? { ...next(specifier, context), shortCircuit: true }
   packages.set(specifier, found)
-  return specifier === "effect" && isKnown(found.url)
-    ? { ...found, url: indexFor(textOf(parentURL), found.url) }
-    : found
+  return { ...found, url: partFor(specifier, found.url, () => textOf(parentURL)) }
 }
 
 const load: LoadHookSync = (url, context, next) =>
   isKnown(url)
-    ? { format: formatOf(url), source: url.includes("?") ? partOf(textOf(url), url) : textOf(url), shortCircuit: true }
+    ? { format: formatOf(url), source: url === whole(url) ? textOf(url) : partOf(textOf(url), url), shortCircuit: true }
     : next(url, context)
 
 /** What finds and reads them at once. */

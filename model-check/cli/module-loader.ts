@@ -16,13 +16,14 @@ import {
   type LoadHookSync,
   registerHooks,
   type ResolveHookSync,
+  setSourceMapsSupport,
   stripTypeScriptTypes,
 } from "node:module"
 import { dirname, extname, join, resolve as resolvePath } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { compileFunction } from "node:vm"
-import { indexFor } from "./effect-index.ts"
 import { isOurs } from "./known-modules.ts"
+import { partFor, whole } from "./partial-index.ts"
 import { pathsOf } from "./type-settings.ts"
 
 /** The packages that every file of models imports. Where the folder of the file has none, it gets ours. */
@@ -154,8 +155,8 @@ const sources = new Map<string, string>()
 
 const resolve: ResolveHookSync = (specifier, context, next) => {
   const resolved = located(specifier, context, next)
-  const source = specifier === "effect" ? sources.get(context.parentURL ?? "") : undefined
-  return source === undefined ? resolved : { ...resolved, url: indexFor(source, resolved.url) }
+  const source = sources.get(context.parentURL ?? "")
+  return source === undefined ? resolved : { ...resolved, url: partFor(specifier, resolved.url, () => source) }
 }
 
 /** The files of a user's own that have been loaded, or were to be: what depends on them. */
@@ -166,7 +167,7 @@ export const loadedTexts = new Map<string, string>()
 
 const load: LoadHookSync = (url, context, next) => {
   // A checkout that is built, or linked into a project, is in no `node_modules`, and is a package all the same.
-  if (!OF_A_USER.test(url) || (isOurs(url) && url.endsWith(".js"))) return next(url, context)
+  if (!OF_A_USER.test(url) || (isOurs(url) && whole(url).endsWith(".js"))) return next(url, context)
   const path = fileURLToPath(url)
   loadedFiles.add(path)
   const text = readFileSync(path, "utf8")
@@ -199,7 +200,8 @@ let isRegistered = false
 export const loadModule = async (url: URL): Promise<object> => {
   if (!isRegistered) {
     registerHooks({ resolve, load })
-    process.setSourceMapsEnabled(true)
+    // No place in a package is ever shown, and their maps are large.
+    setSourceMapsSupport(true, { generatedCode: true, nodeModules: false })
   }
   isRegistered = true
   const module: object = await import(url.href).catch((error: unknown) => {

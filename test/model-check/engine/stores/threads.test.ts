@@ -52,7 +52,7 @@ it("does not wait for ever for a helper that is to say how a state was reached",
 
 it("searches alone where a helper is lost that knows a part of a way", () => {
   const result = threads.result.bind(threads)
-  const far = { property: "consistent", depth: 2, way: { start: { thread: 1, state: 0 }, steps: [] } }
+  const far = { property: "consistent", depth: 2, parameters: {}, way: { start: { thread: 1, state: 0 }, steps: [] } }
   vi.spyOn(threads, "result").mockImplementation((thread) => {
     const said = result(thread)
     return said?.tally === undefined ? said : { ...said, tally: { ...said.tally, found: [far] } }

@@ -1,0 +1,18 @@
+/**
+ * What `touchstone check` is asked for where it is given no flag.
+ *
+ * @module
+ */
+import { Option } from "effect"
+import type { CheckFlags } from "./check-flags.ts"
+
+const none = Option.none()
+
+/** The flags as the parser gives them for these targets alone. */
+export const plainCheck = (targets: ReadonlyArray<string>): CheckFlags => ({
+  ...{ targets, set: {}, all: false, typecheck: false, watch: false },
+  ...{ search: "bfs", exact: false, symmetry: none, seed: 0, keepGoing: false, threads: none, checkpoint: none },
+  ...{ walks: none, depth: none, replay: none, maxDepth: none, maxStates: none, maxSeconds: none, memory: none },
+  ...{ verbose: false, full: false, reporter: none, json: false, show: "" },
+  ...{ html: none, dot: none, mermaid: none, sequence: none },
+})
