@@ -89,6 +89,18 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
+    name: "recorder: the copy of a record outlives its state",
+    file: "ask/numbered-view.ts",
+    from: "if (state !== copied) ofCopy",
+    to: "if (copied < 0) ofCopy",
+  },
+  {
+    name: "recorder: a copy is shown while reads are recorded",
+    file: "ask/recorder.ts",
+    from: "const isNoted = this.#isRecorded || this.given !== undefined",
+    to: "const isNoted = false",
+  },
+  {
     name: "recorder: new elements do not join searches",
     file: "ask/recorder.ts",
     from: "        search.fields.push(field)\n",

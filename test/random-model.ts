@@ -32,7 +32,8 @@ import { inOrder, isExchange, order } from "./random-order.ts"
 const COPIES = 4
 /** The numbers that every value of a random model is made of. */
 const SIZE = 3
-const KEYS = ["p", "q"] as const
+/** Numbers, for records of these have views of their own; the models of rich values have names. */
+const KEYS = [1, 2] as const
 const Elements = Schema.Union([
   Schema.TaggedStruct("A", { n: Schema.Int }),
   Schema.TaggedStruct("B", { n: Schema.Int, key: Schema.Literals(KEYS) }),
@@ -291,11 +292,11 @@ const update = (s: RandomState, { effect, isCareful, isFunction }: Change) => {
     case "leave":
       return { lines: { [effect.key]: of(s.lines[effect.key], tail) } }
     case "change":
-      return { lines: { [effect.key]: of(s.lines[effect.key], () => s.lines.q) } }
+      return { lines: { [effect.key]: of(s.lines[effect.key], () => s.lines[2]) } }
     case "spread":
       return isFunction || isCareful
-        ? { z: { p: { on: () => s.z[effect.key].on, n: () => s.z[effect.key].n } } }
-        : { z: { p: { ...s.z[effect.key] } } }
+        ? { z: { 1: { on: () => s.z[effect.key].on, n: () => s.z[effect.key].n } } }
+        : { z: { 1: { ...s.z[effect.key] } } }
     case "put":
       return {
         flying: of(s.flying, (flying) => ({ add: flying.count(effect.element) < COPIES ? [effect.element] : [] })),
@@ -517,7 +518,7 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
       case "inbox":
         return [
           name,
-          action({ m: each(["inbox", "q"], { _tag: "A" }) }, (s, { m }) => run(s, rule, m) as Returned | false),
+          action({ m: each(["inbox", 2], { _tag: "A" }) }, (s, { m }) => run(s, rule, m) as Returned | false),
         ]
     }
   }))
@@ -529,10 +530,10 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
       z: () => ({ on: false, n: 0 as const }),
       sent,
       flying: sent.concat(sent),
-      inbox: (key) => key === "p" ? sent : [],
+      inbox: (key) => key === 1 ? sent : [],
       queue: [],
       line: [x as 0 | 1 | 2],
-      lines: (key) => key === "q" ? sent : [],
+      lines: (key) => key === 2 ? sent : [],
     })),
     actions: Object.fromEntries(
       description.rules.map(({ fault }, index) => {
@@ -565,7 +566,7 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
       keeps: step({ key: KEYS }, (before, after, { key }) => !before.z[key].on || after.z[key].on || after.y === 0),
       // These may be false of a step that changes nothing they read.
       moves: step((before, after) =>
-        before.x !== after.x || before.z.p.on !== after.z.p.on || description.moves.some((c) => holds(before, c))
+        before.x !== after.x || before.z[1].on !== after.z[1].on || description.moves.some((c) => holds(before, c))
       ),
       // What is read after the step may be read of many fields at once.
       lined: step((before, after) => before.line.length <= after.line.length || holds(after, description.stays)),
@@ -596,7 +597,7 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
             case "y":
               return s.y
             case "either":
-              return s.x === 2 ? s.z.p.n : s.y
+              return s.x === 2 ? s.z[1].n : s.y
             case "queue":
               return s.queue.length
           }

@@ -22,6 +22,8 @@ export const MOST_CHILDREN = 16
 export const WORTHWHILE = 3 / 4
 /** … but not while it has fewer bytes than this, unless its paths are long, or all trees together take too much. */
 export const FEW_BYTES = 2 ** 20
+/** Of paths that read the whole state, more than so many are enough. */
+export const FEW_WHOLES = 1_024
 /** The tree of a refinement's steps is worth a table when it has so many paths. */
 export const TABULATED_PATHS = 64
 /** When the trees of a refinement's steps take more bytes than this, what they know is forgotten. */

@@ -6,23 +6,14 @@
  *
  * @module
  */
-
-/** An object that does something whenever anybody looks into it, and is else as `target`. */
-const watched = <A extends object>(target: A, look: () => void): A => {
-  const get = () => {
-    look()
-    // No handler of this name: the target answers.
-    return undefined
-  }
-  return new Proxy(target, new Proxy({}, { get }))
-}
+import { type View, viewOf } from "./views.ts"
 
 const refuse = (): never => {
   throw new Error("this part of the state was not looked into before")
 }
 
 /** What is given in place of lists, and of all else. */
-const [LIST, OTHER] = [watched([], refuse), watched({}, refuse)]
+const [LIST, OTHER] = [viewOf([], {})(refuse), viewOf({}, {})(refuse)]
 
 /** The parts that a function is given in one run after the other. */
 export class PartsGiven {
@@ -43,10 +34,10 @@ export class PartsGiven {
   }
 
   /** What the function is given for a part of this name. */
-  give(part: object, name: string): object {
+  give(part: View, name: string): object {
     const place = this.#count++
-    if (this.replaced.has(place)) return Array.isArray(part) ? LIST : OTHER
+    if (this.replaced.has(place)) return Array.isArray(part()) ? LIST : OTHER
     const unread = this.#unread.set(place, name)
-    return watched(part, () => unread.delete(place))
+    return part(() => unread.delete(place))
   }
 }

@@ -29,7 +29,7 @@ import type { SymmetricNames } from "../reduce/symmetric-names.ts"
 import { Slice } from "../slice.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
-import { FEW_BYTES, WORTHWHILE } from "../thresholds.ts"
+import { FEW_BYTES, FEW_WHOLES, WORTHWHILE } from "../thresholds.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
 import { PartsGiven } from "./parts-given.ts"
 import { ComparedWhole, Recorder, Sought } from "./recorder.ts"
@@ -98,6 +98,8 @@ export interface Question {
   readonly says?: Says
   /** Set when the tree was given up. */
   direct: boolean
+  /** How many of its answers took the whole state: no other state has any use of them. */
+  wholes: number
   /** The unit of work in which it was last asked directly, and the answer: a unit that is taken up again does not ask again. */
   keptIn: number
   kept: number
@@ -180,8 +182,8 @@ export class Questions {
   }
 
   /** Makes a question. `answer` must call the user's function through {@link run}. */
-  add(definition: Omit<Question, "tree" | "direct" | "keptIn" | "kept">): Question {
-    const question = { ...definition, tree: this.trees.add(), direct: false, keptIn: -1, kept: -1 }
+  add(definition: Omit<Question, "tree" | "direct" | "wholes" | "keptIn" | "kept">): Question {
+    const question = { ...definition, tree: this.trees.add(), direct: false, wholes: 0, keptIn: -1, kept: -1 }
     this.prover?.add(question)
     return question
   }
@@ -333,7 +335,9 @@ export class Questions {
       if (cause instanceof Inconsistent) throw this.#impure(question, answer, answer)
       throw cause
     }
-    if (this.#isWorthless(question.tree)) {
+    const { fieldCount, slots } = this.layout
+    if (!question.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) question.wholes++
+    if (this.#isWorthless(question)) {
       question.direct = true
       this.trees.forget(question.tree)
       this.#keep(question, answer)
@@ -389,7 +393,8 @@ export class Questions {
   }
 
   /** Whether a tree takes more than it saves; it has just learned what the recorder has logged. */
-  #isWorthless(tree: number): boolean {
+  #isWorthless({ tree, wholes }: Question): boolean {
+    if (wholes > FEW_WHOLES && wholes > WORTHWHILE * this.states) return true
     const bytes = this.trees.bytesOf(tree)
     if (bytes > MANY_BYTES) return true
     const paths = this.trees.paths(tree)

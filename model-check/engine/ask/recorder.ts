@@ -13,8 +13,9 @@ import type { Slot } from "../../../src/model/slot.ts"
 import { VIEW } from "../../../src/model/view.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { isUnchanged, snapshot } from "../state/snapshot.ts"
+import { numberedView } from "./numbered-view.ts"
 import type { PartsGiven } from "./parts-given.ts"
-import { collectionView, listView, recordView } from "./views.ts"
+import { collectionView, listView, recordView, type View } from "./views.ts"
 
 /** A search of a set or a bag: which elements it looks at. */
 interface Search {
@@ -233,7 +234,7 @@ export class Recorder {
 
   /** What a list of the state before holds once these fields are written. */
   currentList(list: ReadonlyArray<number>, written: Writing): ReadonlyArray<unknown> {
-    return this.#listView(list, (field) => this.readAfter(field, written))
+    return this.#listView(list, (field) => this.readAfter(field, written))()
   }
 
   /** How long it is then. */
@@ -316,7 +317,7 @@ export class Recorder {
 
   #view(side: Side): () => object {
     /** The view of the part of the state to which `path` leads, and which these slots make up. */
-    const part = (slots: ReadonlyArray<number>, path: ReadonlyArray<string | number>): () => object => {
+    const part = (slots: ReadonlyArray<number>, path: ReadonlyArray<string | number>): View => {
       const below = Map.groupBy(
         slots,
         (index) => (this.#layout.slots[index] as Slot).path[path.length] as string | number,
@@ -328,7 +329,7 @@ export class Recorder {
         const isLeaf = slot.path.length === path.length + 1
         const isList = slot.place !== undefined && slot.path.length === path.length + 2
         const whole = isList
-          ? () => this.#listView(indices, (field) => this.read(side, field))
+          ? this.#listView(indices, (field) => this.read(side, field))
           : !isLeaf
           ? part(indices, [...path, key])
           : slot.kind === "value"
@@ -337,12 +338,19 @@ export class Recorder {
         const name = [...path, key].join(".")
         const get = whole === undefined
           ? this.#getter(side, index)
-          : () => this.given?.give(whole(), name) ?? whole()
+          : () => this.given?.give(whole, name) ?? whole()
         getters.set(String(key), get)
       }
-      return recordView(getters, path)
+      const isNumbered = below.keys().every((key) => typeof key === "number")
+      return isNumbered ? numberedView(getters, path, () => this.#unnoted(side)) : recordView(getters, path)
     }
     return part([...this.#layout.slots.keys()], [])
+  }
+
+  /** Which of the states that were loaded a side shows, as it is; −1 while it matters what is read of it, or something else is shown. */
+  #unnoted(side: Side): number {
+    const isNoted = this.#isRecorded || this.given !== undefined
+    return isNoted || this.shown !== undefined || this.written !== NOTHING_WRITTEN ? -1 : this.#states[side]
   }
 
   #getter(side: Side, slot: number): () => unknown {
@@ -351,7 +359,7 @@ export class Recorder {
   }
 
   /** A list as the user's functions see it: an array, of which what is looked at is read, and nothing else. */
-  #listView([length, ...places]: ReadonlyArray<number>, read: (field: number) => number): ReadonlyArray<unknown> {
+  #listView([length, ...places]: ReadonlyArray<number>, read: (field: number) => number): View<ReadonlyArray<unknown>> {
     const held = (slot: number): unknown => {
       const field = this.#layout.valueField[slot] as number
       return this.#layout.value(field, read(field))
@@ -362,7 +370,7 @@ export class Recorder {
   }
 
   /** A set or a bag as the user's functions see it. It is no `Set` and no array, so none would be equal to it, whatever it holds. */
-  #guardedMembers(side: Side, index: number, slot: Slot, given?: (field: number) => number): () => object {
+  #guardedMembers(side: Side, index: number, slot: Slot, given?: (field: number) => number): View {
     const compared = () => {
       throw this.compared = new ComparedWhole(slot)
     }

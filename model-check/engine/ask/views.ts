@@ -8,7 +8,24 @@
  */
 import { refuseChange } from "../state/snapshot.ts"
 
-type Path = ReadonlyArray<string | number>
+/** The keys that lead to a part of the state. */
+export type Path = ReadonlyArray<string | number>
+
+/**
+ * Makes a view anew.
+ *
+ * @param look - is called whenever anybody looks into it.
+ */
+export type View<A extends object = object> = (look?: () => void) => A
+
+/** It is one proxy, also where it is watched: `console.log` goes past one, and would be refused by a second for what it tries. */
+export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): View<A> => (look) =>
+  new Proxy(
+    target,
+    look === undefined
+      ? handler
+      : new Proxy(handler, { get: (_, trap) => (look(), Reflect.get(handler, trap) as unknown) }),
+  )
 
 /** A user's function asked a view for something that was never declared. Whoever runs it makes a full error of this. */
 export class Undeclared extends Error {
@@ -28,20 +45,15 @@ const MAY_BE_ASKED: ReadonlySet<string> = new Set(["toJSON", "toString", "valueO
 const KIND: ReadonlySet<string | symbol> = new Set(["constructor", Symbol.toStringTag])
 
 /** What an object has under a key, if it may be asked for that. */
-const declared = (object: object, path: Path, key: string | symbol): unknown => {
+export const declared = (object: object, path: Path, key: string | symbol): unknown => {
   if (typeof key === "string" && !Object.hasOwn(object, key) && !MAY_BE_ASKED.has(key)) {
     throw new Undeclared([...path, key].join("."), Object.keys(object))
   }
   return Reflect.get(object, key)
 }
 
-/**
- * Makes views of a record: frozen objects with these getters.
- *
- * V8 is slow to ask a proxy for a key that is a number. An ordinary object would be fast, and could refuse only through a prototype of its own: then it
- * would be unequal to every plain object for whoever compares prototypes, in silence.
- */
-export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Path): () => object => {
+/** Makes views of a record: frozen objects with these getters. */
+export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Path): View => {
   const record = {}
   for (const [key, get] of getters) Object.defineProperty(record, key, { enumerable: true, get })
   Object.freeze(record)
@@ -51,7 +63,7 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
       return getter === undefined ? declared(record, path, key) : getter()
     },
   }
-  return () => new Proxy(record, handler)
+  return viewOf(record, handler)
 }
 
 /**
@@ -59,28 +71,28 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
  *
  * @param compared - refuses the view to whoever compares it as a whole.
  */
-export const collectionView = (methods: object, path: Path, compared: () => never): () => object => {
+export const collectionView = (methods: object, path: Path, compared: () => never): View => {
   Object.freeze(methods)
   const handler: ProxyHandler<object> = {
     getPrototypeOf: compared,
     get: (_, key) => KIND.has(key) ? compared() : declared(methods, path, key),
   }
-  return () => new Proxy(methods, handler)
+  return viewOf(methods, handler)
 }
 
 /** The place in a list that a key names; −1 if it names none. */
 const at = (key: string | symbol): number => typeof key === "string" && /^(?:0|[1-9]\d*)$/.test(key) ? Number(key) : -1
 
 /**
- * The view of a list: an array, of which what is looked at is read, and nothing else.
+ * Makes views of a list: arrays, of which what is looked at is read, and nothing else.
  *
  * @param item - what is at a place, in a list of its own; that is empty beyond the end.
  */
 export const listView = (
   length: () => number,
   item: (place: number) => ReadonlyArray<unknown>,
-): ReadonlyArray<unknown> =>
-  new Proxy<Array<unknown>>([], {
+): View<ReadonlyArray<unknown>> =>
+  viewOf<Array<unknown>>([], {
     get: (target, key, receiver) =>
       key === "length" ? length() : at(key) >= 0 ? item(at(key))[0] : Reflect.get(target, key, receiver) as unknown,
     has: (target, key) => at(key) >= 0 ? item(at(key)).length > 0 : Reflect.has(target, key),

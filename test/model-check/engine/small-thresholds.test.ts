@@ -35,6 +35,7 @@ vi.mock("../../../model-check/engine/thresholds.ts", () => ({
   MOST_CHILDREN: 1,
   WORTHWHILE: 1 / 2,
   FEW_BYTES: 2 ** 10,
+  FEW_WHOLES: 2,
   TABULATED_PATHS: 1,
   REFINEMENT_BYTES: 2 ** 13,
   CLUSTER_BITS: 4,

@@ -3,7 +3,7 @@
  */
 import { Effect, Equal, Result, Schema } from "effect"
 import assert from "node:assert"
-import { isDeepStrictEqual } from "node:util"
+import { inspect, isDeepStrictEqual } from "node:util"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check.ts"
 import { bag, list, record, set, type State, struct, variables } from "../../../../src/index.ts"
@@ -128,4 +128,8 @@ describe("===", () => {
 
 it("is told as its members in JSON", () => {
   expect(verdict(always((s) => JSON.stringify([s.votes, s.sent]) === "[[\"a\"],[\"a\",\"a\"]]"))).toBe("holds")
+})
+
+it.each(["votes", "sent", "queue", "lit", "nested"] as const)("lets console.log look at %s", (name) => {
+  expect(verdict(always((s) => inspect(s[name]) !== "" && s.moved < 2))).toBe("holds")
 })

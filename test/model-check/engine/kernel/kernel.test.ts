@@ -24,6 +24,7 @@ const drawn = vi.hoisted(() => ({
     COUNT_BITS: [1, 2],
     MOST_CHILDREN: [1, 16],
     FEW_BYTES: [2 ** 10, 2 ** 20, 2 ** 20],
+    FEW_WHOLES: [2, 1_024],
     TABULATED_PATHS: [1, 3, 64],
     REFINEMENT_BYTES: [2 ** 13, 2 ** 26],
     CLUSTER_BITS: [0, 4, 12],

@@ -49,7 +49,7 @@ const modelOf = (
       happens: eventually(is(0)),
       follows: leadsTo(is(1), is(2)),
       turns: infinitelyOften({ x: [0, 1, 2] }, (s, { x }) => s.x === x || is(3)(s)),
-      returns: leadsTo({ key: ["p", "q"] }, (s, { key }) => s.z[key].on, (s, { key }) => !s.z[key].on || is(4)(s)),
+      returns: leadsTo({ key: [1, 2] }, (s, { key }) => s.z[key].on, (s, { key }) => !s.z[key].on || is(4)(s)),
       settles: eventuallyAlways(is(5)),
     },
   }))

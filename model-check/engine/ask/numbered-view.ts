@@ -1,0 +1,72 @@
+/**
+ * Views of a record whose keys are numbers, such as a grid.
+ *
+ * V8 takes long to call a trap, or a getter, for such a key. So where a record is read again and again, and nobody takes note of what is read, the view is a proxy without
+ * that trap, in front of a copy. The prototype of the copy refuses what was never declared. The proxy hides this prototype: else the view would be unequal to every plain
+ * object for whoever compares prototypes, in silence.
+ *
+ * @module
+ */
+import { refuseChange } from "../state/snapshot.ts"
+import { declared, type Path, recordView, type View, viewOf } from "./views.ts"
+
+type Getters = ReadonlyMap<string, () => unknown>
+
+/** Copies what the getters say now, and makes views of that copy. */
+const copier = (getters: Getters, path: Path): () => View => {
+  const keys = Object.fromEntries(getters)
+  const guard: object = new Proxy({}, {
+    // `console.log` goes past the view, and tries the copy itself for what it may be.
+    get: (plain, key, asked) =>
+      Object.getPrototypeOf(asked) === guard ? Reflect.get(plain, key) as unknown : declared(keys, path, key),
+  })
+  /** A proxy cannot hide the prototype of what is frozen. So a copy is frozen only for who asks about that, and then a trap refuses after all. */
+  const frozen = (copy: object): object => {
+    handler.get = (target, key) => declared(target, path, key)
+    return Object.freeze(Object.setPrototypeOf(copy, Object.prototype) as object)
+  }
+  const handler: ProxyHandler<object> = {
+    getPrototypeOf: () => Object.prototype,
+    isExtensible: (copy) => Reflect.isExtensible(frozen(copy)),
+    preventExtensions: (copy) => Reflect.preventExtensions(frozen(copy)),
+    defineProperty: (copy, key, property) => Reflect.defineProperty(frozen(copy), key, property) || refuseChange(),
+    deleteProperty: refuseChange,
+    set: refuseChange,
+    setPrototypeOf: refuseChange,
+  }
+  const numbered = Array.from(getters, ([key, get]) => [Number(key), get] as const)
+  return () => {
+    const copy: { [key: number]: unknown } = {}
+    for (const [key, get] of numbered) copy[key] = get()
+    Object.setPrototypeOf(copy, guard)
+    return viewOf(copy, handler)
+  }
+}
+
+/**
+ * Makes views of a record, as {@link recordView} does.
+ *
+ * @param unnoted - the number of the state that is shown; −1 while somebody takes note of what is read.
+ */
+export const numberedView = (getters: Getters, path: Path, unnoted: () => number): View => {
+  const copy = copier(getters, path)
+  /** Whether the record was ever read more often in one state than a copy would read it. */
+  let isWorthIt = false
+  let [counted, reads] = [-1, 0]
+  const counting = (get: () => unknown) => () => {
+    const state = unnoted()
+    reads = state === counted ? reads + 1 : 1
+    counted = state
+    isWorthIt ||= state >= 0 && reads > getters.size
+    return get()
+  }
+  const asking = recordView(new Map(Array.from(getters, ([key, get]) => [key, counting(get)])), path)
+  let [copied, ofCopy] = [-1, asking]
+  return (look) => {
+    const state = isWorthIt ? unnoted() : -1
+    if (state < 0) return asking(look)
+    if (state !== copied) ofCopy = copy()
+    copied = state
+    return ofCopy(look)
+  }
+}
