@@ -193,6 +193,17 @@ describe("a question", () => {
     expect(questions.answer(question, pack({ a: 0, n: 17, seen: [] }), 0)).toBe(7)
   })
 
+  it("that reads the whole state is asked directly soon, and one that leaves something out is not", () => {
+    const { ask, pack, questions } = setUp()
+    const whole = ask("whole", false, (s) => s.a + s.n + s.seen.size)
+    const part = ask("part", false, (s) => s.a + s.n)
+    for (const n of range(0, 1_999)) {
+      questions.states = n
+      for (const question of [whole, part]) expect(questions.answer(question, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
+    }
+    expect([whole.direct, part.direct]).toEqual([true, false])
+  })
+
   it("that answers differently is found out: at once, when reads do not fit, or when asked again", () => {
     const { ask, pack, questions } = setUp()
     const words = pack({ a: 1, n: 1, seen: [] })

@@ -50,6 +50,33 @@ describe("a step that was allowed before is not taken for allowed", () => {
     expect(refutedAfter(concrete)).toBe(5)
   })
 
+  it("because a table knows it of the state before, or of another step", () => {
+    const declared = { row: range(0, 9), column: range(0, 9), to: ["nowhere", "left", "right"] } as const
+    const isCorner = (s: { readonly row: number; readonly column: number }) => s.row + s.column === 18
+    const field = variables(declared)
+    const places = range(0, 99).map((n) => ({ row: Math.floor(n / 10), column: n % 10, to: "nowhere" as const }))
+    const abstract = field.model({
+      name: "field",
+      initial: places,
+      actions: {
+        left: field.action((s) => s.row + s.column >= 0 && s.to === "nowhere" && { to: "left" }),
+        right: field.action((s) => !isCorner(s) && s.to === "nowhere" && { to: "right" }),
+      },
+    })
+    // Trees learn in the first rounds, and tables after them. In the last round it goes right in the corner, too.
+    const { action, model, refines } = variables({ ...declared, round: range(0, 3) })
+    const concrete = model({
+      name: "careless",
+      initial: range(0, 3).flatMap((round) => places.map((place) => ({ ...place, round }))),
+      actions: {
+        left: action((s) => s.to === "nowhere" && { to: "left" }),
+        right: action((s) => s.to === "nowhere" && (s.round === 3 || !isCorner(s)) && { to: "right" }),
+      },
+      properties: { refined: refines(abstract, { row: (s) => s.row, column: (s) => s.column, to: (s) => s.to }) },
+    })
+    expect(refutedAfter(concrete)).toBe(2)
+  })
+
   it("where the guard that allowed it is closed", () => {
     const doors = variables({ isOpen: [true, false], v: [0, 1] })
     const abstract = doors.model({
