@@ -63,14 +63,14 @@ describe("a step that was allowed before is not taken for allowed", () => {
         right: field.action((s) => !isCorner(s) && s.to === "nowhere" && { to: "right" }),
       },
     })
-    // Trees learn in the first rounds, and tables after them. In the last round it goes right in the corner, too.
-    const { action, model, refines } = variables({ ...declared, round: range(0, 3) })
+    // Trees learn in the first rounds, and tables after them. The last round is in another batch, and there it goes right in the corner, too.
+    const { action, model, refines } = variables({ ...declared, round: range(0, 15) })
     const concrete = model({
       name: "careless",
-      initial: range(0, 3).flatMap((round) => places.map((place) => ({ ...place, round }))),
+      initial: range(0, 15).flatMap((round) => places.map((place) => ({ ...place, round }))),
       actions: {
         left: action((s) => s.to === "nowhere" && { to: "left" }),
-        right: action((s) => s.to === "nowhere" && (s.round === 3 || !isCorner(s)) && { to: "right" }),
+        right: action((s) => s.to === "nowhere" && (s.round === 15 || !isCorner(s)) && { to: "right" }),
       },
       properties: { refined: refines(abstract, { row: (s) => s.row, column: (s) => s.column, to: (s) => s.to }) },
     })
