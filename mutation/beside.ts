@@ -35,7 +35,7 @@ const beside = <A>(original: () => A, mutants: ReadonlyArray<readonly [name: str
   return value
 }
 
-Object.assign(globalThis, { besideMutants: beside })
+Object.assign(globalThis, { $besideMutants: beside })
 
 /** Forgets which mutants came to something else. */
 export const forget = (): void => noticed.clear()

@@ -11,7 +11,7 @@ import ts from "typescript"
 import type { Mutant } from "./mutant.ts"
 
 /** The name by which the text calls {@link beside}. */
-const BESIDE = "besideMutants"
+const BESIDE = "$besideMutants"
 
 const MUTATING = new Set([
   "push",

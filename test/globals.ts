@@ -6,7 +6,7 @@
  */
 import { afterAll } from "vitest"
 
-/** Libraries find their own state by names that begin with a sign, which nobody else reads. */
+/** A name that begins with a sign, such as `$`, is read only by whoever has defined it. */
 const names = (): Array<string> => Object.getOwnPropertyNames(globalThis).filter((name) => /^[a-z]/i.test(name))
 
 const before = new Set(names())

@@ -63,7 +63,7 @@ it("answers and refuses as the view of any record does, whatever was done with i
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...uses), { maxLength: 8 }), (some) => {
       const { copied, plain } = views()
-      for (const use of some) expect(tried(use, copied), String(use)).toEqual(tried(use, plain))
+      for (const use of some) expect(tried(use, copied)).toEqual(tried(use, plain))
     }),
     { numRuns: 1_000 },
   )
