@@ -366,14 +366,17 @@ export class Questions {
     const isLike = (one: Run, other: Run) => one.answer === other.answer && one.log.join() === other.log.join()
     try {
       const first = this.#run(question)
-      given.replaced = given.unread
       if (!this.#blind.has(name) && given.unread.size > 0) this.#blind.set(name, partsOf(given.unread))
-      const second = this.#runReplaced(question, given)
-      if (second !== undefined && isLike(first, second)) return first
-      const { replaced } = given
-      given.replaced = new Map()
-      const third = second !== undefined && replaced.size === 0 ? second : this.#run(question)
-      if (!isLike(first, third)) throw this.#impure(question, first.answer, third.answer)
+      let replaced = given.unread
+      // The checker looks into a part that is written more often while its value is new. So the first run may have been given parts at other places than all later ones.
+      for (let tries = 0; tries < 2; tries++) {
+        replaced = given.replaced = given.unread
+        const second = this.#runReplaced(question, given)
+        if (second !== undefined && isLike(first, second)) return first
+        given.replaced = new Map()
+        const third = second !== undefined && replaced.size === 0 ? second : this.#run(question)
+        if (!isLike(first, third)) throw this.#impure(question, first.answer, third.answer)
+      }
       const reason = "by ===, which is false of any two parts of the state, whatever they hold; " +
         "compare what they hold, as isDeepStrictEqual of node:util does"
       throw new NeverEqual({ asked: question.asked, variable: partsOf(replaced), reason, trace: this.trace() })

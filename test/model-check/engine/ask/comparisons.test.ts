@@ -133,3 +133,20 @@ it("is told as its members in JSON", () => {
 it.each(["votes", "sent", "queue", "lit", "nested"] as const)("lets console.log look at %s", (name) => {
   expect(verdict(always((s) => inspect(s[name]) !== "" && s.moved < 2))).toBe("holds")
 })
+
+it("does not blame an action that keeps a part of the state, into which the checker looks more often while it is new", () => {
+  const inner = struct({ on: Schema.Boolean })
+  const keeping = variables({ outer: struct({ inner }), kept: Schema.Unknown, count: Schema.Int })
+  const one = keeping.model({
+    name: "keeping",
+    initial: { outer: { inner: { on: true } }, kept: null, count: 0 },
+    actions: {
+      keep: keeping.action((s) => ({
+        kept: () => s.outer,
+        // It takes one part without looking into it, and looks into many after that.
+        count: () => [s.outer, ...Array.from({ length: 9 }, () => s.outer.inner.on)].length,
+      })),
+    },
+  })
+  expect(Effect.runSync(check(one))).toMatchObject({ distinct: 2 })
+})
