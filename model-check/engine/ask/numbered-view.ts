@@ -5,6 +5,8 @@
  * that trap, in front of a copy. The prototype of the copy refuses what was never declared. The proxy hides this prototype: else the view would be unequal to every plain
  * object for whoever compares prototypes, in silence.
  *
+ * A part within a copy is one object for as long as its state is shown. Every other view is a new object each time it is asked for.
+ *
  * @module
  */
 import { refuseChange } from "../state/snapshot.ts"
