@@ -4,7 +4,7 @@ const only = (name, from, allowed, comment) => ({
   comment,
   severity: "error",
   from: { path: from },
-  to: { path: "^(src|spec|model-check|mutation|test|docs|bench|demo)/", pathNot: allowed },
+  to: { path: "^(src|spec|model-check|test|docs)/", pathNot: allowed },
 })
 
 module.exports = {
@@ -103,8 +103,8 @@ module.exports = {
     },
     only(
       "mutation-imports-the-checker",
-      "^mutation/",
-      "^(model-check|mutation)/",
+      "^test/mutation/(?!.*\\.test\\.ts$)",
+      "^(model-check|test/mutation)/",
       "protocols and suites are found by walking, and loaded with a change",
     ),
     only("nothing-imports-tests-or-docs", "^(src|spec|model-check)/", "^(src|spec|model-check)/", "tests know us"),

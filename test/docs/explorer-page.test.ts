@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it } from "vitest"
-import { tryPage } from "../../docs/explorer-page.ts"
+import { tryPage } from "../../docs/generator/explorer-page.ts"
 import { inBrowser } from "../browser.ts"
 
 it("a page from disk steps through a story, and checks it with other constants", async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { homePage } from "../../docs/home-page.ts"
-import { movedDocument } from "../../docs/moved-document.ts"
+import { homePage } from "../../docs/generator/home-page.ts"
+import { movedDocument } from "../../docs/generator/moved-document.ts"
 import { subjectOf } from "./subjects.ts"
 
 describe("the first page of the site", () => {

@@ -1,8 +1,8 @@
 import { Window } from "happy-dom"
 import { describe, expect, it } from "vitest"
-import { specificationIndex, TROUBLES } from "../../docs/specification-index.ts"
-import { specificationPage } from "../../docs/specification-page.ts"
-import { linked } from "../../docs/subject.ts"
+import { specificationIndex, TROUBLES } from "../../docs/generator/specification-index.ts"
+import { specificationPage } from "../../docs/generator/specification-page.ts"
+import { linked } from "../../docs/generator/subject.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { links, subjectOf } from "./subjects.ts"
 

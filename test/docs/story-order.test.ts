@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { toldInRounds } from "../../docs/story-order.ts"
+import { toldInRounds } from "../../docs/generator/story-order.ts"
 import { eventOf } from "../../model-check/report/flight.ts"
 import type { Trace } from "../../src/index.ts"
 import { subjectOf } from "./subjects.ts"

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { readDocumented } from "../../docs/doc-comment.ts"
-import { type Links, type Subject, titleOf } from "../../docs/subject.ts"
+import { readDocumented } from "../../docs/generator/doc-comment.ts"
+import { type Links, type Subject, titleOf } from "../../docs/generator/subject.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { checked } from "../checked-suites.ts"
 

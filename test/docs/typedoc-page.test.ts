@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { asSitePage } from "../../docs/typedoc-page.ts"
+import { asSitePage } from "../../docs/generator/typedoc-page.ts"
 
 const PAGE = `<header class="tsd-page-toolbar">
 <div class="tsd-toolbar-contents container"><a href="../index.html" class="title">Touchstone - v1</a>

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { writeMeasured } from "../../mutation/measured.ts"
+import { writeMeasured } from "../mutation/measured.ts"
 import { find, type Sabotage, sabotages } from "./runs-to-find.ts"
 
 /** The seeds are 1 to this. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
-import { Checker } from "../../mutation/checker.ts"
+import { Checker } from "./checker.ts"
 
 const file = "src/commit/message.ts"
 const original = readFileSync(file, "utf8")

@@ -1,7 +1,7 @@
 import { stripTypeScriptTypes } from "node:module"
 import { expect, it } from "vitest"
-import { engineMutants } from "../../mutation/engine-mutants.ts"
-import { changeOf } from "../../mutation/engine.ts"
+import { engineMutants } from "./engine-mutants.ts"
+import { changeOf } from "./engine.ts"
 
 it("finds the place of every mutant of the engine, and each can be parsed", () => {
   for (const mutant of engineMutants) {

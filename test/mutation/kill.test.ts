@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { type Baseline, type Kill, killOf, type Observed, omissionOf, stronger } from "../../mutation/kill.ts"
+import { type Baseline, type Kill, killOf, type Observed, omissionOf, stronger } from "./kill.ts"
 
 const holding: Baseline = {
   name: "suite/holds",

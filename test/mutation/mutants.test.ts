@@ -1,7 +1,7 @@
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
-import type { Kind, Mutant } from "../../mutation/mutant.ts"
-import { mutantsOf } from "../../mutation/mutants.ts"
+import type { Kind, Mutant } from "./mutant.ts"
+import { mutantsOf } from "./mutants.ts"
 
 const root = new URL("../..", import.meta.url).pathname
 

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
-import { Checker } from "../../mutation/checker.ts"
-import { isVerdict, type Kill } from "../../mutation/kill.ts"
-import type { Mutant } from "../../mutation/mutant.ts"
-import { CannotMutate, MAX_STATES, mutate } from "../../mutation/mutate.ts"
-import { Project } from "../../mutation/project.ts"
-import { readReasons, readResults, type Results, unreasoned } from "../../mutation/results.ts"
-import { Trials } from "../../mutation/trial.ts"
 import { all } from "../replay.ts"
+import { Checker } from "./checker.ts"
+import { isVerdict, type Kill } from "./kill.ts"
+import type { Mutant } from "./mutant.ts"
+import { CannotMutate, MAX_STATES, mutate } from "./mutate.ts"
+import { Project } from "./project.ts"
+import { readReasons, readResults, type Results, unreasoned } from "./results.ts"
+import { Trials } from "./trial.ts"
 
 const project = new Project()
 

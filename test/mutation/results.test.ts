@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
-import type { How, Kill } from "../../mutation/kill.ts"
-import { merged, type MutantResult, type Results, unreasoned } from "../../mutation/results.ts"
-import { rendered } from "../../mutation/table.ts"
+import type { How, Kill } from "./kill.ts"
+import { merged, type MutantResult, type Results, unreasoned } from "./results.ts"
+import { rendered } from "./table.ts"
 
 const file = "src/commit/message.ts"
 const by = (how: How): Kill => ({ how, by: "suite/configuration", detail: "" })

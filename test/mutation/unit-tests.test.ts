@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { failingTest } from "../../mutation/unit-tests.ts"
+import { failingTest } from "./unit-tests.ts"
 
 const file = "src/consensus/quorum-system.ts"
 const original = readFileSync(file, "utf8")

@@ -1,9 +1,9 @@
 import { stripTypeScriptTypes } from "node:module"
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
-import { differing, forget } from "../../mutation/beside.ts"
-import type { Mutant } from "../../mutation/mutant.ts"
-import { withMutantsBeside } from "../../mutation/weak-mutation.ts"
+import { differing, forget } from "./beside.ts"
+import type { Mutant } from "./mutant.ts"
+import { withMutantsBeside } from "./weak-mutation.ts"
 
 /** A mutant for each pair of a piece of a text and its replacement. */
 const mutantsOf = (text: string, changes: ReadonlyArray<readonly [string, string]>): ReadonlyArray<Mutant> =>

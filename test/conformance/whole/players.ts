@@ -8,7 +8,7 @@ import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { bundled } from "../../../demo/cluster.ts"
+import { bundled } from "../../../docs/demo/cluster.ts"
 
 /** What a player says: something to another process, or what came of a call. */
 export type Said =

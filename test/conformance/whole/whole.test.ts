@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
-import { Cluster } from "../../../demo/cluster.ts"
-import { observe, type Observed } from "../../../demo/observed.ts"
-import type { Chosen } from "../../../demo/settings.ts"
-import type { Trouble } from "../../../demo/troubles.ts"
+import { Cluster } from "../../../docs/demo/cluster.ts"
+import { observe, type Observed } from "../../../docs/demo/observed.ts"
+import type { Chosen } from "../../../docs/demo/settings.ts"
+import type { Trouble } from "../../../docs/demo/troubles.ts"
 import { explain } from "../../../model-check/oracle/index.ts"
 import { models, replay } from "../../replay.ts"
 

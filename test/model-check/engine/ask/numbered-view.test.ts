@@ -2,7 +2,6 @@ import { Effect, Equal, Schema } from "effect"
 import * as fc from "fast-check"
 import { inspect, isDeepStrictEqual } from "node:util"
 import { describe, expect, it } from "vitest"
-import { GameOfLife } from "../../../../bench/hard-models.ts"
 import { check } from "../../../../model-check/check.ts"
 import { numberedView } from "../../../../model-check/engine/ask/numbered-view.ts"
 import { NOTHING_WRITTEN, Recorder } from "../../../../model-check/engine/ask/recorder.ts"
@@ -10,6 +9,7 @@ import { recordView, Undeclared } from "../../../../model-check/engine/ask/views
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { record, type State } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
+import { GameOfLife } from "../../../bench/hard-models.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 
 const HELD = { 1: "a", 2: "b", "-1": "c", 0.5: "d" }

@@ -1,0 +1,187 @@
+/**
+ * A system that runs as a whole: starts each of its processes as one of the operating system, and kills, pauses and cuts them off.
+ *
+ * All of them are on 127.0.0.1, and reach each other by links of this process, which can be cut. None is left when it is closed, or when this process ends.
+ *
+ * @module
+ */
+import { Effect, Exit, Scope } from "effect"
+import { build } from "esbuild"
+import { type ChildProcess, fork } from "node:child_process"
+import { once } from "node:events"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { setTimeout as pause } from "node:timers/promises"
+import { type Link, openLink } from "../../model-check/testing/experiment/link.ts"
+import { pauseTree } from "../../model-check/testing/experiment/process-tree.ts"
+import { freePorts } from "../../test/src/runtime/free-ports.ts"
+import { type Chosen, type Settings, wholeOf } from "./settings.ts"
+import type { Whole } from "./whole.ts"
+
+/** Writes a program into one file of a folder, and gives that: so it starts in no time after it was killed. */
+export const bundled = async (program: string, folder: string): Promise<string> => {
+  const outfile = join(folder, "process.mjs")
+  await build({
+    entryPoints: [program],
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    outfile,
+    logLevel: "error",
+    banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url)" },
+  })
+  return outfile
+}
+
+/** A system that runs. */
+export class Cluster implements AsyncDisposable {
+  readonly whole: Whole
+  /** The file into which the clients record. */
+  readonly history: string
+  /** What processes have said before they ended by themselves, as none should. */
+  readonly failures: Array<string> = []
+  readonly #folder: string
+  readonly #program: string
+  /** What a process of the system is told when it starts. */
+  readonly settings: (name: string) => Omit<Settings, "life">
+  readonly #links: ReadonlyArray<{ readonly from: string; readonly to: string; readonly link: Link }>
+  readonly #scope: Scope.Closeable
+  readonly #children = new Map<string, ChildProcess>()
+  readonly #lives = new Map<string, number>()
+  #isOver = false
+
+  private constructor(
+    whole: Whole,
+    folder: string,
+    program: string,
+    settings: (name: string) => Omit<Settings, "life">,
+    links: ReadonlyArray<{ readonly from: string; readonly to: string; readonly link: Link }>,
+    scope: Scope.Closeable,
+  ) {
+    this.whole = whole
+    this.history = join(folder, "history.jsonl")
+    this.#folder = folder
+    this.#program = program
+    this.settings = settings
+    this.#links = links
+    this.#scope = scope
+  }
+
+  /**
+   * Starts the processes of a system.
+   *
+   * @param how - `isLinked`: whether they can be cut off, as they can unless it is false; then no link is in the way. `hasClients`: whether the clients are started
+   *   too.
+   */
+  static async start(
+    chosen: Chosen,
+    seed: number,
+    { hasClients = true, isLinked = true }: { readonly isLinked?: boolean; readonly hasClients?: boolean } = {},
+  ): Promise<Cluster> {
+    const whole = wholeOf(chosen)
+    const { clients, servers, steady = [] } = whole
+    const names = [...servers, ...steady, ...clients]
+    const folder = mkdtempSync(join(tmpdir(), "touchstone-whole-"))
+    const scope = Scope.makeUnsafe()
+    const [program, ports] = await Promise.all([
+      bundled(join(import.meta.dirname, "process.ts"), folder),
+      freePorts(names.length),
+    ])
+    const portOf = (name: string) => ports[names.indexOf(name)] as number
+    // Clients do not speak with each other.
+    const pairs = names.flatMap((from) =>
+      names.filter((to) => to !== from && !(clients.includes(from) && clients.includes(to)))
+        .map((to) => ({ from, to }))
+    )
+    const links = await Promise.all(
+      (isLinked ? pairs : []).map(async (pair) => ({
+        ...pair,
+        ...await Effect.runPromise(Scope.provide(openLink(portOf(pair.to)), scope)),
+      })),
+    )
+    const settings = (name: string): Omit<Settings, "life"> => ({
+      chosen,
+      name,
+      seed: seed + names.indexOf(name) * 1_000,
+      directory: join(folder, "data"),
+      history: join(folder, "history.jsonl"),
+      peers: Object.fromEntries([
+        ...names.map((name) => [name, `127.0.0.1:${portOf(name)}`]),
+        ...links.flatMap(({ from, port, to }) => from === name ? [[to, `127.0.0.1:${port}`]] : []),
+      ]),
+    })
+    writeFileSync(join(folder, "history.jsonl"), "")
+    const cluster = new Cluster(whole, folder, program, settings, links, scope)
+    await Promise.all((hasClients ? names : [...servers, ...steady]).map((name) => cluster.begin(name)))
+    return cluster
+  }
+
+  /** The names of those that run. */
+  get running(): ReadonlyArray<string> {
+    return [...this.#children.keys()]
+  }
+
+  /** Starts a process that does not run: with what it has on its disk, if it has run before. */
+  async begin(name: string): Promise<void> {
+    if (this.#isOver || this.#children.has(name)) return
+    const life = (this.#lives.get(name) ?? 0) + 1
+    this.#lives.set(name, life)
+    const settings: Settings = { ...this.settings(name), life }
+    const child = fork(this.#program, [JSON.stringify(settings)], {
+      execArgv: ["--disable-warning=ExperimentalWarning"],
+      stdio: ["ignore", "ignore", "pipe", "ipc"],
+    })
+    this.#children.set(name, child)
+    let said = ""
+    child.stderr?.on("data", (text) => said = `${said}${text}`.slice(-2_000))
+    const ended = once(child, "exit").then(() => {
+      if (this.#children.get(name) !== child) return
+      this.#children.delete(name)
+      this.failures.push(`${name} has ended: ${said}`)
+    })
+    await Promise.race([once(child, "message"), ended])
+  }
+
+  /** Kills a process, at whatever it is. */
+  async kill(name: string): Promise<void> {
+    const child = this.#children.get(name)
+    if (child === undefined) return
+    this.#children.delete(name)
+    const ended = child.exitCode !== null || child.signalCode !== null ? undefined : once(child, "exit")
+    child.kill("SIGKILL")
+    await ended
+  }
+
+  /** Removes what a process that does not run has on its disk. */
+  wipe(name: string): void {
+    for (const end of ["", "-wal", "-shm"]) {
+      rmSync(join(this.#folder, "data", `${encodeURIComponent(name)}.sqlite${end}`), { force: true })
+    }
+  }
+
+  /** Stops a process for a while. It does not notice. */
+  async pause(name: string, milliseconds: number): Promise<void> {
+    const pid = this.#children.get(name)?.pid
+    if (pid === undefined) return
+    const goOn = pauseTree(pid)
+    await pause(milliseconds)
+    goOn()
+  }
+
+  /** Cuts a process off from all others for a while. */
+  async cut(name: string, milliseconds: number): Promise<void> {
+    const own = this.#links.filter(({ from, to }) => from === name || to === name)
+    const heal = own.map(({ link }) => link.begin({ _tag: "Cut" }))
+    await pause(milliseconds)
+    for (const end of heal) end()
+  }
+
+  /** Ends all processes, and removes what they have written. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isOver = true
+    await Promise.all(this.running.map((name) => this.kill(name)))
+    await Effect.runPromise(Scope.close(this.#scope, Exit.void))
+    rmSync(this.#folder, { recursive: true, force: true })
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * A lock with a lease, under which clients do work of their own.
+ *
+ * @module
+ */
+import { setTimeout as pause } from "node:timers/promises"
+import { leased, mutex } from "../../model-check/oracle/index.ts"
+import { pessimisticLockSabotage } from "../../model-check/suites/lock/pessimistic-lock/sabotage.ts"
+import { changed } from "../../model-check/suites/sabotage.ts"
+import { named, names, unordered } from "../../src/index.ts"
+import { leastLease, pessimisticLock } from "../../src/lock/index.ts"
+import type { Whole } from "./whole.ts"
+
+/** A way to break the server. */
+export type LockSabotage = keyof typeof pessimisticLockSabotage
+
+/** So many milliseconds a tick takes. */
+const TICK = 10
+/** For so many ticks a client relies on its lease. */
+const TERM = 100
+
+/** A lock on a server, which breaks a rule if one is named. */
+export const lock = (
+  { clients, sabotage }: { readonly clients: number; readonly sabotage?: LockSabotage | undefined },
+): Whole => {
+  const clock = { rate: { min: 9, max: 10 } }
+  const { definition } = pessimisticLock({
+    clients,
+    lease: { term: TERM, lease: leastLease(TERM, clock) },
+    requests: "unbounded",
+    extensions: 0,
+    network: unordered({ loss: "unbounded", duplication: "unbounded" }),
+    clock,
+    faults: { crashRecovery: "unbounded", pause: "unbounded" },
+  })
+  const processes = definition.processes.map(({ name, process }) =>
+    named(name, sabotage && name === "server" ? changed(process, pessimisticLockSabotage[sabotage]) : process)
+  )
+  /** Is told each state of the client. */
+  let heard: ((state: { readonly phase: string; readonly requests: number }) => void) | undefined
+  return {
+    system: { definition: { ...definition, processes } },
+    servers: ["server"],
+    clients: names("c", clients),
+    // A client that is paused relies on its lock for longer than it has it; then another one may have it, and that is right.
+    object: leased(mutex(), { milliseconds: TERM * TICK }),
+    options: () => ({
+      milliseconds: TICK,
+      changed: (_, state) => heard?.(state),
+    }),
+    turn: async ({ call, client: owner, node, random }) => {
+      await call({ _tag: "Lock", owner }, async () => {
+        const { requests: earlier } = await node.state()
+        const isHeld = new Promise<boolean>((resolve) => {
+          heard = ({ phase, requests }) => {
+            if (requests > earlier && phase !== "waiting") resolve(phase === "holding")
+          }
+        })
+        if (!await node.choose("acquire") || !await isHeld) throw new Error("somebody else has it")
+        return { _tag: "LockOk" }
+      })
+      await pause(0.5 * TERM * TICK * random())
+      await call({ _tag: "Unlock", owner }, async () => {
+        await node.choose("release")
+        return { _tag: "UnlockOk" }
+      })
+    },
+  }
+}

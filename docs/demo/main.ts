@@ -1,0 +1,95 @@
+/**
+ * The demonstration: `npm run demo [store|lock|shop] [RULE]`. Servers and clients run as processes of this machine, and a page shows what happens to them and what the
+ * oracle says. Where a rule is named, the servers break it.
+ *
+ * @module
+ */
+import { createServer, type ServerResponse } from "node:http"
+import type { AddressInfo } from "node:net"
+import { pessimisticLockSabotage } from "../../model-check/suites/lock/pessimistic-lock/sabotage.ts"
+import { Cluster } from "./cluster.ts"
+import { observe } from "./observed.ts"
+import { page, parts, type Shown } from "./page.ts"
+import type { Chosen } from "./settings.ts"
+import { storeSabotage } from "./store.ts"
+
+/** So long a run takes; then another one begins, with other troubles. */
+const RUN = 60_000
+
+const rules = {
+  store: Object.keys(storeSabotage),
+  lock: Object.keys(pessimisticLockSabotage),
+  shop: ["anyVersion"],
+}
+const titles = { store: "A store that Raft replicates", lock: "A lock with a lease", shop: "A shop of small services" }
+
+const [system = "store", sabotage] = process.argv.slice(2)
+if (
+  !(system === "store" || system === "lock" || system === "shop") ||
+  (sabotage !== undefined && !rules[system].includes(sabotage))
+) {
+  console.error(
+    `npm run demo [store|lock|shop] [RULE]\nThe servers break a rule if one is named. Of the store: ${
+      rules.store.join(", ")
+    }. ` +
+      `Of the lock: ${rules.lock.join(", ")}. Of the shop: ${rules.shop.join(", ")}.`,
+  )
+  process.exit(2)
+}
+const chosen = { system, servers: 3, clients: 3, sabotage } as Chosen
+const title = `${titles[system]}${sabotage === undefined ? "" : `, which breaks a rule: ${sabotage}`}`
+
+let shown: Shown | undefined
+const readers = new Set<ServerResponse>()
+const tell = (): void => {
+  if (shown === undefined) return
+  for (const reader of readers) {
+    reader.write(`data: ${JSON.stringify(parts(shown, shown.ended ?? performance.now()))}\n\n`)
+  }
+}
+
+const server = createServer((request, response) => {
+  if (request.url === "/") return void response.setHeader("content-type", "text/html; charset=utf-8").end(page(title))
+  if (request.url !== "/news") return void response.writeHead(404).end()
+  response.writeHead(200, { "content-type": "text/event-stream", "cache-control": "no-store" })
+  readers.add(response)
+  response.on("close", () => readers.delete(response))
+  tell()
+}).listen(0, "127.0.0.1", () => {
+  console.log(`${title}: open http://127.0.0.1:${(server.address() as AddressInfo).port}/ (Ctrl-C ends it)`)
+})
+
+let current: Cluster | undefined
+let isEnding = false
+for (const signal of ["SIGINT", "SIGTERM"] as const) {
+  process.on(signal, () => {
+    if (isEnding) return
+    isEnding = true
+    void Promise.resolve(current?.[Symbol.asyncDispose]()).finally(() => process.exit())
+  })
+}
+
+let before = { runs: 0, answered: 0 }
+for (let seed = 1;; seed++) {
+  current = await Cluster.start(chosen, seed)
+  shown = { title, whole: current.whole, began: performance.now(), troubles: [], observed: undefined, before }
+  const observed = await observe(current, {
+    seed,
+    milliseconds: RUN,
+    told: (news) => {
+      if (shown === undefined) return
+      shown = "what" in news
+        ? { ...shown, troubles: [...shown.troubles, { ...news, at: performance.now() }] }
+        : { ...shown, observed: news }
+      tell()
+    },
+  })
+  await current[Symbol.asyncDispose]()
+  shown = { ...shown, observed, ended: performance.now() }
+  tell()
+  const { answered, verdict } = observed
+  console.log(`run ${seed}: ${answered} operations were answered: ${verdict.verdict}`)
+  // What was found stays on the page.
+  if (verdict.verdict !== "consistent") break
+  before = { runs: before.runs + 1, answered: before.answered + answered }
+}

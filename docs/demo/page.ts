@@ -1,0 +1,105 @@
+/**
+ * The page of the demonstration: who runs, what has happened, and whether the clients' answers can be right.
+ *
+ * @module
+ */
+import { explain, timeLine } from "../../model-check/oracle/index.ts"
+import { escaped } from "../../model-check/report/markup.ts"
+import { THEME } from "../../model-check/report/theme.ts"
+import type { Observed } from "./observed.ts"
+import type { Trouble } from "./troubles.ts"
+import type { Whole } from "./whole.ts"
+
+/** What there is to show. */
+export interface Shown {
+  readonly title: string
+  readonly whole: Whole
+  /** When it began, and when each trouble did, in milliseconds. */
+  readonly began: number
+  /** When it was over, if it is. */
+  readonly ended?: number
+  readonly troubles: ReadonlyArray<Trouble & { readonly at: number }>
+  readonly observed: Observed | undefined
+  /** How many operations were answered in earlier runs, and how many such runs there were. */
+  readonly before: { readonly runs: number; readonly answered: number }
+}
+
+/** So many operations are drawn while all is right, and so many troubles listed. */
+const [DRAWN, LISTED] = [24, 12]
+
+const STYLE = `${THEME}
+:root { color-scheme: light dark }
+body { margin: 0 auto; padding: 1rem 1rem 3rem; max-width: 80rem; font: 1rem/1.5 system-ui, sans-serif; background: var(--ground); color: var(--ink) }
+h1 { font-size: 1.35rem; margin: 0 0 .5rem } h2 { font-size: 1rem; margin: 1.5rem 0 .5rem }
+ul { list-style: none; margin: 0; padding: 0 } #who li { display: inline-block; margin: 0 .5rem .5rem 0; padding: .25rem .75rem; border: 1px solid var(--line); border-radius: 6px }
+#who .bad { border-color: var(--bad) } .bad { color: var(--bad) } .good { color: var(--good) } .quiet { color: var(--quiet) }
+#verdict { font-size: 1.15rem; font-weight: 600 } #picture { overflow-x: auto; border: 1px solid var(--line); border-radius: 6px } svg { display: block }
+pre { font: .85rem/1.5 ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere }`
+
+const SCRIPT = `const news = new EventSource("news")
+news.addEventListener("message", ({ data }) => {
+  for (const [id, html] of Object.entries(JSON.parse(data))) document.getElementById(id).innerHTML = html
+  document.querySelector("#picture .core")?.scrollIntoView({ block: "nearest", inline: "center" })
+})
+news.addEventListener("error", () => { document.getElementById("over").hidden = false })
+news.addEventListener("open", () => { document.getElementById("over").hidden = true })`
+
+/** The page, whose parts come with the news. */
+export const page = (title: string): string =>
+  `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<title>${escaped(title)}</title>
+<style>${STYLE}</style>
+<main>
+<h1>${escaped(title)}</h1>
+<p id="over" class="quiet" hidden>The demonstration has ended.</p>
+<p id="verdict" role="status">It starts.</p>
+<p id="load" class="quiet"></p>
+<ul id="who" aria-label="Processes"></ul>
+<h2>What the clients were answered last</h2>
+<div id="picture" role="region" aria-label="Operations" tabindex="0"></div>
+<pre id="reason"></pre>
+<h2>Trouble</h2>
+<ul id="troubles"></ul>
+</main>
+<script>${SCRIPT}</script>
+</html>
+`
+
+const seconds = (milliseconds: number): string => `${Math.floor(milliseconds / 1_000)} s`
+
+/** The parts of the page, by their places in it. */
+export const parts = (
+  { before, began, observed, troubles, whole }: Shown,
+  now: number,
+): { readonly [id: string]: string } => {
+  const current = (name: string) =>
+    troubles.findLast(({ at, milliseconds, who }) => who === name && now < at + milliseconds)
+  const who = [...whole.servers, ...whole.clients].map((name) => {
+    const trouble = current(name)
+    return `<li${trouble ? " class=\"bad\"" : ""}>${escaped(name)}: ${trouble?.what ?? "runs"}</li>`
+  })
+  const listed = troubles.slice(-LISTED).toReversed().map(({ at, milliseconds, what, who }) =>
+    `<li>after ${seconds(at - began)}: ${escaped(who)} is ${what} for ${(milliseconds / 1_000).toFixed(1)} s</li>`
+  )
+  const processes = { who: who.join(""), troubles: listed.join("") }
+  if (observed === undefined) return processes
+  const { answered, operations, verdict } = observed
+  const isRight = verdict.verdict === "consistent"
+  const earlier = before.runs === 0 ? "" : `; ${before.answered} more in ${before.runs} runs before, all right`
+  return {
+    ...processes,
+    verdict: isRight
+      ? `<span class="good">All ${answered} answers can be right: the servers look like one object.</span>`
+      : verdict.verdict === "unknown"
+      ? "It takes too long to say whether these answers can be right."
+      : `<span class="bad">These answers cannot be right: no single object would give them.</span>`,
+    load: `${answered} operations were answered in ${seconds(now - began)}${earlier}.`,
+    picture: isRight
+      ? timeLine(operations.slice(-DRAWN), { verdict: "unknown", reached: "end" } as never)
+      : timeLine(operations, verdict),
+    reason: isRight ? "" : escaped(explain(verdict)),
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * One process of a system that runs as a whole, as {@link Cluster} starts it: a server, or a client that takes one turn after the other.
+ *
+ * @module
+ */
+import { setTimeout as pause } from "node:timers/promises"
+import { draw } from "../../model-check/engine/explore/draw.ts"
+import { HistoryFile } from "../../model-check/testing/experiment/history-file.ts"
+import { run, type RunningNode } from "../../src/runtime/index.ts"
+import { type Settings, wholeOf } from "./settings.ts"
+
+const { chosen, directory, history: path, life, name, peers, seed } = JSON.parse(process.argv[2] as string) as Settings
+const whole = wholeOf(chosen)
+
+const own: { node?: RunningNode } = {}
+const node: RunningNode = await run(whole.system, {
+  name,
+  peers,
+  directory,
+  trace: false,
+  ...whole.options(name, () => own.node as RunningNode),
+})
+own.node = node
+// A shop begins each day anew, and a store only once.
+if (whole.steady === undefined) await node.begin()
+void node.stopped.then(({ message }) => {
+  console.error(message)
+  process.exit(1)
+})
+// Without whoever started it, nobody would stop it.
+process.on("disconnect", () => process.exit())
+process.send?.("ready")
+
+if (whole.clients.includes(name)) {
+  const client = `${name}.${life}`
+  const history = new HistoryFile<any, any>(path)
+  let drawn = 0
+  const random = () => draw(seed + life, drawn++, 2 ** 32) / 2 ** 32
+  const call = (operation: { readonly _tag: string }, work: () => Promise<unknown>) =>
+    history.run(client, operation, work)
+  while (true) {
+    try {
+      await whole.turn({ node, client, random, call })
+    } catch {
+      // The history has why. Who asks again at once asks in vain.
+      await pause(50)
+    }
+  }
+}

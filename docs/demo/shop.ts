@@ -1,0 +1,98 @@
+/**
+ * A shop of small services, whose stores Raft replicates. Every few seconds it opens anew, with one book, and all customers want it.
+ *
+ * @module
+ */
+import { Schema } from "effect"
+import { setTimeout as pause } from "node:timers/promises"
+import type { NondeterministicObject } from "../../src/index.ts"
+import { unordered } from "../../src/index.ts"
+import { raftCluster } from "../../src/replication/index.ts"
+import { type ReplicatedStore, shop } from "../../src/service/index.ts"
+import type { Whole } from "./whole.ts"
+
+/** A way to break the services: they take a book whatever has happened since they saw that it is there. */
+export type ShopSabotage = "anyVersion"
+
+const Result = Schema.Literals(["ordered", "refused"])
+type Order = { readonly _tag: "Order"; readonly day: string }
+type OrderOk = { readonly _tag: "OrderOk"; readonly result: typeof Result.Type }
+
+/** What the shop looks like on a day: it sells each book once, and may refuse an order at any time. */
+const sale: NondeterministicObject<number, Order, OrderOk> = {
+  initial: 1,
+  part: ({ day }) => day,
+  step: (left, _, answer) => [
+    ...answer?.result.result === "ordered" ? [] : [left],
+    ...answer?.result.result === "refused" || left === 0 ? [] : [left - 1],
+  ],
+}
+
+/** It opens every so many milliseconds, and for so long its processes remember the day. */
+const [DAY, MEMORY] = [3_000, 15_000]
+
+const raft: ReplicatedStore = (service) =>
+  raftCluster({ ...service, servers: ["s1", "s2", "s3"], seeking: {}, faults: { crashRecovery: "unbounded" } })
+    .definition
+
+const isAnswer = (answer: unknown): answer is { readonly result: OrderOk["result"] } =>
+  Object(answer)._tag === "Completed"
+
+/** A shop, whose services break a rule if one is named. */
+export const bookshop = (
+  { clients, sabotage }: { readonly clients: number; readonly sabotage?: ShopSabotage | undefined },
+): Whole => {
+  const cards = Array.from({ length: clients }, (_, index) => `card ${index + 1}`)
+  const system = shop({
+    orders: cards.map((card) => ({ item: "book", card })),
+    stock: { book: 1 },
+    money: Object.fromEntries(cards.map((card) => [card, 1])),
+    services: 2,
+    inventory: raft,
+    payment: raft,
+    attempts: "unbounded",
+    goods: sabotage === "anyVersion" ? "always" : "version",
+    network: unordered({ loss: "unbounded", duplication: "unbounded" }),
+  })
+  const all = system.definition.processes
+  const isStore = (name: string) => name.includes(".")
+  const timersOf = (name: string) => Object.keys(all.find((one) => one.name === name)?.process.timers ?? {})
+  const timeOf = (timer: string) => timer === "election" ? [400, 800] as const : timer === "heartbeat" ? 75 : 300
+  const known = new Set<string>()
+  let heard: ((day: string, answer: unknown) => void) | undefined
+  return {
+    system,
+    servers: all.flatMap(({ name }) => isStore(name) ? [name] : []),
+    // The shop assumes that they do not stop, or come back under other names.
+    steady: all.flatMap(({ name }) => isStore(name) || name.startsWith("c") ? [] : [name]),
+    clients: all.flatMap(({ name }) => name.startsWith("c") ? [name] : []),
+    object: sale,
+    options: (name, node) => ({
+      milliseconds: Object.fromEntries(timersOf(name).map((timer) => [timer, timeOf(timer)])),
+      changed: (day, state) => {
+        heard?.(day, state.answer)
+        if (known.has(day)) return
+        known.add(day)
+        setTimeout(() => void node().end(day), MEMORY)
+      },
+    }),
+    turn: async ({ call, node }) => {
+      await pause(DAY - Date.now() % DAY)
+      const day = `day ${Math.floor(Date.now() / DAY)}`
+      await call({ _tag: "Order", day }, async () => {
+        const told = new Promise<OrderOk>((resolve) => {
+          heard = (on, answer) => {
+            if (on === day && isAnswer(answer)) resolve({ _tag: "OrderOk", result: answer.result })
+          }
+        })
+        await node.begin(day)
+        return Promise.race([
+          told,
+          pause(MEMORY).then(() => {
+            throw new Error("the shop has closed")
+          }),
+        ])
+      })
+    },
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * A store of texts that Raft replicates.
+ *
+ * @module
+ */
+import { Schema } from "effect"
+import { keyValueStore } from "../../model-check/oracle/index.ts"
+import { raftSabotage } from "../../model-check/suites/replication/raft-cluster/sabotage.ts"
+import { changed } from "../../model-check/suites/sabotage.ts"
+import { named, names, sampled, unordered } from "../../src/index.ts"
+import { raftCluster } from "../../src/replication/index.ts"
+import type { Whole } from "./whole.ts"
+
+const Operation = Schema.TaggedUnion({
+  Get: { key: Schema.String },
+  Put: { key: Schema.String, value: Schema.String },
+  Append: { key: Schema.String, value: Schema.String },
+})
+
+const object = keyValueStore()
+
+const { changesAtOnce: _, changesEarly: __, nobodyTold: ___, ...broken } = raftSabotage(object)
+
+/** Ways to break the servers. Their members stay, and clients find the leader themselves: so nobody breaks the rules about these. */
+export const storeSabotage = broken
+/** The name of one. */
+export type StoreSabotage = keyof typeof storeSabotage
+
+/** So many entries a log has, before a server takes a snapshot. */
+const LONG = 200
+
+/** A replicated store, whose servers break a rule if one is named. */
+export const store = (
+  { clients = 3, sabotage, servers = 3 }: {
+    readonly servers?: number
+    readonly clients?: number
+    readonly sabotage?: StoreSabotage | undefined
+  } = {},
+): Whole => {
+  const cluster = raftCluster({
+    object,
+    servers: names("s", servers),
+    clients: names("c", clients).map(() => ({
+      operations: sampled(Operation, [{ _tag: "Put", key: "x", value: "1" }, { _tag: "Get", key: "x" }]),
+      requests: "unbounded",
+    })),
+    seeking: {},
+    takesSnapshots: true,
+    network: unordered({ loss: "unbounded", duplication: "unbounded" }),
+    faults: { crashRecovery: "unbounded" },
+  })
+  const isServer = (name: string) => name.startsWith("s")
+  const processes = cluster.definition.processes.map(({ name, process }) =>
+    named(name, sabotage !== undefined && isServer(name) ? changed(process, storeSabotage[sabotage]) : process)
+  )
+  return {
+    system: { definition: { ...cluster.definition, processes } },
+    servers: names("s", servers),
+    clients: names("c", clients),
+    object,
+    options: (name, node) => ({
+      milliseconds: isServer(name) ? { heartbeat: 75, election: [400, 800], lease: 1_000 } : 300,
+      ...isServer(name) && {
+        changed: async (_: string, { commitIndex, snapshot }) => {
+          if (commitIndex - snapshot.lastIncludedIndex > LONG) await node().choose("compact")
+        },
+      },
+    }),
+    turn: async ({ call, client, node, random }) => {
+      const key = ["x", "y", "z"][Math.floor(3 * random())] as string
+      const value = `${client}:${Math.floor(1e6 * random())} `
+      const dice = random()
+      const operation = dice < 0.5
+        ? { _tag: "Get", key }
+        : dice < 0.85
+        ? { _tag: "Append", key, value }
+        : { _tag: "Put", key, value }
+      await call(operation, () => node.request("ask", { operation }))
+    },
+  }
+}

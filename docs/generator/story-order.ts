@@ -1,0 +1,115 @@
+/**
+ * The order in which a story is told. The search finds a shortest behaviour, in whatever order its independent steps come: often with the fault
+ * first. Readers follow it more easily in rounds, with the fault as late as it can be.
+ *
+ * @module
+ */
+import {
+  CompiledModel,
+  type CompiledState,
+  type CompiledStep,
+} from "../../model-check/engine/explore/compiled-model.ts"
+import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
+import { eventOf, flightsOf } from "../../model-check/report/flight.ts"
+import { concerned } from "../../model-check/report/space-time.ts"
+import type { Model, Trace, TraceStep } from "../../src/index.ts"
+import { encode } from "../../src/model/encoding.ts"
+
+/** After so many tries the order stays as it is. */
+const MOST_TRIES = 20_000
+
+/** Where a step comes by itself: its round, one more than that of whatever had to happen before it, and the processes that it is about. */
+type Place = readonly [round: number, process: number]
+
+const placesOf = (model: Model<any>, trace: Trace): ReadonlyArray<Place> => {
+  const { processes = [] } = model
+  const flights = flightsOf(model, trace)
+  const places: Array<Place> = []
+  const latest = new Map<string, number>()
+  trace.steps.forEach((_, at) => {
+    const to = concerned(processes, flights, trace, at)
+    const arrived = flights.filter(({ ends }) => ends.some((end) => end.at === at))
+    const sent = arrived.map(({ sentAt }) => places[sentAt]?.[0] ?? 0)
+    const round = at === 0 ? 0 : 1 + Math.max(0, ...sent, ...to.map((process) => latest.get(process) ?? 0))
+    for (const process of to) latest.set(process, round)
+    const [by = to[0] ?? ""] = arrived.map(({ envelope }) => envelope.from)
+    places.push([round, processes.indexOf(to[0] ?? "") * processes.length + processes.indexOf(by)])
+  })
+  return places
+}
+
+/** A step that is still to be told. */
+interface Untold {
+  readonly step: TraceStep
+  readonly text: string
+  /** What goes on by itself comes first, then who has lost patience, and then what goes wrong. */
+  readonly when: readonly [urgency: number, ...Place]
+}
+
+const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">): string =>
+  encode([action, parameters])
+
+/**
+ * A trace of a system with the same steps, in rounds, faults as late as possible, that ends in the same state. The oracle confirms that it is a
+ * behaviour of the model.
+ *
+ * @param keepsLast - whether the last step has to stay the last one: what is violated may be about it.
+ */
+export const toldInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean): Trace => {
+  const [first, ...steps] = trace.steps
+  // What happens again and again keeps its order; what happens before nothing happens any more has none to keep.
+  const isCycle = trace.loop !== undefined && trace.loop < steps.length
+  if (first === undefined || model.processes === undefined || isCycle) return trace
+  const compiled = new CompiledModel(model)
+  const places = placesOf(model, trace)
+  const start = compiled.state(first.state)
+  const enabledOf = (state: CompiledState): ReadonlyMap<string, CompiledStep> =>
+    new Map(compiled.enabled(state).map((step) => [textOf(step), step]))
+
+  let state = start
+  const untold = steps.map((step, index): Untold => {
+    const text = textOf(step)
+    const taken = enabledOf(state).get(text)
+    if (taken === undefined) throw new Error(`${model.name} cannot take step ${index + 1} of its own trace`)
+    state = taken.state
+    const urgency = taken.isFault === true ? 2 : eventOf(step) === "timeout" ? 1 : 0
+    return { step, text, when: [urgency, ...places[index + 1] as Place] }
+  })
+  const end = encode(compiled.plain(state))
+  const wanted = untold.toSorted(({ when: one }, { when: other }) =>
+    one[0] - other[0] || one[1] - other[1] || one[2] - other[2]
+  )
+  const last = untold.at(-1)
+  const dead = new Set<string>()
+  let tries = 0
+  const tell = (
+    state: CompiledState,
+    told: ReadonlyArray<CompiledStep>,
+    left: ReadonlyArray<Untold>,
+  ): ReadonlyArray<CompiledStep> | undefined => {
+    if (left.length === 0) return encode(compiled.plain(state)) === end ? told : undefined
+    const place = `${left.map((one) => untold.indexOf(one)).join()} ${compiled.fingerprint(state)}`
+    if (dead.has(place) || ++tries > MOST_TRIES) return undefined
+    const enabled = enabledOf(state)
+    for (const one of left) {
+      const step = enabled.get(one.text)
+      if (step === undefined || (keepsLast && one === last && left.length > 1)) continue
+      const found = tell(step.state, [...told, step], left.filter((other) => other !== one))
+      if (found !== undefined) return found
+    }
+    dead.add(place)
+    return undefined
+  }
+  const told = tell(start, [], wanted)
+  if (told === undefined) return trace
+  const retold = {
+    ...trace,
+    steps: [
+      first,
+      ...told.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) })),
+    ],
+  }
+  const { verdict } = new Oracle(model).judge(retold.steps)
+  if (verdict !== "consistent") throw new Error(`a story of ${model.name} is told in an order that cannot be`)
+  return retold
+}

@@ -1,0 +1,164 @@
+/**
+ * `npm run bench:liveness [-- NAME…]`: what it costs to decide what must happen in the end, beside a search for safety alone.
+ *
+ * Both searches run in one process, in turns, so that whatever else the machine does hits them alike. The figures are the median of the
+ * ratios of their processor times, and the bytes that the engine holds at most, per state.
+ *
+ * @module
+ */
+import { Schema } from "effect"
+import { Search } from "../../model-check/engine/explore/search.ts"
+import type { Report } from "../../model-check/engine/report.ts"
+import { columns } from "../../model-check/report/text.ts"
+import { Paxos, Paxos2b, TwoPhase } from "../../spec/tla/index.ts"
+import {
+  fair,
+  functions,
+  majorities,
+  type Model,
+  names,
+  type Properties,
+  range,
+  record,
+  variables,
+  variant,
+} from "../../src/index.ts"
+
+/** A model without the refinements, and what must happen in it in the end if all its actions are weakly fair. */
+interface Promised {
+  readonly name: string
+  readonly model: Model<any>
+  readonly promise: Properties
+}
+
+const weaklyFair = (model: Model<any>): Model<any> =>
+  variant(model, model.name, () => ({
+    actions: Object.fromEntries(Object.entries(model.actions).map(([name, action]) => [name, fair(action, "weak")])),
+    properties: Object.fromEntries(Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")),
+  }))
+
+const twoPhase = (): Promised => {
+  const model = TwoPhase({ rms: 7 })
+  const { eventually } = variables(model.variables)
+  const ends = eventually((s) =>
+    names("rm", 7).every((rm) => s.rmState[rm] === "committed" || s.rmState[rm] === "aborted")
+  )
+  return { name: "TwoPhase, 7 RMs", model: weaklyFair(model), promise: { ends } }
+}
+
+const paxos = (): Promised => {
+  const model = Paxos({ acceptors: 3, values: 2, ballots: 3 })
+  const { eventually } = variables(model.variables)
+  const chosen = eventually((s) =>
+    range(0, 2).some((bal) =>
+      names("v", 2).some((val) =>
+        majorities(names("a", 3)).some((quorum) =>
+          quorum.every((acc) => s.messages.has(Paxos2b.make({ acc: acc as `a${number}`, bal, val })))
+        )
+      )
+    )
+  )
+  return { name: "Paxos, ballots 0..2", model: weaklyFair(model), promise: { chosen } }
+}
+
+/**
+ * Dijkstra, Feijen and van Gasteren's detection of termination on a ring (*Derivation of a termination detection algorithm for distributed
+ * computations*, Information Processing Letters 16(5), 1983; EWD840), from all states of the nodes.
+ */
+const EWD840 = (nodes: number): Promised => {
+  const Node = range(0, nodes - 1)
+  const Color = Schema.Literals(["white", "black"])
+  const { action, always, leadsTo, model } = variables({
+    active: record(Node, Schema.Boolean),
+    color: record(Node, Color),
+    token: Node,
+    tokenColor: Color,
+  })
+  type Of = { readonly [node: number]: boolean }
+  const isOver = (s: { readonly active: Of }) => Node.every((node) => s.active[node] === false)
+  const isDetected = (s: any): boolean =>
+    s.token === 0 && s.tokenColor === "white" && s.color[0] === "white" && s.active[0] === false
+  return {
+    name: `EWD840, ${nodes} nodes`,
+    model: model({
+      name: "EWD840",
+      initial: functions(Node, [false, true]).flatMap((active) =>
+        functions(Node, ["white", "black"] as const).flatMap((color) =>
+          Node.map((token) => ({ active, color, token, tokenColor: "black" as const }))
+        )
+      ),
+      actions: {
+        initiate: fair(
+          action((s) =>
+            s.token === 0 && (s.tokenColor === "black" || s.color[0] === "black") && {
+              token: nodes - 1,
+              tokenColor: "white",
+              color: { 0: "white" },
+            }
+          ),
+          "weak",
+        ),
+        pass: fair(
+          action(
+            { node: Node.slice(1) },
+            (s, { node }) =>
+              s.token === node && (s.active[node] === false || s.color[node] === "black" || s.tokenColor === "black") &&
+              {
+                token: node - 1,
+                ...(s.color[node] === "black" && { tokenColor: "black" }),
+                color: { [node]: "white" },
+              },
+          ),
+          "weak",
+        ),
+        send: action({ from: Node, to: Node }, (s, { from, to }) =>
+          s.active[from] === true && from !== to && {
+            active: { [to]: true },
+            ...(to > from && { color: { [from]: "black" } }),
+          }),
+        deactivate: action({ node: Node }, (s, { node }) => s.active[node] === true && { active: { [node]: false } }),
+      },
+      properties: { right: always((s) => !isDetected(s) || isOver(s)) },
+    }) as Model<any>,
+    promise: { detected: leadsTo(isOver, isDetected) },
+  }
+}
+
+const measure = (model: Model<any>): { readonly report: Report; readonly seconds: number } => {
+  // What must happen in the end has no kernel, whose heap would hide the bytes that it takes.
+  const search = new Search(model, {}, { kernel: Infinity })
+  const before = process.cpuUsage()
+  while (!search.run(Infinity));
+  const { system, user } = process.cpuUsage(before)
+  return { report: search.report(), seconds: (system + user) / 1e6 }
+}
+
+const median = (numbers: ReadonlyArray<number>): number =>
+  numbers.toSorted((one, other) => one - other)[numbers.length >> 1] as number
+
+const ROUNDS = 9
+
+const row = ({ model, name, promise }: Promised): ReadonlyArray<string> => {
+  const promising = variant(model, model.name, () => ({ properties: { ...model.properties, ...promise } }))
+  const rounds = Array.from({ length: ROUNDS }, () => [measure(model), measure(promising)] as const)
+  const [safe, live] = rounds[0] as (typeof rounds)[0]
+  const { distinct } = safe.report
+  return [
+    name,
+    live.report.verdict,
+    distinct.toLocaleString("en"),
+    median(rounds.map(([{ seconds }]) => seconds)).toFixed(2),
+    median(rounds.map(([safe, live]) => live.seconds / safe.seconds)).toFixed(2),
+    (safe.report.peakMemoryBytes / distinct).toFixed(1),
+    ((live.report.peakMemoryBytes - safe.report.peakMemoryBytes) / distinct).toFixed(1),
+  ]
+}
+
+const wanted = process.argv.slice(2)
+const rows = [twoPhase, paxos, () => EWD840(6)].map((make) => make())
+  .filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))
+  .map(row)
+console.log(columns(
+  ["model", "verdict", "distinct", "safety, cpu s", "with liveness", "bytes/state", "more with liveness"],
+  rows,
+))

@@ -1,0 +1,192 @@
+/**
+ * `npm run bench:oracle [-- PORCUPINE]`: how much processor time the oracle takes, for histories that objects have given, and for
+ * those in a checkout of Porcupine, `github.com/anishathalye/porcupine`; where Go is installed, side by side with what Porcupine takes for
+ * the same. Reading the files is counted for both.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process"
+import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import {
+  type Consistency,
+  HistoryReader,
+  HistoryRecorder,
+  judge,
+  type ReadingOptions,
+  type RecordableName,
+  recordableObjects,
+  type RecordedOperation,
+} from "../../model-check/oracle/index.ts"
+import type { SequentialObject } from "../../src/index.ts"
+
+/** Numbers below a limit, the same ones each time. */
+const below = (() => {
+  let seed = 1
+  return (limit: number): number => {
+    seed = (Math.imul(seed, 1_103_515_245) + 12_345) >>> 0
+    return Math.floor(seed / 2 ** 32 * limit)
+  }
+})()
+
+/** What an object answers to several processes at once. */
+const generated = (
+  object: SequentialObject<any, any, any>,
+  count: number,
+  processes: number,
+  operationOf: (index: number) => unknown,
+): ReadonlyArray<RecordedOperation> => {
+  const history = new HistoryRecorder()
+  const open = new Map<string, { readonly operation: unknown; answer?: { readonly result: unknown } }>()
+  let state: unknown = object.initial
+  for (let invoked = 0; invoked < count || open.size > 0;) {
+    const process = `p${below(processes)}`
+    const own = open.get(process)
+    if (own === undefined) {
+      if (invoked === count) continue
+      const operation = operationOf(invoked++)
+      open.set(process, { operation })
+      history.record({ process, _tag: "Invoked", operation })
+    } else if (own.answer === undefined) {
+      const [next, result] = object.apply(state, own.operation)
+      state = next
+      own.answer = { result }
+    } else {
+      open.delete(process)
+      history.record({ process, _tag: "Ok", ...own.answer })
+    }
+  }
+  return history.operations
+}
+
+/** What replicas answer that send their changes to each other, one operation after the other. A change waits for those that were before it. */
+const replicated = (
+  object: SequentialObject<any, any, any>,
+  count: number,
+  processes: number,
+  operationOf: (index: number) => unknown,
+): ReadonlyArray<RecordedOperation> => {
+  const history = new HistoryRecorder()
+  const replicas = Array.from({ length: processes }, () => ({
+    state: object.initial as unknown,
+    applied: Array.from({ length: processes }, () => 0),
+    changes: [] as Array<{ readonly operation: unknown; readonly after: ReadonlyArray<number> }>,
+  }))
+  for (let index = 0; index < count; index++) {
+    const own = below(processes)
+    const replica = replicas[own] as typeof replicas[number]
+    for (const [other, { changes }] of replicas.entries()) {
+      const { applied } = replica
+      const change = below(2) === 0 ? changes[applied[other] as number] : undefined
+      if (change?.after.every((seen, of) => seen <= (applied[of] as number)) !== true) continue
+      replica.state = object.apply(replica.state, change.operation)[0]
+      ;(applied[other] as number)++
+    }
+    const operation = operationOf(index)
+    const [state, result] = object.apply(replica.state, operation)
+    history.record({ process: `p${own}`, _tag: "Invoked", operation })
+    history.record({ process: `p${own}`, _tag: "Ok", result })
+    if (object.isQuery?.(operation) === true) continue
+    replica.state = state
+    replica.changes.push({ operation, after: [...replica.applied] })
+    ;(replica.applied[own] as number)++
+  }
+  return history.operations
+}
+
+/** Seconds that a process of another program takes for some tests of Porcupine, compiled into `binary`. */
+const secondsOf = (binary: string, porcupine: string, tests: string): number => {
+  const { status, stdout } = spawnSync("sh", ["-c", "\"$0\" -test.run \"$1\" > /dev/null && times", binary, tests], {
+    cwd: porcupine,
+    encoding: "utf8",
+  })
+  if (status !== 0) throw new Error(`Porcupine fails its own test ${tests}`)
+  const ofChildren = stdout.trim().split("\n").at(-1) ?? ""
+  return Array.from(
+    ofChildren.matchAll(/(\d+)m([\d.]+)s/g),
+    ([, minutes, seconds]) => 60 * Number(minutes) + Number(seconds),
+  )
+    .reduce((sum, seconds) => sum + seconds, 0)
+}
+
+const measured = (
+  name: string,
+  object: Parameters<typeof judge>[0],
+  histories: () => Iterable<ReadonlyArray<RecordedOperation<any, any>>>,
+  { consistency = "linearizable", theirs = "" }: { readonly consistency?: Consistency; readonly theirs?: string } = {},
+): void => {
+  const began = process.cpuUsage()
+  const verdicts = Array.from(
+    histories(),
+    (history) => judge(object, history, { consistency, milliseconds: 60_000 }).verdict,
+  )
+  const { system, user } = process.cpuUsage(began)
+  const counts = Array.from(Map.groupBy(verdicts, (verdict) => verdict), ([verdict, of]) => `${of.length} ${verdict}`)
+  const ours = ((system + user) / 1e6).toFixed(2).padStart(6)
+  console.log(`${name.padEnd(48)} ${ours} s ${theirs}  ${counts.join(", ")}`)
+}
+
+const { "compare-and-set-register": compareAndSet, "key-value-store": store, queue, register } = recordableObjects
+const readOrWrite = (index: number) => below(2) === 0 ? { _tag: "Read" } : { _tag: "Write", value: index }
+const getOrPut = (value: number) => {
+  const key = `k${below(100)}`
+  return below(2) === 0 ? { _tag: "Get", key } : { _tag: "Put", key, value }
+}
+const putOrTake = (value: number) => below(2) === 0 ? { _tag: "Enqueue", value } : { _tag: "Dequeue" }
+for (
+  const [name, object, count, operationOf] of [
+    ["10,000 operations, one register, 100 processes", register.make({}), 10_000, readOrWrite],
+    ["100,000 operations, 100 keys, 100 processes", store.make({}), 100_000, getOrPut],
+    ["100,000 operations, one queue, 100 processes", queue.make({}), 100_000, putOrTake],
+  ] as const
+) {
+  if (!("apply" in object)) continue
+  const history = generated(object, count, 100, operationOf)
+  measured(name, object, () => [history])
+}
+const stores = store.make({})
+if ("apply" in stores) {
+  const history = replicated(stores, 10_000, 10, getOrPut)
+  measured("10,000 operations, 100 keys, 10 replicas, causal", stores, () => [history], { consistency: "causal" })
+}
+
+const read = (path: string, object: RecordableName, options: ReadingOptions) => {
+  const reader = new HistoryReader(object, options)
+  for (const line of readFileSync(path, "utf8").split("\n")) reader.read(line)
+  return reader.end()
+}
+
+const [, , porcupine] = process.argv
+if (porcupine !== undefined) {
+  const folder = mkdtempSync(join(tmpdir(), "porcupine-"))
+  const binary = join(folder, "porcupine.test")
+  const hasGo = spawnSync("go", ["test", "-c", "-o", binary, "."], { cwd: porcupine }).status === 0
+  const theirs = (tests: string): string =>
+    hasGo ? `(Porcupine ${secondsOf(binary, porcupine, tests).toFixed(2).padStart(6)} s)` : ""
+  const logs = globSync(join(porcupine, "test_data/jepsen/*.log")).filter((path) => readFileSync(path).length > 0)
+  const options = { format: "jepsen-log", failedCas: "different" } as const
+  measured(
+    `${logs.length} histories of etcd`,
+    compareAndSet.make({}),
+    () => logs.map((path) => read(path, "compare-and-set-register", options)),
+    { theirs: theirs("^TestEtcdJepsen") },
+  )
+  const whole = store.make({ absent: "" })
+  const { part: _, ...undivided } = whole
+  for (const [clients, name] of [["1", "c01"], ["10", "c10"], ["50", "c50"]] as const) {
+    for (const [result, end] of [["ok", "Ok"], ["bad", "Bad"]] as const) {
+      const histories =
+        () => [read(join(porcupine, `test_data/kv/${name}-${result}.txt`), "key-value-store", { format: "jepsen" })]
+      const tests = `${clients}Client${clients === "1" ? "" : "s"}${end}$`
+      measured(`${name}-${result}`, whole, histories, { theirs: theirs(`^TestKv${tests}`) })
+      // Of 50 clients that would take forever, either way.
+      if (clients === "10") {
+        measured(`${name}-${result}, all keys together`, undivided, histories, {
+          theirs: theirs(`^TestKvNoPartition${tests}`),
+        })
+      }
+    }
+  }
+  rmSync(folder, { recursive: true })
+}

@@ -1,0 +1,89 @@
+/**
+ * `npm run bench:quorums`: how much less there would be to explore if a process took the messages of a quorum in one step. After Bokor, Kinder, Serafini and
+ * Suri, *Efficient Model Checking of Fault-Tolerant Distributed Protocols* (DSN 2011).
+ *
+ * A delivery is *silent* if it changes nothing but its receiver: an answer is counted. It can be put off until that process does something else. So it is followed at
+ * once by the next steps of the same process, and the states in between are not kept. The figures are the best that there can be: a real search would have to keep those
+ * states in between at which a property looks.
+ *
+ * @module
+ */
+import {
+  CompiledModel,
+  type CompiledState,
+  type CompiledStep,
+} from "../../model-check/engine/explore/compiled-model.ts"
+import { columns } from "../../model-check/report/text.ts"
+import type { Model } from "../../src/index.ts"
+import { load } from "./thread-models.ts"
+
+/** Protocols that wait for quorums. */
+const NAMES = [
+  "commit/two-phase-commit/recovers-2",
+  "commit/paxos-commit/nothing-fails-3-F1",
+  "commit/paxos-commit/participant-back-2-F1",
+  "consensus/single-decree-paxos/majority",
+  "consensus/single-decree-paxos/five-acceptors",
+  "consensus/multi-paxos/five-servers",
+  "lock/redlock/slow-3",
+  "replication/abd-register/two-writers",
+  "replication/raft-cluster/one-leader",
+  "replication/viewstamped-replication/five-next-view",
+]
+
+/** The states that are kept, and the steps that are taken; with quorum steps or without. */
+const explored = (model: Model<any>, isReduced: boolean): { readonly states: number; readonly steps: number } => {
+  const compiled = new CompiledModel(model)
+  const { layout } = compiled
+  /** The variables that a step changes, but for what it takes out of the network. */
+  const changed = (before: CompiledState, { state }: CompiledStep): ReadonlyArray<string> => {
+    const variables: Array<string> = []
+    for (let field = 0; field < state.length; field++) {
+      const more = (state[field] as number) - (before[field] ?? 0)
+      const name = layout.slots[layout.slotOf[field] as number]?.name as string
+      if (name === "network" ? more > 0 : more !== 0) variables.push(name)
+    }
+    return variables
+  }
+  const receiverOf = ({ action, parameters: { channel, envelope = channel } }: CompiledStep): unknown =>
+    action === "deliver" ? Object(envelope).to : undefined
+  /** Whether a variable is of a process, or a channel that leads to it. */
+  const isOf = (process: unknown, variable: string) =>
+    variable.endsWith(`.${process}`) || variable.endsWith(` → ${process}`)
+  const kept = new Map(
+    model.initial.map((_, index) => compiled.initial(index)).map((one) => [compiled.fingerprint(one), one]),
+  )
+  let steps = 0
+  for (const state of kept.values()) {
+    const between = new Set<string>()
+    const expand = (from: CompiledState, only?: unknown): void => {
+      for (const step of compiled.enabled(from)) {
+        const [receiver, variables] = [receiverOf(step), changed(from, step)]
+        if (only !== undefined && receiver !== only && !variables.includes(`state.${only}`)) continue
+        steps++
+        const key = compiled.fingerprint(step.state)
+        const isSilent = variables.includes(`state.${receiver}`) && variables.every((one) => isOf(receiver, one))
+        if (!isReduced || !isSilent) kept.set(key, step.state)
+        else if (!between.has(key)) {
+          between.add(key)
+          expand(step.state, receiver)
+        }
+      }
+    }
+    expand(state)
+  }
+  return { states: kept.size, steps }
+}
+
+const rows: Array<ReadonlyArray<string>> = []
+for (const name of NAMES) {
+  const model = await load(name)
+  const [all, reduced] = [explored(model, false), explored(model, true)]
+  rows.push([
+    name,
+    all.states.toLocaleString("en"),
+    (reduced.states / all.states).toFixed(2),
+    (reduced.steps / all.steps).toFixed(2),
+  ])
+}
+console.log(columns(["configuration", "states", "part of the states", "part of the steps"], rows))

@@ -1,0 +1,27 @@
+/**
+ * The models that several threads search when they are measured: `load` makes one by its name, in each thread.
+ *
+ * @module
+ */
+import { isSuite } from "../../model-check/suite.ts"
+import { TwoPhase } from "../../spec/tla/index.ts"
+import type { Model } from "../../src/index.ts"
+
+/** The largest configurations of the suites, and a model whose steps are quickly made. */
+export const names = [
+  "TwoPhase, 9 RMs",
+  "commit/paxos-commit/participant-stops-3-F1",
+  "consensus/multi-paxos/two-entries-asked-of-all",
+  "replication/abd-register/two-readers-3",
+] as const
+
+/** Makes the model of that name. */
+export const load = async (name: string): Promise<Model<any>> => {
+  if (name === names[0]) return TwoPhase({ rms: 9 })
+  const [family, protocol, wanted] = name.split("/")
+  const exported = await import(`../../model-check/suites/${family}/${protocol}.ts`) as object
+  const configurations = Object.values(exported).filter(isSuite).flatMap(({ configurations }) => configurations)
+  const found = configurations.find((configuration) => configuration.name === wanted)
+  if (found === undefined) throw new Error(`there is no configuration ${name}`)
+  return found.model(found.constants)
+}

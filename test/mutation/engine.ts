@@ -1,0 +1,113 @@
+/**
+ * `npm run mutate:engine [-- WORD…]`: breaks the engine, one line at a time, and reports which test notices it.
+ *
+ * With words, only mutants are tried whose names have one of them, and nothing is written.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs"
+import { endWhenOutputCloses } from "../../model-check/cli/closed-output.ts"
+import { ASSEMBLY, BINARY, kernelModule } from "../../model-check/engine/kernel/build.ts"
+import { Checker } from "./checker.ts"
+import { type EngineMutant, engineMutants } from "./engine-mutants.ts"
+import { writeMeasured } from "./measured.ts"
+import type { Change } from "./question.ts"
+import { ROOT } from "./root.ts"
+
+/** The tests that are asked about what must happen in the end: those that try random models come first. */
+const LIVENESS = ["liveness/random-promises", "liveness/liveness", "liveness/mistakes"]
+/** The test that is asked about several threads. Of these, the one that begins has the mistake. */
+const THREADS = ["stores/parallel-search"]
+/** The test that is asked about searches that survive their process. */
+const CHECKPOINTS = ["stores/checkpoint"]
+/** The test that is asked about several machines. */
+const CLUSTER = ["cluster/cluster-search"]
+/** The test that is asked about the kernel. */
+const KERNEL = ["kernel/kernel"]
+/** The tests that are asked about names that are alike: random models come first. */
+const SYMMETRY = ["reduce/orbits", "reduce/random-symmetry", "reduce/symmetry", "small-thresholds"]
+/** The tests that are asked about all else, most of which try random models: those that notice most come first. */
+const TESTS = [
+  "small-thresholds",
+  "step/successors",
+  "step/outcome-tables",
+  "check/step-table",
+  "check/checks",
+  "check/predicates",
+  "check/refinement",
+  "step/transition-table",
+  "step/transitions",
+  "state/interner",
+  "random-models",
+  "slices",
+  "explore/parts",
+  "explore/walk",
+]
+/** Milliseconds without a word after which a process never returns, where one test takes minutes. */
+const PATIENCE = 20_000
+
+/**
+ * The change that a mutant makes.
+ *
+ * @throws where its place is not there any more, or not the only one.
+ */
+export const changeOf = ({ file, from, name, to }: EngineMutant): Change => {
+  const path = `model-check/engine/${file}`
+  const [before, after, ...others] = readFileSync(ROOT + path, "utf8").split(from)
+  if (after === undefined || others.length > 0) {
+    throw new Error(`${name}: ${path} must have this once: ${from}`)
+  }
+  return { file: path, text: `${before}${to}${after}` }
+}
+
+/** The first test that notices a change; nothing if none does. */
+const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string | undefined> => {
+  const changed = changeOf(mutant)
+  const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: kernelModule(changed) } : changed
+  const [subject] = mutant.name.split(":")
+  const tests = {
+    liveness: LIVENESS,
+    threads: THREADS,
+    checkpoints: CHECKPOINTS,
+    cluster: CLUSTER,
+    symmetry: SYMMETRY,
+    kernel: KERNEL,
+  }[subject as string] ?? TESTS
+  for (const name of tests) {
+    const said = await checker.ask({ _tag: "Test", tests: [`test/model-check/engine/${name}.test.ts`], change })
+    if (said._tag !== "Tested") return said._tag === "Silent" ? "it never returns" : said.reason
+    if (said.failing !== undefined) return said.failing
+  }
+  return undefined
+}
+
+const page = (noticed: ReadonlyMap<EngineMutant, string | undefined>): string =>
+  [
+    "# Mutants of the engine",
+    "",
+    "What `npm run mutate:engine` found: mistakes in `model-check/engine`, and the first test that notices each. The random tests try as many models",
+    "as ever.",
+    "",
+    "| mistake | noticed by |",
+    "| --- | --- |",
+    ...Array.from(noticed, ([{ name }, by]) => `| ${name} | ${by ?? "**nobody**"} |`),
+    "",
+  ].join("\n")
+
+if (import.meta.main) {
+  endWhenOutputCloses()
+  const words = process.argv.slice(2)
+  const chosen = engineMutants.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)))
+  // What fails need not be made smaller.
+  process.env["TOUCHSTONE_SHRINK"] = "no"
+  const checker = new Checker(PATIENCE)
+  const noticed = new Map<EngineMutant, string | undefined>()
+  for (const mutant of chosen) {
+    const by = await noticedBy(checker, mutant)
+    noticed.set(mutant, by)
+    console.log(`${by === undefined ? "SURVIVED" : "noticed "}  ${mutant.name}${by === undefined ? "" : `: ${by}`}`)
+  }
+  checker.end()
+  if (words.length === 0) writeMeasured("engine-mutants.md", page(noticed))
+  process.exitCode = [...noticed.values()].includes(undefined) ? 1 : 0
+}

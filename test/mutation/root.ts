@@ -1,0 +1,9 @@
+/**
+ * Where the repository is.
+ *
+ * @module
+ */
+import { fileURLToPath } from "node:url"
+
+/** The root of the repository, with a slash at its end. */
+export const ROOT = fileURLToPath(new URL("../..", import.meta.url))
