@@ -10,9 +10,9 @@ export {
   type ConstantsOf,
   ConstantValue,
 } from "./constant.ts"
-export { CompiledModel, type CompiledState, type CompiledStep } from "./engine/explore/compiled-model.ts"
-export { type GuidedWalk, guidedWalks } from "./engine/explore/guided-walk.ts"
-export { type Segments, type Violation, type Walk, walks } from "./engine/explore/walk.ts"
+export { CompiledModel, type CompiledState, type CompiledStep } from "./engine/step/compiled-model.ts"
+export { type GuidedWalk, guidedWalks } from "./engine/walk/guided-walk.ts"
+export { type Segments, type Violation, type Walk, walks } from "./engine/walk/walk.ts"
 export * from "./report/byte-size.ts"
 export * from "./report/dot.ts"
 export * from "./report/expression.ts"

@@ -18,4 +18,4 @@ export {
 } from "./check.ts"
 export type { SearchOptions } from "./engine/explore/search-options.ts"
 export * from "./engine/report.ts"
-export { CheckpointFailed } from "./engine/stores/checkpoint.ts"
+export { CheckpointFailed } from "./engine/threads/checkpoint.ts"

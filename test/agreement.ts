@@ -5,10 +5,10 @@
  */
 import * as fc from "fast-check"
 import { expect } from "vitest"
+import { Search } from "../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../model-check/engine/explore/search-options.ts"
-import { Search } from "../model-check/engine/explore/search.ts"
-import { walks } from "../model-check/engine/explore/walk.ts"
 import type { PropertyResult, Report } from "../model-check/engine/report.ts"
+import { walks } from "../model-check/engine/walk/walk.ts"
 import type { Model, ModelError } from "../src/index.ts"
 import { naivelyDecided, naivelyEnded, naiveReplay, naiveTwin, type TwinReport } from "./naive-twin.ts"
 

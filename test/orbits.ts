@@ -4,7 +4,7 @@
  * @module
  */
 import { expect } from "vitest"
-import { Search } from "../model-check/engine/explore/search.ts"
+import { Search } from "../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../model-check/engine/report.ts"
 import type { Transitions } from "../model-check/engine/step/transitions.ts"
 import { type Model, NotSymmetric } from "../src/index.ts"

@@ -8,7 +8,7 @@
  */
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { Search } from "../model-check/engine/explore/search.ts"
+import { Search } from "../model-check/engine/explore/explicit-search.ts"
 import {
   type Clock,
   connections,

@@ -4,7 +4,7 @@
  * @module
  */
 import { setTimeout as pause } from "node:timers/promises"
-import { draw } from "../../model-check/engine/explore/draw.ts"
+import { draw } from "../../model-check/engine/walk/draw.ts"
 import { HistoryFile } from "../../model-check/testing/experiment/history-file.ts"
 import { run, type RunningNode } from "../../src/runtime/index.ts"
 import { type Settings, wholeOf } from "./settings.ts"

@@ -5,7 +5,7 @@
  */
 import { statSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
-import { draw } from "../../model-check/engine/explore/draw.ts"
+import { draw } from "../../model-check/engine/walk/draw.ts"
 import type { Cluster } from "./cluster.ts"
 
 /** So much is recorded of an operation, about. */

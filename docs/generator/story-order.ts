@@ -4,11 +4,7 @@
  *
  * @module
  */
-import {
-  CompiledModel,
-  type CompiledState,
-  type CompiledStep,
-} from "../../model-check/engine/explore/compiled-model.ts"
+import { CompiledModel, type CompiledState, type CompiledStep } from "../../model-check/engine/step/compiled-model.ts"
 import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
 import { eventOf, flightsOf } from "../../model-check/report/flight.ts"
 import { concerned } from "../../model-check/report/space-time.ts"

@@ -5,7 +5,7 @@
  */
 import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
-import { MOST_THREADS } from "../engine/stores/shared-memory.ts"
+import { MOST_THREADS } from "../engine/threads/shared-memory.ts"
 import { parseByteSize } from "../report/byte-size.ts"
 
 /** A flag whose value is an integer from 1. */

@@ -8,9 +8,9 @@
 import type { Refines } from "../../src/model/model.ts"
 import { underView } from "../../src/model/numbers.ts"
 import type { PlainState } from "../../src/model/trace.ts"
-import { seenThrough } from "../engine/ask/evaluator.ts"
 import { type Predicate, Predicates } from "../engine/check/predicates.ts"
-import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/explore/compiled-model.ts"
+import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
+import { seenThrough } from "../engine/step/evaluator.ts"
 import { kindOf } from "../engine/step/step-kind.ts"
 
 /** A state, and what surrounds it. */

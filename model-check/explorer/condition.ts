@@ -7,7 +7,7 @@ import type { AnyState } from "../../src/model/action.ts"
 import type { Model } from "../../src/model/model.ts"
 import { meant } from "../../src/model/nearest.ts"
 import type { PlainState } from "../../src/model/trace.ts"
-import { evaluator } from "../engine/ask/evaluator.ts"
+import { evaluator } from "../engine/step/evaluator.ts"
 import type { Expressions } from "../report/expression.ts"
 import { showValue } from "../report/value.ts"
 

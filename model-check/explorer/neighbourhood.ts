@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CompiledState, CompiledStep } from "../engine/explore/compiled-model.ts"
+import type { CompiledState, CompiledStep } from "../engine/step/compiled-model.ts"
 import type { Way } from "../report/way.ts"
 
 /** A state near another one. */

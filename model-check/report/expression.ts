@@ -7,7 +7,7 @@ import type { AnyState } from "../../src/model/action.ts"
 import type { Model } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 import { isView } from "../../src/model/view.ts"
-import { evaluator } from "../engine/ask/evaluator.ts"
+import { evaluator } from "../engine/step/evaluator.ts"
 
 /** Functions of the state as properties see it, by the names under which their values are shown. */
 export interface Expressions {

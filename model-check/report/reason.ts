@@ -5,8 +5,8 @@
  */
 import type { Model, Refines } from "../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../src/model/trace.ts"
-import { type Read, reads, seenThrough } from "../engine/ask/evaluator.ts"
 import type { PropertyResult } from "../engine/report.ts"
+import { type Read, reads, seenThrough } from "../engine/step/evaluator.ts"
 import { foreverWords } from "./forever.ts"
 import { isHistory, operationsOf } from "./history-text.ts"
 import { at, changes, stateLines } from "./trace.ts"

@@ -7,7 +7,7 @@
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
-import type { CompiledModel, CompiledState, CompiledStep } from "../engine/explore/compiled-model.ts"
+import type { CompiledModel, CompiledState, CompiledStep } from "../engine/step/compiled-model.ts"
 import { showValue } from "./value.ts"
 
 /** The steps of a way, each by its name. Before them there may be the {@link beginning}, if that is another initial state than the first. */

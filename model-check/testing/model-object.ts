@@ -9,7 +9,7 @@
 import type { NondeterministicObject } from "../../src/history/sequential-object.ts"
 import type { Model } from "../../src/model/model.ts"
 import type { Variables } from "../../src/model/variable.ts"
-import { CompiledModel, type CompiledState } from "../engine/explore/compiled-model.ts"
+import { CompiledModel, type CompiledState } from "../engine/step/compiled-model.ts"
 import { Expected } from "../oracle/traces/expected-event.ts"
 import { type SeenState, unlike } from "./observation.ts"
 

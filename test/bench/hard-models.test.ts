@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Search } from "../../model-check/engine/explore/search.ts"
+import { Search } from "../../model-check/engine/explore/explicit-search.ts"
 import { ChangRoberts, CoffeeCan, GameOfLife, ReadersWriters } from "./hard-models.ts"
 
 // Of the two in the middle TLC reports 501,500 / 2,000,002 / 1 for 1,000 beans, and 65,536 / 131,072 / 1 for a grid of 4 × 4.

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { Search } from "../../model-check/engine/explore/search.ts"
+import { Search } from "../../model-check/engine/explore/explicit-search.ts"
 import { columns } from "../../model-check/report/text.ts"
 import { load, names } from "./thread-models.ts"
 

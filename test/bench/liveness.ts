@@ -7,7 +7,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { Search } from "../../model-check/engine/explore/search.ts"
+import { Search } from "../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import { columns } from "../../model-check/report/text.ts"
 import { Paxos, Paxos2b, TwoPhase } from "../../spec/tla/index.ts"

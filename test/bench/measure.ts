@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { Search } from "../../model-check/engine/explore/search.ts"
+import { Search } from "../../model-check/engine/explore/explicit-search.ts"
 import { naiveTwin } from "../naive-twin.ts"
 import { type Checked, measured, withProperties } from "./models.ts"
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Segments } from "../../model-check/engine/explore/walk.ts"
+import type { Segments } from "../../model-check/engine/walk/walk.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { type Model, range, variant } from "../../src/index.ts"
 import { models, replay } from "../replay.ts"

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { walks } from "../../model-check/engine/explore/walk.ts"
+import { walks } from "../../model-check/engine/walk/walk.ts"
 import { all, replay } from "../replay.ts"
 import { search, shrink } from "./fuzz.ts"
 import { amongFive, find, type Sabotage, sabotages, STEPS_AMONG_FIVE } from "./runs-to-find.ts"

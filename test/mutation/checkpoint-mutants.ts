@@ -32,7 +32,7 @@ export const checkpointMutants = [
   },
   {
     name: "checkpoints: one that still rests writes its part of the next level",
-    file: "stores/member.ts",
+    file: "threads/search-thread.ts",
     from: " || this.barrier.isResting",
     to: "",
   },

@@ -66,13 +66,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "frontier: the current page is not moved",
-    file: "explore/frontier.ts",
+    file: "state/frontier.ts",
     from: "      this.#move(this.current, relocate)\n",
     to: "",
   },
   {
     name: "frontier: spare pages keep their stride",
-    file: "explore/frontier.ts",
+    file: "state/frontier.ts",
     from: "      for (const { words } of this.#spare.splice(0)) layout.memory.free(words)\n",
     to: "",
   },
@@ -162,7 +162,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "successors: (0, 0) is taken for recent",
-    file: "explore/recent.ts",
+    file: "step/recent.ts",
     from: "    this.#lanes[0] = 1\n",
     to: "",
   },
@@ -240,25 +240,25 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "frontier: waiting pages are not moved but the first",
-    file: "explore/frontier.ts",
+    file: "state/frontier.ts",
     from: "page < this.#pages.length; page++) this.#move",
     to: "page < Math.min(this.#front + 1, this.#pages.length); page++) this.#move",
   },
   {
     name: "exact set: only the first row of a page is moved",
-    file: "explore/visited-set.ts",
+    file: "state/visited-set.ts",
     from: "row < EXACT_PAGE; row++",
     to: "row < 1; row++",
   },
   {
     name: "visited set: numbers are lost when it grows",
-    file: "explore/visited-set.ts",
+    file: "state/visited-set.ts",
     from: "(numbers as Int32Array)[from >> 1] as number",
     to: "0",
   },
   {
     name: "visited set: entries that collide are lost when it grows",
-    file: "explore/visited-set.ts",
+    file: "state/visited-set.ts",
     from: "while (larger[at] !== 0 || larger[at + 1] !== 0) at = (at + 2) & mask",
     to: "",
   },
@@ -465,7 +465,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "walk: a fault is a way out",
-    file: "explore/walk.ts",
+    file: "walk/walk.ts",
     from: " && !(this.#judgesEnds && this.#isFault(instance, words, base))",
     to: "",
   },
@@ -483,7 +483,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "frontier: the oldest are taken from the stack",
-    file: "explore/frontier.ts",
+    file: "state/frontier.ts",
     from: "page.words.subarray(page.count * this.stride, (page.count + YOUNGEST) * this.stride)",
     to: "page.words.subarray(0, YOUNGEST * this.stride)",
   },

@@ -17,9 +17,9 @@ import { ROOT } from "./root.ts"
 /** The tests that are asked about what must happen in the end: those that try random models come first. */
 const LIVENESS = ["liveness/random-promises", "liveness/liveness", "liveness/mistakes"]
 /** The test that is asked about several threads. Of these, the one that begins has the mistake. */
-const THREADS = ["stores/parallel-search"]
+const THREADS = ["threads/parallel-search"]
 /** The test that is asked about searches that survive their process. */
-const CHECKPOINTS = ["stores/checkpoint"]
+const CHECKPOINTS = ["threads/checkpoint"]
 /** The test that is asked about several machines. */
 const CLUSTER = ["cluster/cluster-search"]
 /** The test that is asked about the kernel. */
@@ -41,7 +41,7 @@ const TESTS = [
   "random-models",
   "slices",
   "explore/parts",
-  "explore/walk",
+  "walk/walk",
 ]
 /** Milliseconds without a word after which a process never returns, where one test takes minutes. */
 const PATIENCE = 20_000

@@ -213,13 +213,13 @@ export const livenessMutants = [
   },
   {
     name: "liveness: steps out of states of another class count as listed",
-    file: "explore/recent.ts",
+    file: "step/recent.ts",
     from: "saltLo = classOf(words[record * stride + 2] as number)",
     to: "saltLo = 0",
   },
   {
     name: "liveness: steps out of states of another depth count as listed",
-    file: "explore/recent.ts",
+    file: "step/recent.ts",
     from: "        saltHi = words[record * stride + 3] as number\n",
     to: "",
   },

@@ -25,7 +25,7 @@ export const symmetryMutants = [
   },
   {
     name: "symmetry: an example begins as the behaviour that was explored",
-    file: "reduce/renamed-trace.ts",
+    file: "reduce/permuted-trace.ts",
     from: "[facts.field(field, to), facts.number(field, number, to)]",
     to: "[field, number]",
   },
@@ -145,7 +145,7 @@ export const symmetryMutants = [
   },
   {
     name: "symmetry: an element of a set is counted",
-    file: "reduce/facts.ts",
+    file: "reduce/fact-permutation.ts",
     from: "return isBag && number > 0 ?",
     to: "return isBag || number > 0 ?",
   },

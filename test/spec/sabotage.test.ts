@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../model-check/check.ts"
-import { Search } from "../../model-check/engine/explore/search.ts"
+import { Search } from "../../model-check/engine/explore/explicit-search.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import type { Model, Property, Trace } from "../../src/index.ts"

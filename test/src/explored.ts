@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Search } from "../../model-check/engine/explore/search.ts"
+import { Search } from "../../model-check/engine/explore/explicit-search.ts"
 import { showAction } from "../../model-check/report/value.ts"
 import type { Model } from "../../src/index.ts"
 import { explore } from "../explore.ts"

@@ -8,7 +8,7 @@ import type { Model } from "../../../src/model/model.ts"
 import type { Follower } from "../../../src/model/property.ts"
 import { show } from "../../../src/model/show.ts"
 import type { Question } from "../ask/question.ts"
-import type { Labeller, Observer } from "../explore/observer.ts"
+import type { Labeller, Observer } from "../step/observer.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { truthOf } from "./predicates.ts"
 

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { Part, runsIn, working } from "../stores/checkpoint.ts"
+import { Part, runsIn, working } from "../threads/checkpoint.ts"
 import { ClusterFailed } from "./runners.ts"
 
 /** A checkpoint, as a runner names it to the others. */

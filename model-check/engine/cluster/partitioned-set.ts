@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type Batch, FingerprintSet, FRESH, FULL, KNOWN, type VisitedSet } from "../explore/visited-set.ts"
 import type { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
-import type { Keeper } from "../stores/keeper.ts"
+import { type Batch, FingerprintSet, FRESH, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import type { Keeper } from "../threads/checkpoint-writer.ts"
 import { BATCH } from "../thresholds.ts"
 
 /** Fingerprints for one owner: their first lanes, and then their second ones. */

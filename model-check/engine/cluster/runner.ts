@@ -4,16 +4,16 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
+import { Search } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
-import { Search } from "../explore/search.ts"
 import { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
-import { FarTraces } from "../stores/far-traces.ts"
-import type { KeptSearch } from "../stores/keeper.ts"
-import { LevelFrontier } from "../stores/level-frontier.ts"
-import { pack, type Parcel } from "../stores/parcel.ts"
-import { type Counts, countsOf } from "../stores/tally.ts"
+import type { KeptSearch } from "../threads/checkpoint-writer.ts"
+import { FarTraces } from "../threads/far-traces.ts"
+import { LevelFrontier } from "../threads/level-frontier.ts"
+import { type Counts, countsOf } from "../threads/partial-report.ts"
+import { pack, type Parcel } from "../threads/state-transfer.ts"
 import { PartitionedSet } from "./partitioned-set.ts"
 import type { Runners } from "./runners.ts"
 

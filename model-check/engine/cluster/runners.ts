@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Searched } from "../stores/identity.ts"
+import type { Searched } from "../threads/identity.ts"
 
 /** A runner has died, and another one is there in its place. All begin again, and their next exchange is the first. */
 export class Regrouped extends Error {}

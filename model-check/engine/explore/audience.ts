@@ -3,10 +3,10 @@
  *
  * @module
  */
+import type { Observer } from "../step/observer.ts"
 import type { Successors } from "../step/successors.ts"
 import { IDLE } from "../step/transition-table.ts"
 import type { Transitions } from "../step/transitions.ts"
-import type { Observer } from "./observer.ts"
 
 /** All who follow a search; most searches have none. */
 export class Audience {

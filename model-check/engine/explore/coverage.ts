@@ -4,8 +4,8 @@
  * @module
  */
 import type { ActionCoverage } from "../report.ts"
+import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
-import type { Observer } from "./observer.ts"
 
 /** Counts the states that actions find. */
 export class Coverage implements Observer {

@@ -9,9 +9,9 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import { Search } from "./explicit-search.ts"
 import type { Sample } from "./levels.ts"
 import type { SearchOptions } from "./search-options.ts"
-import { Search } from "./search.ts"
 
 /** How to search: in depth-first order. */
 export type DeepeningOptions = Omit<SearchOptions, "search">

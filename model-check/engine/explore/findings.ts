@@ -5,13 +5,13 @@
  */
 import type { Milestone, Model } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
-import { evaluator } from "../ask/evaluator.ts"
 import type { Checks, Found } from "../check/checks.ts"
 import type { Followers } from "../check/followers.ts"
 import { type Cut, isLasso } from "../liveness/escapes.ts"
 import type { Broken, LivenessChecker } from "../liveness/liveness.ts"
-import type { SymmetricNames } from "../reduce/symmetric-names.ts"
 import type { ActionCoverage, PropertyResult, Report, Vacuous, Verdict } from "../report.ts"
+import type { SymmetricNames } from "../state/symmetric-names.ts"
+import { evaluator } from "../step/evaluator.ts"
 
 /** What a model wants to be said, of what has happened, and of what it assumes. */
 export const remarksOn = (

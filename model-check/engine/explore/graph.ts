@@ -7,9 +7,9 @@ import type { Model } from "../../../src/model/model.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { LimitReached, type Memory } from "../memory.ts"
 import type { StateGraph } from "../report.ts"
+import type { Observer } from "../step/observer.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
-import type { Observer } from "./observer.ts"
-import { Search } from "./search.ts"
+import { Search } from "./explicit-search.ts"
 
 /** The model has more states than the limit. */
 export class TooLarge extends Error {}

@@ -7,7 +7,7 @@ import { NoInitialState } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import type { Checks } from "../check/checks.ts"
-import type { Facts } from "../reduce/facts.ts"
+import type { Facts } from "../reduce/fact-permutation.ts"
 import { refuseSpecial } from "../reduce/symmetry.ts"
 import type { Transitions } from "../step/transitions.ts"
 

@@ -7,8 +7,8 @@
  * @module
  */
 import type { PlainState } from "../../../src/model/trace.ts"
+import { HEADER, type Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
-import { HEADER, type Page } from "./frontier.ts"
 
 /** States that are kept of a page. */
 const KEPT = 4

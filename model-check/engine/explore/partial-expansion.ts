@@ -5,8 +5,8 @@
  *
  * @module
  */
+import { type Frontier, HEADER } from "../state/frontier.ts"
 import type { Successors } from "../step/successors.ts"
-import { type Frontier, HEADER } from "./frontier.ts"
 import type { Selection } from "./parts.ts"
 
 /** The states of one search that are expanded in part. */

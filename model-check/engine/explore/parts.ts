@@ -6,14 +6,14 @@
  */
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Memory } from "../memory.ts"
+import { type Frontier, PagedFrontier } from "../state/frontier.ts"
 import { type Interner, LocalInterner } from "../state/interner.ts"
 import type { Layout } from "../state/layout.ts"
+import { ChunkedTraceStore, type TraceStore } from "../state/trace-store.ts"
+import { ExactSet, FingerprintSet, type VisitedSet } from "../state/visited-set.ts"
+import type { Observer } from "../step/observer.ts"
 import type { Choice } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { type Frontier, PagedFrontier } from "./frontier.ts"
-import type { Observer } from "./observer.ts"
-import { ChunkedTraceStore, type TraceStore } from "./trace-store.ts"
-import { ExactSet, FingerprintSet, type VisitedSet } from "./visited-set.ts"
 
 /** Where a search keeps what it has found. */
 export interface Stores {

@@ -5,10 +5,10 @@
  */
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Lasso } from "../liveness/escapes.ts"
+import type { TraceStore } from "../state/trace-store.ts"
 import type { Transitions } from "../step/transitions.ts"
 import type { InitialStates } from "./initial-states.ts"
 import type { Faults } from "./minimal-faults.ts"
-import type { TraceStore } from "./trace-store.ts"
 
 /** Goes the ways again by which states were reached. */
 export class Paths {

@@ -4,8 +4,8 @@
  * @module
  */
 import type { Layout } from "../state/layout.ts"
+import type { VisitedSet } from "../state/visited-set.ts"
 import type { Representative } from "./parts.ts"
-import type { VisitedSet } from "./visited-set.ts"
 
 /** Looks states up by those that stand for them. */
 export const represented = (set: VisitedSet, layout: Layout, represent: Representative): VisitedSet => ({

@@ -9,10 +9,10 @@
 import { encode } from "../../../src/model/encoding.ts"
 import type { Liveness } from "../../../src/model/liveness.ts"
 import type { Refines } from "../../../src/model/model.ts"
-import { type Evaluate, evaluator } from "../ask/evaluator.ts"
 import type { Question, Questions } from "../ask/question.ts"
-import { CompiledModel, type CompiledState } from "../explore/compiled-model.ts"
 import { bind, type Bound } from "../step/bindings.ts"
+import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
+import { type Evaluate, evaluator } from "../step/evaluator.ts"
 import { obligationOf } from "./obligations.ts"
 
 /** Something that is promised of abstract behaviours. States are numbers of abstract states. */

@@ -27,10 +27,10 @@ import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
 import type { Prover, Question, Questions } from "../ask/question.ts"
 import type { Recorder, Shown, Side } from "../ask/recorder.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
-import { Choices } from "./choices.ts"
-import { Facts } from "./facts.ts"
-import { Renamed } from "./renamed.ts"
-import { OPEN, OrderMatters, type Permutation, type SymmetricNames } from "./symmetric-names.ts"
+import { OPEN, OrderMatters, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
+import { Choices } from "./backtracking.ts"
+import { Facts } from "./fact-permutation.ts"
+import { Renamed } from "./permuted-witness.ts"
 
 /** What is kept of something that was shown, besides its text, in bytes. */
 const ENTRY = 60

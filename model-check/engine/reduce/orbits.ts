@@ -8,9 +8,9 @@
  *
  * @module
  */
-import type { Facts } from "./facts.ts"
-import { type Mention, Mentions } from "./mentions.ts"
-import type { Permutation } from "./symmetric-names.ts"
+import type { Permutation } from "../state/symmetric-names.ts"
+import type { Facts } from "./fact-permutation.ts"
+import { type Mention, Mentions } from "./name-occurrences.ts"
 
 const mixed = (one: number, other: number): number => {
   const product = Math.imul(one ^ (other >>> 15) ^ 0x9e3779b1, other | 1)

@@ -5,12 +5,12 @@
  */
 import { NotSymmetric } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { CompiledModel, type CompiledState } from "../explore/compiled-model.ts"
 import type { Memory } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
-import { Facts } from "./facts.ts"
+import { OrderMatters, SymmetricNames, type Trials } from "../state/symmetric-names.ts"
+import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
+import { Facts } from "./fact-permutation.ts"
 import { Orbits } from "./orbits.ts"
-import { OrderMatters, SymmetricNames, type Trials } from "./symmetric-names.ts"
 
 /** Whether an error says that names are not alike. Whatever is asked of a {@link SymmetricModel} may throw one. */
 export const isAsymmetry = (error: unknown): error is Error =>

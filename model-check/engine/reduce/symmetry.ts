@@ -7,11 +7,11 @@
  */
 import { type Asked, NotSymmetric } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { VisitedSet } from "../explore/visited-set.ts"
 import { OutsideDomain } from "../state/layout.ts"
-import type { Facts } from "./facts.ts"
+import { OrderMatters, SymmetricNames } from "../state/symmetric-names.ts"
+import type { VisitedSet } from "../state/visited-set.ts"
+import type { Facts } from "./fact-permutation.ts"
 import { Orbits } from "./orbits.ts"
-import { OrderMatters, SymmetricNames } from "./symmetric-names.ts"
 
 /** What a search does that decides whether it can look states up by their orbits. */
 export interface Lookup {

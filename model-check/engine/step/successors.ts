@@ -4,10 +4,10 @@
  * @module
  */
 import type { Questions } from "../ask/question.ts"
-import { type Frontier, HEADER } from "../explore/frontier.ts"
-import type { Batch } from "../explore/visited-set.ts"
 import type { Address, Heap } from "../heap.ts"
+import { type Frontier, HEADER } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
+import type { Batch } from "../state/visited-set.ts"
 import { BATCH, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
 import type { Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"

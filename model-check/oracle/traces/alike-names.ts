@@ -7,10 +7,10 @@
  * @module
  */
 import { NotSymmetric } from "../../../src/model/errors.ts"
-import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/explore/compiled-model.ts"
-import { A_FEW, likelySymmetry } from "../../engine/reduce/likely-symmetry.ts"
 import { isAsymmetry, SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
-import type { Trials } from "../../engine/reduce/symmetric-names.ts"
+import { A_FEW, likelySymmetry } from "../../engine/reduce/symmetry-inference.ts"
+import type { Trials } from "../../engine/state/symmetric-names.ts"
+import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 
 /** A proof that takes longer is none for who waits for a verdict. */
 const ALL = { most: 10_000, areAll: true }

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { SymmetricNames } from "../../engine/reduce/symmetric-names.ts"
+import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
 /** In place of a name in an event: any of a list, known by its first. It mentions none of them. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/explore/compiled-model.ts"
+import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Expected, Reading } from "./expected-event.ts"
 import { isAsLogged, whereRead } from "./logged-state.ts"
 

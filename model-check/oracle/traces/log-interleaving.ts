@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { CompiledModel, CompiledState } from "../../engine/explore/compiled-model.ts"
+import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Written } from "../../engine/step/outcomes.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import type { SymmetricNames } from "../../engine/reduce/symmetric-names.ts"
+import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import { ofAnybody } from "./anybody.ts"
 import { Expected } from "./expected-event.ts"
 import type { logOrder } from "./log-order.ts"

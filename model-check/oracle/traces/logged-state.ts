@@ -6,8 +6,8 @@
  *
  * @module
  */
-import type { CompiledModel, CompiledState } from "../../engine/explore/compiled-model.ts"
 import type { Layout } from "../../engine/state/layout.ts"
+import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Expected, Reading } from "./expected-event.ts"
 
 type Test = (state: CompiledState) => boolean

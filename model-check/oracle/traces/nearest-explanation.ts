@@ -5,7 +5,7 @@
  */
 import type { Action } from "../../../src/model/action.ts"
 import { isEach } from "../../../src/model/definition.ts"
-import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/explore/compiled-model.ts"
+import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import { readOf } from "../../report/reason.ts"
 import { showAction, showValue } from "../../report/value.ts"

@@ -13,7 +13,7 @@
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { show } from "../../../src/model/show.ts"
-import { CompiledModel } from "../../engine/explore/compiled-model.ts"
+import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { AlikeNames } from "./alike-names.ts"
 import { ClockReadings } from "./clock-readings.ts"
 import { atAnyTime, clockedModel, Expected } from "./expected-event.ts"

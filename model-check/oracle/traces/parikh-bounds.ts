@@ -12,8 +12,8 @@
  *
  * @module
  */
-import type { CompiledModel, CompiledState } from "../../engine/explore/compiled-model.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
+import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Written } from "../../engine/step/outcomes.ts"
 import { DISABLED, type Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"

@@ -7,8 +7,8 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import type { CompiledModel } from "../../engine/explore/compiled-model.ts"
-import type { SymmetricNames } from "../../engine/reduce/symmetric-names.ts"
+import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
+import type { CompiledModel } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import { json } from "./agreement.ts"
 import { leavesOpen } from "./anybody.ts"

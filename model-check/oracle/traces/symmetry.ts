@@ -9,9 +9,9 @@
  */
 import { encode } from "../../../src/model/encoding.ts"
 import { type Instances, knownInstances } from "../../../src/model/instance.ts"
-import type { CompiledState } from "../../engine/explore/compiled-model.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
-import type { SymmetricNames } from "../../engine/reduce/symmetric-names.ts"
+import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
+import type { CompiledState } from "../../engine/step/compiled-model.ts"
 import { Variant } from "./agreement.ts"
 import type { Expected } from "./expected-event.ts"
 import type { Done } from "./logged-events.ts"

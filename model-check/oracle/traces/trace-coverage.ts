@@ -4,7 +4,7 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import { CompiledModel, type CompiledState } from "../../engine/explore/compiled-model.ts"
+import { CompiledModel, type CompiledState } from "../../engine/step/compiled-model.ts"
 import type { ExplainedStep } from "./explanation.ts"
 import { whereRead } from "./logged-state.ts"
 

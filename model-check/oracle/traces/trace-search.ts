@@ -7,10 +7,10 @@
  *
  * @module
  */
-import type { CompiledModel, CompiledState } from "../../engine/explore/compiled-model.ts"
 import { LimitReached } from "../../engine/memory.ts"
 import { TooManyWays } from "../../engine/reduce/equivariance.ts"
 import { isAsymmetry, type SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
+import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { AlikeNames } from "./alike-names.ts"
 import type { Expected } from "./expected-event.ts"
 import { type Explanation, inModel, stepsOf, wayOf } from "./explanation.ts"

@@ -5,7 +5,7 @@
  */
 import { oneOf, withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { draw } from "../../engine/explore/draw.ts"
+import { draw } from "../../engine/walk/draw.ts"
 import { faultText, type InjectedFault } from "./fault.ts"
 import type { Server } from "./server.ts"
 

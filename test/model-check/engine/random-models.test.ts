@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { Model } from "../../../src/index.ts"
 import { agree, choices } from "../../agreement.ts"
 import { constrained } from "../../random-constraint.ts"

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { Configuration } from "../../../model-check/suite.ts"
 import { suites } from "../../../model-check/suites/index.ts"
 import type { Model } from "../../../src/index.ts"

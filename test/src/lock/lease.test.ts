@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, InvalidDefinition, unordered } from "../../../src/index.ts"
 import { LeaseTooShort, leastLease, longEnough, pessimisticLock } from "../../../src/lock/index.ts"

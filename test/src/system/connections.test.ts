@@ -1,7 +1,7 @@
 /** Connections: in order until they break, and then all that is on its way is gone. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { sequenceDiagram } from "../../../model-check/report/sequence-diagram.ts"
 import {
   connections,

@@ -1,7 +1,7 @@
 /** Failure detectors: when a timer that is named after a process fires. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { atomicCommitment } from "../../../spec/commit/atomic-commitment.ts"
 import { threePhaseCommit } from "../../../src/commit/index.ts"
 import {

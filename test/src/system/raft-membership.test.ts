@@ -11,7 +11,7 @@
  */
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { ignore, machine, named, names, system, unordered } from "../../../src/index.ts"
 
 const servers = names("s", 4)

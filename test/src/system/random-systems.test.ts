@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { TooLarge } from "../../../model-check/engine/explore/graph.ts"
-import { Search } from "../../../model-check/engine/explore/search.ts"
 import {
   isLinearizable,
   isSequentiallyConsistent,

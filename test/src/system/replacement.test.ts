@@ -1,7 +1,7 @@
 /** A process that is lost with its disk, and the new one in its place. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
 import {
   type Faults,

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import {
   type Clock,
   fault,

@@ -8,7 +8,7 @@
  */
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import {
   connections,
   ignore,

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { add, type Property, range, set, variables } from "../../../../src/index.ts"
 
 it("asks a property about an element that no function has looked for", () => {

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type Model, range, record, variables } from "../../../../src/index.ts"
 
 it("knows all initial states of the abstract model, however many make its vectors grow", () => {

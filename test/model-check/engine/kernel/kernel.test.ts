@@ -1,15 +1,15 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { afterAll, expect, it, vi } from "vitest"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { add, fault, type Model, range, record, set, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 import { models, replay } from "../../../replay.ts"
-import { everyKind, load } from "../stores/random-source.ts"
+import { everyKind, load } from "../threads/random-source.ts"
 import { withSecondRound } from "./second-round.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.

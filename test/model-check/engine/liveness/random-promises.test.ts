@@ -3,7 +3,7 @@
  */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type Action, fair, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
 import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
 import { naiveInitial } from "../../../naive-twin.ts"

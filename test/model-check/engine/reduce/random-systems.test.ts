@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
 import { isLinearizable, type Model, NotSymmetric, register, system } from "../../../../src/index.ts"
 import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../random-system.ts"
 import { models, replay } from "../../../replay.ts"

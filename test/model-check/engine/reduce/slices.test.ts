@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { names, record, symmetric, variables } from "../../../../src/index.ts"
 
 it("gets on in the shortest slices where an example is found under other names", () => {

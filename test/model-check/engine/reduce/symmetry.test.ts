@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
 import { Paxos, TwoPhase, Voting } from "../../../../spec/tla/index.ts"
 import { twoPhaseCommit } from "../../../../src/commit/index.ts"
 import {

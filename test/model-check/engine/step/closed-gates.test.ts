@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { bag, range, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { afterAll, expect, it, vi } from "vitest"
-import { HEADER, PagedFrontier } from "../../../../model-check/engine/explore/frontier.ts"
+import { HEADER, PagedFrontier } from "../../../../model-check/engine/state/frontier.ts"
 import { OWED } from "../../../../model-check/engine/step/step-kind.ts"
 import { Successors } from "../../../../model-check/engine/step/successors.ts"
 import { compile, DISABLED } from "../../../../model-check/engine/step/transitions.ts"

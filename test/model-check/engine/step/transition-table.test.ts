@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { range, record, set, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 

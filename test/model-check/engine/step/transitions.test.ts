@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/search.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { bag, type Model, range, set, variables } from "../../../../src/index.ts"
 
 const callsOf = (model: Model<any>) => {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it, vi } from "vitest"
-import { CompiledModel } from "../../../../model-check/engine/explore/compiled-model.ts"
+import { CompiledModel } from "../../../../model-check/engine/step/compiled-model.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { ParikhBounds } from "../../../../model-check/oracle/traces/parikh-bounds.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"

@@ -1,0 +1,183 @@
+/**
+ * The frontier: states found and not yet expanded. Breadth-first takes the oldest, depth-first the youngest; either takes several at
+ * once, since their successors are looked up faster together.
+ *
+ * A record is `[lo, hi, number, depth, word₀, word₁, …]`. Records lie in pages, which are recycled.
+ *
+ * @module
+ */
+import { FRONTIER_PAGE } from "../thresholds.ts"
+import type { Layout, Relocate } from "./layout.ts"
+
+/** The words of a record before the vector: the fingerprint's lanes, the state's number, its depth. */
+export const HEADER = 4
+
+/** Depth-first takes at most so many. More would be faster still, and less deep. */
+const YOUNGEST = 32
+/** Empty pages that are kept for reuse. */
+const SPARES = 4
+
+/** A page of records. */
+export interface Page {
+  words: Int32Array<ArrayBuffer>
+  count: number
+}
+
+/** A queue or a stack of states. Whoever keeps vectors here moves them when the layout does. */
+export interface Frontier {
+  /** States in it, those on the page that is being expanded not counted. */
+  readonly size: number
+  /** The page that was taken last: it is being expanded. */
+  readonly current: Page
+  /** Words per record. */
+  readonly stride: number
+  /** Makes room for one record, and returns the page that it is on; it is the last one there. */
+  push(): Page
+  /** Adds the first so many of some records. */
+  pushAll(records: Int32Array, count: number): void
+  /** Takes states to expand, onto the current page; false if there are none. */
+  take(): boolean
+}
+
+/** A frontier in memory. */
+export class PagedFrontier implements Frontier {
+  size = 0
+  readonly current: Page
+
+  readonly #layout: Layout
+  readonly #order: "bfs" | "dfs"
+  readonly #room: number
+  readonly #pages: Array<Page> = []
+  #front = 0
+  readonly #spare: Array<Page>
+
+  /**
+   * @param room - the states on a page.
+   * @param twin - a frontier with such pages that is emptied while this one is filled, and the other way round: each takes the empty pages of the other.
+   */
+  constructor(layout: Layout, order: "bfs" | "dfs", room = FRONTIER_PAGE, twin?: PagedFrontier) {
+    this.#spare = twin === undefined ? [] : twin.#spare
+    this.#layout = layout
+    this.#order = order
+    this.#room = room
+    this.current = this.#page()
+    layout.onRelocate((relocate) => {
+      for (const { words } of this.#spare.splice(0)) layout.memory.free(words)
+      this.#move(this.current, relocate)
+      for (let page = this.#front; page < this.#pages.length; page++) this.#move(this.#pages[page] as Page, relocate)
+    }, (stride) => {
+      const pages = this.#pages.length - this.#front + 1
+      return this.#room * 4 * (pages * (stride - layout.stride) + HEADER + stride)
+    })
+  }
+
+  get stride(): number {
+    return HEADER + this.#layout.stride
+  }
+
+  push(): Page {
+    let page = this.#pages.length > this.#front ? this.#pages.at(-1) as Page : undefined
+    if (page === undefined || page.count === this.#room) {
+      page = this.#spare.pop() ?? this.#page()
+      page.count = 0
+      this.#pages.push(page)
+    }
+    page.count++
+    this.size++
+    return page
+  }
+
+  pushAll(records: Int32Array, count: number): void {
+    const { stride } = this
+    for (let done = 0; done < count;) {
+      const page = this.push()
+      const first = page.count - 1
+      const taken = Math.min(count - done, this.#room - first)
+      page.words.set(records.subarray(done * stride, (done + taken) * stride), first * stride)
+      page.count = first + taken
+      this.size += taken - 1
+      done += taken
+    }
+  }
+
+  take(): boolean {
+    if (this.size === 0) return false
+    const page = (this.#order === "bfs" ? this.#pages[this.#front] : this.#pages.at(-1)) as Page
+    if (this.#order === "dfs" && page.count > YOUNGEST) {
+      page.count -= YOUNGEST
+      this.current.words.set(page.words.subarray(page.count * this.stride, (page.count + YOUNGEST) * this.stride))
+      this.current.count = YOUNGEST
+      this.size -= YOUNGEST
+      return true
+    }
+    if (this.#order === "bfs") this.#front++
+    else this.#pages.pop()
+    this.size -= page.count
+    const { words } = this.current
+    this.current.words = page.words
+    this.current.count = page.count
+    page.words = words
+    this.#recycle(page)
+    if (this.#front > 1_024 && 2 * this.#front > this.#pages.length) {
+      this.#pages.splice(0, this.#front)
+      this.#front = 0
+    }
+    return true
+  }
+
+  /** The pages that wait. They are valid until the layout settles. */
+  get waiting(): ReadonlyArray<Page> {
+    return this.#pages.slice(this.#front)
+  }
+
+  /** Of these, the half that would be expanded last. */
+  get half(): ReadonlyArray<Page> {
+    const waiting = this.#pages.length - this.#front
+    return waiting < 2 ? [] : this.#pages.slice(-(waiting >> 1))
+  }
+
+  /** Removes so many pages from the end: others expand them. */
+  remove(pages: number): void {
+    for (const page of this.#pages.splice(this.#pages.length - pages)) {
+      this.size -= page.count
+      this.#recycle(page)
+    }
+  }
+
+  /** Removes so many states from the end, and gives them on pages of their own. */
+  pop(states: number): ReadonlyArray<Page> {
+    const popped: Array<Page> = []
+    for (let left = states; left > 0;) {
+      const page = this.#pages.at(-1) as Page
+      const count = Math.min(left, page.count)
+      popped.push({ count, words: page.words.slice((page.count - count) * this.stride, page.count * this.stride) })
+      page.count -= count
+      this.size -= count
+      left -= count
+      if (page.count === 0) this.remove(1)
+    }
+    return popped
+  }
+
+  #page(): Page {
+    return { words: this.#layout.memory.words(this.#room * this.stride), count: 0 }
+  }
+
+  #recycle(page: Page): void {
+    if (this.#spare.length < SPARES) this.#spare.push(page)
+    else this.#layout.memory.free(page.words)
+  }
+
+  #move(page: Page, relocate: Relocate): void {
+    const before = page.words.length / this.#room
+    const moved = this.#layout.memory.words(this.#room * this.stride)
+    for (let record = 0; record < page.count; record++) {
+      const from = record * before
+      const to = record * this.stride
+      for (let word = 0; word < HEADER; word++) moved[to + word] = page.words[from + word] as number
+      relocate(page.words, from + HEADER, moved, to + HEADER)
+    }
+    this.#layout.memory.free(page.words)
+    page.words = moved
+  }
+}

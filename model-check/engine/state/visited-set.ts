@@ -1,0 +1,292 @@
+/**
+ * The visited set: which states have been seen.
+ *
+ * Open addressing with linear probing in typed arrays of power-of-two sizes. A state's place is given by the *top* bits
+ * of its fingerprint, so that when a table doubles, its entries move in order and the copy streams through memory.
+ * The limit here is memory latency: a batch is first touched, so that cache misses overlap, and then probed.
+ *
+ * @module
+ */
+import type { Memory } from "../memory.ts"
+import { EXACT_PAGE, VISITED_LOG2 } from "../thresholds.ts"
+import type { Layout } from "./layout.ts"
+
+/** Successors waiting to be looked up. */
+export interface Batch {
+  count: number
+  readonly lo: Int32Array
+  readonly hi: Int32Array
+  /** Out: the number of the state if it was known (and the set keeps numbers), -1 if it is new, -2 if there is no room. */
+  readonly found: Int32Array
+}
+
+/** What a set answers for a known state when it does not keep the numbers of states. */
+export const KNOWN = 0x7fff_ffff
+/** What a set answers for a new state. */
+export const FRESH = -1
+/** What a set answers when there is no room for a new state. */
+export const FULL = -2
+
+/** States that have been seen. States are numbered from 0 in the order in which they are inserted. */
+export interface VisitedSet {
+  readonly count: number
+  /**
+   * Looks up a batch, and inserts what is new.
+   *
+   * @param vector - gives the vector of a successor, for sets that store whole vectors.
+   * @throws `Paused` where others have to be asked about successors. Their answers are in the batch before the search goes on.
+   */
+  insert(batch: Batch, vector: (index: number) => Int32Array): void
+}
+
+/** Tables together have at most 2³⁰ slots: the numbers of states are integers of 32 bits. */
+const MOST_LOG2 = 30
+/** The table of an exact set doubles at this load … */
+const LOAD = 0.75
+/** … or, when memory does not suffice for that, goes on until this one. */
+const LAST_LOAD = 0.95
+
+/** A set of fingerprints is in so many segments, as a power of two. */
+const SEGMENTS_LOG2 = 6
+const SMALLEST_LOG2 = Math.max(1, VISITED_LOG2 - SEGMENTS_LOG2)
+/** Segments double at loads from this one on, each at another: so they do not all grow at the same time. */
+const LEAST_LOAD = 0.65
+const SPREAD = 0.2
+
+/** A table gets the size for all states that are expected once this part of them is there, … */
+export const BELIEVED = 1 / 64
+/** … and there is room for so many times that size. */
+export const AMPLE = 4
+
+/** The fingerprints that begin with the same bits: a table that grows by itself. */
+interface Segment {
+  table: Int32Array<ArrayBuffer>
+  numbers: Int32Array<ArrayBuffer> | undefined
+  /** The slots of the table are two to the power of this. */
+  log2: number
+  count: number
+  /** How many there may be before the table doubles. */
+  room: number
+}
+
+/**
+ * Keeps 64-bit fingerprints: 8 bytes per slot.
+ *
+ * To double one large table would take many seconds, and half as much memory again meanwhile. So the set is in segments, which double
+ * one after the other.
+ */
+export class FingerprintSet implements VisitedSet {
+  count = 0
+  readonly #segments: ReadonlyArray<Segment>
+  readonly #memory: Memory
+  readonly #expected: number
+  #isFull = false
+
+  /**
+   * @param numbered - whether to keep the numbers of states, for 4 more bytes per slot.
+   * @param expected - about how many states there will be.
+   */
+  constructor(memory: Memory, numbered: boolean, expected = 0) {
+    this.#memory = memory
+    this.#expected = expected
+    this.#segments = Array.from({ length: 2 ** SEGMENTS_LOG2 }, (_, index) => ({
+      table: memory.words(2 * 2 ** SMALLEST_LOG2),
+      numbers: numbered ? memory.words(2 ** SMALLEST_LOG2) : undefined,
+      log2: SMALLEST_LOG2,
+      count: 0,
+      room: this.#roomAt(index, SMALLEST_LOG2),
+    }))
+  }
+
+  insert(batch: Batch): void {
+    const { count, found, hi, lo } = batch
+    const segments = this.#segments
+    let touched = 0
+    for (let index = 0; index < count; index++) {
+      const high = hi[index] as number
+      const { log2, table } = segments[high >>> (32 - SEGMENTS_LOG2)] as Segment
+      touched ^= table[((high << SEGMENTS_LOG2) >>> (32 - log2)) << 1] as number
+    }
+    // Written where it does no harm, so that the loop above is not optimised away.
+    found[0] = touched
+    for (let index = 0; index < count; index++) {
+      const wantedLo = lo[index] as number
+      // The entry (0, 0) means "empty"; the one fingerprint in 2⁶⁴ that would be written so is stored as (0, 1).
+      const wantedHi = wantedLo === 0 && hi[index] === 0 ? 1 : hi[index] as number
+      const place = wantedHi >>> (32 - SEGMENTS_LOG2)
+      const segment = segments[place] as Segment
+      const { numbers, table } = segment
+      const mask = table.length - 1
+      let at = ((wantedHi << SEGMENTS_LOG2) >>> (32 - segment.log2)) << 1
+      for (;;) {
+        const foundLo = table[at] as number
+        const foundHi = table[at + 1] as number
+        if (foundLo === wantedLo && foundHi === wantedHi) {
+          found[index] = numbers === undefined ? KNOWN : numbers[at >> 1] as number
+          break
+        }
+        if (foundLo === 0 && foundHi === 0) {
+          if (segment.count >= segment.room || this.#isFull) {
+            // It is looked up again, in the larger table.
+            if (this.#grow(place)) index--
+            else found[index] = FULL
+            break
+          }
+          table[at] = wantedLo
+          table[at + 1] = wantedHi
+          if (numbers !== undefined) numbers[at >> 1] = this.count
+          this.count++
+          segment.count++
+          found[index] = FRESH
+          break
+        }
+        at = (at + 2) & mask
+      }
+    }
+  }
+
+  /** How many fingerprints a segment has room for before it doubles. */
+  #roomAt(place: number, log2: number): number {
+    return Math.floor((LEAST_LOAD + SPREAD * place / 2 ** SEGMENTS_LOG2) * 2 ** log2)
+  }
+
+  /** How many times the table of a segment doubles at once: as often as the states that are expected need it. */
+  #doublings(place: number, log2: number, bytes: number): number {
+    if (this.count < BELIEVED * this.#expected) return 1
+    let last = log2 + 1
+    while (last < MOST_LOG2 - SEGMENTS_LOG2 && this.#roomAt(place, last) * 2 ** SEGMENTS_LOG2 < this.#expected) last++
+    return this.#memory.fits(AMPLE * 2 ** SEGMENTS_LOG2 * 2 ** (last - log2) * bytes) ? last - log2 : 1
+  }
+
+  /** Enlarges the table of a segment, or where there is no memory for that, lets it fill up; false if it has. */
+  #grow(place: number): boolean {
+    const segment = this.#segments[place] as Segment
+    const { log2, numbers, table } = segment
+    if (this.#isFull) return false
+    const bytes = table.byteLength + (numbers?.byteLength ?? 0)
+    if (log2 === MOST_LOG2 - SEGMENTS_LOG2 || !this.#memory.fits(2 * bytes)) {
+      const last = Math.floor(LAST_LOAD * 2 ** log2)
+      this.#isFull = segment.room === last
+      segment.room = last
+      return !this.#isFull
+    }
+    const doublings = this.#doublings(place, log2, bytes)
+    const larger = this.#memory.words(table.length << doublings)
+    const largerNumbers = numbers === undefined ? undefined : this.#memory.words(numbers.length << doublings)
+    const shift = 32 - log2 - doublings
+    const mask = larger.length - 1
+    for (let from = 0; from < table.length; from += 2) {
+      const lo = table[from] as number
+      const hi = table[from + 1] as number
+      if (lo === 0 && hi === 0) continue
+      let at = ((hi << SEGMENTS_LOG2) >>> shift) << 1
+      while (larger[at] !== 0 || larger[at + 1] !== 0) at = (at + 2) & mask
+      larger[at] = lo
+      larger[at + 1] = hi
+      if (largerNumbers !== undefined) largerNumbers[at >> 1] = (numbers as Int32Array)[from >> 1] as number
+    }
+    segment.table = larger
+    segment.numbers = largerNumbers
+    segment.log2 += doublings
+    segment.room = this.#roomAt(place, segment.log2)
+    this.#memory.free(table)
+    if (numbers !== undefined) this.#memory.free(numbers)
+    return true
+  }
+}
+
+/** Keeps whole vectors: no two states are ever taken for one. */
+export class ExactSet implements VisitedSet {
+  count = 0
+  readonly #layout: Layout
+  readonly #memory: Memory
+  #log2 = VISITED_LOG2
+  /** Per slot: the number of the state plus 1, and a lane of its fingerprint to reject most others early. */
+  #table: Int32Array<ArrayBuffer>
+  readonly #pages: Array<Int32Array<ArrayBuffer>> = []
+
+  constructor(layout: Layout) {
+    this.#memory = layout.memory
+    this.#layout = layout
+    this.#table = this.#memory.words(2 * 2 ** VISITED_LOG2)
+    layout.onRelocate((relocate) => {
+      this.#pages.forEach((page, index) => {
+        const before = page.length / EXACT_PAGE
+        const moved = this.#memory.words(EXACT_PAGE * layout.stride)
+        for (let row = 0; row < EXACT_PAGE; row++) relocate(page, row * before, moved, row * layout.stride)
+        this.#memory.free(page)
+        this.#pages[index] = moved
+      })
+    }, (stride) => EXACT_PAGE * 4 * (this.#pages.length * (stride - layout.stride) + stride))
+  }
+
+  insert(batch: Batch, vector: (index: number) => Int32Array): void {
+    const { stride } = this.#layout
+    while (this.count + batch.count > LOAD * 2 ** this.#log2) {
+      if (this.#log2 === MOST_LOG2 || !this.#memory.fits(2 * this.#table.byteLength)) break
+      this.#grow()
+    }
+    const room = Math.floor(LAST_LOAD * 2 ** this.#log2)
+    const mask = 2 ** this.#log2 - 1
+    for (let index = 0; index < batch.count; index++) {
+      const words = vector(index)
+      const lo = batch.lo[index] as number
+      let slot = lo & mask
+      for (;;) {
+        const number = (this.#table[2 * slot] as number) - 1
+        if (number < 0) {
+          batch.found[index] = this.#append(words, room) ? FRESH : FULL
+          if (batch.found[index] === FRESH) {
+            this.#table[2 * slot] = this.count
+            this.#table[2 * slot + 1] = lo
+          }
+          break
+        }
+        if (this.#table[2 * slot + 1] === lo && this.#equals(number, words, stride)) {
+          batch.found[index] = number
+          break
+        }
+        slot = (slot + 1) & mask
+      }
+    }
+  }
+
+  #append(words: Int32Array, room: number): boolean {
+    const { stride } = this.#layout
+    if (this.count >= room) return false
+    if (this.count === this.#pages.length * EXACT_PAGE) {
+      if (!this.#memory.fits(4 * EXACT_PAGE * stride)) return false
+      this.#pages.push(this.#memory.words(EXACT_PAGE * stride))
+    }
+    const page = this.#pages[Math.floor(this.count / EXACT_PAGE)] as Int32Array
+    const base = (this.count % EXACT_PAGE) * stride
+    for (let word = 0; word < stride; word++) page[base + word] = words[word] as number
+    this.count++
+    return true
+  }
+
+  #equals(number: number, words: Int32Array, stride: number): boolean {
+    const page = this.#pages[Math.floor(number / EXACT_PAGE)] as Int32Array
+    const base = (number % EXACT_PAGE) * stride
+    for (let word = 0; word < stride; word++) {
+      if (page[base + word] !== words[word]) return false
+    }
+    return true
+  }
+
+  /** Doubles the table. */
+  #grow(): void {
+    const table = this.#table
+    this.#table = this.#memory.words(2 * table.length)
+    this.#log2++
+    const mask = 2 ** this.#log2 - 1
+    for (let from = 0; from < table.length; from += 2) {
+      if (table[from] === 0) continue
+      let slot = (table[from + 1] as number) & mask
+      while (this.#table[2 * slot] !== 0) slot = (slot + 1) & mask
+      this.#table[2 * slot] = table[from] as number
+      this.#table[2 * slot + 1] = table[from + 1] as number
+    }
+    this.#memory.free(table)
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Evaluating functions of the state where there is no search: on states that are plain data, such as those of traces.
+ *
+ * @module
+ */
+import type { AnyState } from "../../../src/model/action.ts"
+import type { Model, Refines } from "../../../src/model/model.ts"
+import type { Slot } from "../../../src/model/slot.ts"
+import type { PlainState } from "../../../src/model/trace.ts"
+import type { Recorder, Side } from "../ask/recorder.ts"
+import type { Layout } from "../state/layout.ts"
+import { compile } from "./transitions.ts"
+
+/** Calls a function with a state, as properties see it: the view shows another state later, so what is returned must not keep it. */
+export type Evaluate = <A>(state: PlainState, name: string, of: (state: AnyState) => A) => A
+
+/** What a function has read of a small variable: its value, or of a set or a bag the members that it found there, and missed. */
+export interface Read {
+  /** Whether that was in the state before the step that it was asked about. */
+  readonly isBefore: boolean
+  readonly slot: Slot
+  readonly found: ReadonlyArray<unknown>
+  readonly missed: ReadonlyArray<unknown>
+  /** Whether it has searched the set or the bag: then more is missed than what could be named. */
+  readonly isSearched: boolean
+}
+
+/** What shows states that are plain data to functions. */
+const viewer = (model: Model<any>) => {
+  const transitions = compile({ ...model, actions: {} })
+  const { questions } = transitions
+  const load = (side: Side, state: PlainState): void =>
+    questions.recorder.load(side, transitions.initial({ ...model, initial: [state] }, 0), 0)
+  return { load, questions, transitions }
+}
+
+/**
+ * Evaluates functions of the states of a model.
+ *
+ * @returns a function that throws a ModelError where the function that it calls throws, or reads what was never declared.
+ */
+export const evaluator = (model: Model<any>): Evaluate => {
+  const { load, questions } = viewer(model)
+  const { recorder } = questions
+  return (state, name, of) => {
+    load(0, state)
+    recorder.begin(false)
+    return questions.run({ kind: "expression", name, parameters: {} }, () => of(recorder.views[0]))
+  }
+}
+
+/** The last run of a recorder, by what was read. */
+const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): ReadonlyArray<Read> => {
+  const reads = new Map<string, Read & { readonly found: Array<unknown>; readonly missed: Array<unknown> }>()
+  const of = (slot: number, side: number) => {
+    const key = `${side} ${slot}`
+    const known = reads.get(key) ??
+      { isBefore: side !== last, slot: layout.slots[slot] as Slot, found: [], missed: [], isSearched: false }
+    reads.set(key, known)
+    return known
+  }
+  for (let at = 0; at < log.length; at += 2) {
+    const [read, number] = [log[at] as number, log[at + 1] as number]
+    const [what, side] = read < 0 ? [(-1 - read) >> 1, (-1 - read) & 1] : [read >> 1, read & 1]
+    if (read < 0) {
+      const { slot } = searches[what] as Recorder["searches"][number]
+      reads.set(`${side} ${slot}`, { ...of(slot, side), isSearched: true })
+      continue
+    }
+    const { found, missed, slot } = of(layout.slotOf[what] as number, side)
+    if (slot.kind === "value") found.push(layout.value(what, number))
+    else (number > 0 ? found : missed).push(layout.elementOf(what))
+  }
+  return [...reads.values()]
+}
+
+/**
+ * What a function reads of a state, or of the states before and after a step. It is pure, so that is why it answers as it does.
+ *
+ * @throws a ModelError where the function throws, or reads what was never declared.
+ */
+export const reads = (
+  model: Model<any>,
+  name: string,
+  states: readonly [PlainState] | readonly [before: PlainState, after: PlainState],
+  of: (...states: ReadonlyArray<AnyState>) => unknown,
+): ReadonlyArray<Read> => {
+  const { load, questions } = viewer(model)
+  const { layout, recorder } = questions
+  states.forEach((state, side) => load(side as Side, state))
+  recorder.begin()
+  questions.run({ kind: "property", name, parameters: {} }, () => of(...recorder.views.slice(0, states.length)))
+  return readsOf(recorder, layout, (states.length - 1) as Side)
+}
+
+/**
+ * How a more abstract model sees the states of a model.
+ *
+ * @throws a ModelError where the mapping throws, or gives what is no state of the abstract model.
+ */
+export const seenThrough = (model: Model<any>, { abstract, mapping }: Refines): (state: PlainState) => PlainState => {
+  const evaluate = evaluator(model)
+  const { questions: { layout }, transitions } = viewer(abstract)
+  return (state) =>
+    evaluate(state, "the mapping", (s) => {
+      const initial = Object.fromEntries(Object.entries(mapping).map(([variable, of]) => [variable, of(s)]))
+      return layout.plain(transitions.initial({ ...abstract, initial: [initial] }, 0), 0)
+    })
+}

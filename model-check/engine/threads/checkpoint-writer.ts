@@ -1,0 +1,140 @@
+/**
+ * The keeper of a thread, or of a runner: writes down what its search finds, so that another process can go on.
+ *
+ * @module
+ */
+import type { Slot } from "../../../src/model/slot.ts"
+import type { Found } from "../check/checks.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import { type Batch, FRESH } from "../state/visited-set.ts"
+import { CheckpointFailed, Journal, type Place, RECORD, type Standing } from "./checkpoint.ts"
+import type { FarTraces } from "./far-traces.ts"
+import type { LevelFrontier } from "./level-frontier.ts"
+import type { Counts } from "./partial-report.ts"
+import { nameOf } from "./portable-trace.ts"
+import { knownIn, NotPortable, portable } from "./portable.ts"
+import { pack, type Parcel } from "./state-transfer.ts"
+
+/** The states that are written at once, and the pages of those that wait. */
+const [MANY, PAGES] = [2 ** 14, 2 ** 7]
+
+/** Said where a class cannot be written: nothing but itself says how to make its instances. */
+const WITHOUT_SCHEMA = "cannot hold instances of classes that no Schema of the model's variables describes"
+
+/** The search that is kept. */
+export interface KeptSearch {
+  readonly exploration: Exploration
+  readonly frontier: LevelFrontier
+  readonly traces: FarTraces
+  readonly counts: () => Counts
+}
+
+/** Which checkpoint it is. */
+export type Heading = Pick<Standing, "helpers" | "number" | "session">
+
+/** Notes what is new, until that is written. */
+export class Keeper {
+  readonly #thread: number
+  readonly folder: string
+  readonly #journal: Journal
+  /** The fingerprints of the states that are not written yet: there are so many, after those that are. */
+  #lanes = new Int32Array(4 * MANY)
+  #noted = 0
+  #written = 0
+
+  constructor(place: Place, thread: number) {
+    this.#thread = thread
+    this.folder = place.folder
+    this.#journal = new Journal(place, thread)
+  }
+
+  /** Notes the new states of a batch that was looked up. */
+  note(batch: Batch): void {
+    const { count, found, hi, lo } = batch
+    if (2 * (this.#noted + count) > this.#lanes.length) {
+      const longer = new Int32Array(2 * this.#lanes.length + 2 * count)
+      longer.set(this.#lanes)
+      this.#lanes = longer
+    }
+    for (let index = 0; index < count; index++) {
+      if (found[index] !== FRESH) continue
+      this.#lanes[2 * this.#noted] = lo[index] as number
+      this.#lanes[2 * this.#noted++ + 1] = hi[index] as number
+    }
+  }
+
+  /**
+   * Called when all is entered that was noted: writes it if it is much.
+   *
+   * @throws CheckpointFailed
+   */
+  look(traces: FarTraces): void {
+    if (this.#noted >= MANY) this.add(traces)
+  }
+
+  /**
+   * Writes a checkpoint, before anything of a level is expanded.
+   *
+   * @throws CheckpointFailed
+   */
+  keep(search: KeptSearch, heading: Heading): void {
+    this.add(search.traces)
+    try {
+      this.#keep(search, heading)
+    } catch (error) {
+      throw error instanceof NotPortable ? new CheckpointFailed(this.folder, WITHOUT_SCHEMA) : error
+    }
+  }
+
+  /** Writes the states that were noted. */
+  add(traces: FarTraces): void {
+    const records = new Int32Array(RECORD * this.#noted)
+    for (let index = 0; index < this.#noted; index++) {
+      const at = RECORD * index
+      records[at] = this.#lanes[2 * index] as number
+      records[at + 1] = this.#lanes[2 * index + 1] as number
+      ;[records[at + 2], records[at + 3]] = traces.step(this.#written + index)
+    }
+    this.#journal.add(records)
+    this.#written += this.#noted
+    this.#noted = 0
+    traces.spill(this.#written, (state) => {
+      const [, , parent = -1, instance = 0] = this.#journal.record(state)
+      return [parent, instance]
+    })
+  }
+
+  #keep({ counts, exploration, frontier, traces }: KeptSearch, heading: Heading): void {
+    const { checks: { found }, names, transitions: { actions, instances, layout } } = exploration
+    const known = knownIn(layout.slots)
+    const { elementFields } = layout
+    const elements = elementFields.flatMap((fields, slot) =>
+      fields.map((field) => [slot, portable(layout.elementOf(field), layout.slots[slot] as Slot)] as const)
+    )
+    const thread = this.#thread
+    function* waiting(): Generator<Parcel> {
+      const pages = frontier.waiting
+      for (let at = 0; at < pages.length; at += PAGES) yield pack(layout, pages.slice(at, at + PAGES), thread)
+    }
+    this.#journal.keep({
+      ...heading,
+      states: this.#written,
+      counts: counts(),
+      found: new Map(
+        Array.from(found, ([property, one]) => {
+          const parameters = portable(one.parameters, known) as Found["parameters"]
+          return [property, { ...one, parameters }]
+        }),
+      ),
+      far: traces.origins,
+      elements,
+      instances: instances.map(({ action }, instance) => [nameOf(exploration, instance), actions[action] as string]),
+      areSets: names?.areSets ?? new Map(),
+    }, waiting())
+  }
+
+  /** Nothing more is written. */
+  close(): void {
+    this.#journal.close()
+  }
+}

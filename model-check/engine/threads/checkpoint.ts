@@ -1,0 +1,310 @@
+/**
+ * Checkpoints: the files from which a search goes on when its process has ended.
+ *
+ * Each process that searches has a folder of its own. There each thread keeps `N.states`, a file that only grows by
+ * the states that it finds. At the end of a level it writes all else, in turn into `N.0` and `N.1`; so whoever is killed meanwhile leaves the one before whole. What all
+ * threads have written at the end of the same level is a checkpoint.
+ *
+ * @module
+ */
+import type { Found } from "../check/checks.ts"
+import type { Counts } from "./partial-report.ts"
+import type { Parcel } from "./state-transfer.ts"
+
+/** What is written of a state: the lanes of its fingerprint, the state from which it was reached, and the instance. */
+export const RECORD = 4
+
+/** Something keeps a search from writing checkpoints, or from going on from one. */
+export class CheckpointFailed extends Error {
+  readonly _tag = "CheckpointFailed"
+  readonly folder: string
+  readonly reason: string
+
+  constructor(folder: string, reason: string) {
+    super(`the checkpoint in ${folder} ${reason}`)
+    this.name = "CheckpointFailed"
+    this.folder = folder
+    this.reason = reason
+  }
+}
+
+/** What a thread knows at the end of a level, besides its states and those that wait. */
+export interface Standing {
+  /** The number of the checkpoint. */
+  readonly number: number
+  /** The threads that have joined the first one, a bit for each; it is the first one that says so. */
+  readonly helpers: number
+  /** In a cluster: what tells the checkpoints of runners that have begun together from all others. */
+  readonly session?: string
+  /** How many states it has found. */
+  readonly states: number
+  readonly counts: Counts
+  readonly found: ReadonlyMap<string, Found>
+  /** Per state that came from another thread: that one, and the number there. */
+  readonly far: ReadonlyArray<number>
+  /** The elements of sets and bags, with their slots. */
+  readonly elements: ReadonlyArray<readonly [slot: number, element: unknown]>
+  /** The names of the instances, and those of their actions. */
+  readonly instances: ReadonlyArray<readonly [name: string, action: string]>
+  /** Where names are alike: which lists of them stand for sets. */
+  readonly areSets: ReadonlyMap<string, boolean>
+}
+
+/** Where a process writes: in a folder of its own within the one that was given. */
+export interface Place {
+  readonly folder: string
+  readonly run: string
+}
+
+/** Node's own modules, which this one does not import: it is loaded in browsers too. */
+export const node = () => {
+  const { process } = globalThis
+  return {
+    fs: process.getBuiltinModule("node:fs"),
+    join: process.getBuiltinModule("node:path").join,
+    hostname: process.getBuiltinModule("node:os").hostname,
+    reasonOf: process.getBuiltinModule("node:util").getSystemErrorMessage,
+    v8: process.getBuiltinModule("node:v8"),
+    crc32: process.getBuiltinModule("node:zlib").crc32,
+  }
+}
+
+/** Works with files. What the operating system refuses is said in its words: no space left on device. */
+export const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A => {
+  try {
+    return work()
+  } catch (error) {
+    const { code, errno, message } = error as NodeJS.ErrnoException
+    if (code === undefined || errno === undefined) throw error
+    throw new CheckpointFailed(folder, `cannot be kept: ${node().reasonOf(errno) || message}`)
+  }
+}
+
+/** Bytes that are read at once; those of a check sum, and of the length before a value. */
+const [CHUNK, SUM, LENGTH] = [2 ** 22, 4, 8]
+
+/** The sum of bytes that end with the check sum of those before it. */
+const WHOLE = 0x2144_df1c
+
+/** A file that is written from its beginning on, and the check sum of that. */
+class Written {
+  readonly #descriptor: number
+  sum = 0
+
+  constructor(path: string) {
+    this.#descriptor = node().fs.openSync(path, "w")
+  }
+
+  write(bytes: Uint8Array): void {
+    const { crc32, fs } = node()
+    for (let at = 0; at < bytes.length;) at += fs.writeSync(this.#descriptor, bytes, at)
+    this.sum = crc32(bytes, this.sum)
+  }
+
+  /** Writes a value, after its length. */
+  value(value: unknown): void {
+    const bytes = node().v8.serialize(value)
+    this.write(new Uint8Array(Float64Array.of(bytes.length).buffer))
+    this.write(bytes)
+  }
+
+  /** Waits until the disk has it. */
+  sync(): void {
+    node().fs.fsyncSync(this.#descriptor)
+  }
+
+  close(): void {
+    node().fs.closeSync(this.#descriptor)
+  }
+}
+
+/** What one thread writes. */
+export class Journal {
+  readonly #place: Place
+  readonly #thread: number
+  #states: Written | undefined
+
+  constructor(place: Place, thread: number) {
+    this.#place = place
+    this.#thread = thread
+  }
+
+  /** Adds states, each as {@link RECORD} numbers. */
+  add(states: Int32Array): void {
+    working(this.#place, () => {
+      this.#states ??= new Written(pathOf(this.#place, this.#thread, "states"))
+      this.#states.write(new Uint8Array(states.buffer, states.byteOffset, states.byteLength))
+    })
+  }
+
+  /** Reads a state that was added, also once the journal is closed. */
+  record(state: number): Int32Array {
+    return working(this.#place, () => {
+      const file = new Opened(pathOf(this.#place, this.#thread, "states"))
+      try {
+        return new Int32Array(file.at(4 * RECORD * state, 4 * RECORD).buffer)
+      } finally {
+        file.close()
+      }
+    })
+  }
+
+  /** Writes where the thread stands, and the states that wait. */
+  keep(standing: Standing, waiting: Iterable<Parcel>): void {
+    this.add(new Int32Array(0))
+    working(this.#place, () => {
+      this.#states?.sync()
+      const unfinished = pathOf(this.#place, this.#thread, "unfinished")
+      const file = new Written(unfinished)
+      try {
+        file.value(standing)
+        file.value(this.#states?.sum)
+        for (const parcel of waiting) file.value(parcel)
+        file.write(new Uint8Array(Uint32Array.of(file.sum).buffer))
+        file.sync()
+      } finally {
+        file.close()
+      }
+      node().fs.renameSync(unfinished, pathOf(this.#place, this.#thread, standing.number % 2))
+    })
+    // All threads have written the one before.
+    if (this.#thread === 0 && standing.number === 2) removeOthers(this.#place.folder, this.#place.run)
+  }
+
+  close(): void {
+    this.#states?.close()
+    this.#states = undefined
+  }
+}
+
+const pathOf = ({ folder, run }: Place, thread: number, what: number | string): string =>
+  node().join(folder, run, `${thread}.${what}`)
+
+/** A file that is read. It stays open, so that it is the same file even if another one is put in its place meanwhile. */
+class Opened {
+  readonly #descriptor: number
+  readonly size: number
+
+  constructor(path: string) {
+    const { fs } = node()
+    this.#descriptor = fs.openSync(path, "r")
+    this.size = fs.fstatSync(this.#descriptor).size
+  }
+
+  /** Some bytes; fewer where it ends. */
+  at(from: number, length: number): Uint8Array<ArrayBuffer> {
+    const bytes = new Uint8Array(length)
+    for (let at = 0; at < length;) {
+      const read = node().fs.readSync(this.#descriptor, bytes, at, length - at, from + at)
+      if (read === 0) return bytes.slice(0, at)
+      at += read
+    }
+    return bytes
+  }
+
+  /** The first bytes, some at a time. */
+  *bytes(length: number): Generator<Uint8Array<ArrayBuffer>> {
+    for (let at = 0; at < length; at += CHUNK) yield this.at(at, Math.min(CHUNK, length - at))
+  }
+
+  /** The values, one after the other. */
+  *values(): Generator<unknown> {
+    for (let at = 0; at < this.size - SUM;) {
+      const [length = 0] = new Float64Array(this.at(at, LENGTH).buffer)
+      yield node().v8.deserialize(this.at(at + LENGTH, length))
+      at += LENGTH + length
+    }
+  }
+
+  close(): void {
+    node().fs.closeSync(this.#descriptor)
+  }
+}
+
+/** What one thread has written at the end of a level. */
+export class Part {
+  readonly thread: number
+  readonly standing: Standing
+  readonly place: Place
+  readonly #rest: Opened
+  readonly #states: Opened
+
+  private constructor(place: Place, thread: number, rest: Opened) {
+    this.place = place
+    this.thread = thread
+    this.#rest = rest
+    this.#states = new Opened(pathOf(place, thread, "states"))
+    const [standing] = rest.values()
+    this.standing = standing as Standing
+  }
+
+  /** What is in a file; nothing where it is not there, or not whole. */
+  static read(place: Place, thread: number, parity: number): Part | undefined {
+    const { crc32, fs } = node()
+    const path = pathOf(place, thread, parity)
+    // Who removes a checkpoint may be killed before all of it is gone.
+    if (![path, pathOf(place, thread, "states")].every((path) => fs.existsSync(path))) return undefined
+    const file = new Opened(path)
+    let sum = 0
+    for (const bytes of file.bytes(file.size)) sum = crc32(bytes, sum)
+    if (sum === WHOLE) return new Part(place, thread, file)
+    file.close()
+    return undefined
+  }
+
+  /**
+   * The states that were found, some at a time, each as {@link RECORD} numbers.
+   *
+   * @throws CheckpointFailed in the end, unless they are as they were written.
+   */
+  *states(): Generator<Int32Array> {
+    const [, sum] = this.#rest.values()
+    let read = 0
+    for (const bytes of this.#states.bytes(4 * RECORD * this.standing.states)) {
+      read = node().crc32(bytes, read)
+      yield new Int32Array(bytes.buffer, 0, bytes.length >> 2)
+    }
+    if (read !== sum) throw new CheckpointFailed(this.place.folder, "is damaged; delete it to begin anew")
+  }
+
+  /** The states that waited. */
+  *waiting(): Generator<Parcel> {
+    const values = this.#rest.values()
+    values.next()
+    values.next()
+    yield* values as Generator<Parcel>
+  }
+
+  close(): void {
+    this.#rest.close()
+    this.#states.close()
+  }
+}
+
+/** The last checkpoint of a process that all its threads have written; nothing where there is none. */
+export const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
+  const firsts = [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
+    .toSorted((one, other) => other.standing.number - one.standing.number)
+  const whole = firsts.map((first) => {
+    const { helpers, number } = first.standing
+    const others = Array.from({ length: 32 }, (_, thread) => thread).filter((thread) => (helpers & (1 << thread)) !== 0)
+    const parts = [first, ...others.flatMap((thread) => Part.read(place, thread, number % 2) ?? [])]
+    return { parts, isWhole: parts.length > others.length && parts.every(({ standing }) => standing.number === number) }
+  })
+  const last = whole.find(({ isWhole }) => isWhole)
+  for (const one of whole) if (one !== last) { for (const part of one.parts) part.close() }
+  return last?.parts
+}
+
+const RUN = /^run-\d+$/
+
+/** The folders of processes that have searched, the last one first. */
+export const runsIn = (folder: string): ReadonlyArray<string> =>
+  node().fs.readdirSync(folder).filter((name) => RUN.test(name))
+    .toSorted((one, other) => Number(other.slice(4)) - Number(one.slice(4)))
+
+/** Removes the folders of all processes but one. */
+export const removeOthers = (folder: string, kept: string | undefined): void => {
+  const { fs, join } = node()
+  for (const run of runsIn(folder)) if (run !== kept) fs.rmSync(join(folder, run), { recursive: true, force: true })
+}

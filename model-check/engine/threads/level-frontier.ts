@@ -1,0 +1,74 @@
+/**
+ * The frontier of a search that ends a level before it begins the next one: because others search too, or because it is kept.
+ *
+ * @module
+ */
+import { type Frontier, type Page, PagedFrontier } from "../state/frontier.ts"
+import type { Layout } from "../state/layout.ts"
+import { type Numbered, type Parcel, type See, unpack } from "./state-transfer.ts"
+
+/** States of this level, and of the next one. Who takes from it knows when a level is over. */
+export abstract class LevelFrontier implements Frontier {
+  protected readonly layout: Layout
+  protected now: PagedFrontier
+  protected next: PagedFrontier
+  readonly #see: See
+
+  /** @param room - the states on a page. */
+  constructor(layout: Layout, room: number, see: See) {
+    this.layout = layout
+    this.#see = see
+    this.now = new PagedFrontier(layout, "bfs", room)
+    this.next = new PagedFrontier(layout, "bfs", room, this.now)
+  }
+
+  get size(): number {
+    return this.now.size + this.next.size
+  }
+
+  get current(): Page {
+    return this.now.current
+  }
+
+  get stride(): number {
+    return this.now.stride
+  }
+
+  push(): Page {
+    return this.next.push()
+  }
+
+  pushAll(records: Int32Array, count: number): void {
+    this.next.pushAll(records, count)
+  }
+
+  abstract take(): boolean
+
+  /** Begins the next level. */
+  turn(): void {
+    this.now.current.count = 0
+    ;[this.now, this.next] = [this.next, this.now]
+  }
+
+  /** The pages of this level that are not expanded yet, and those of the next one. They are valid until the layout settles. */
+  get waiting(): ReadonlyArray<Page> {
+    return this.now.waiting
+  }
+  get coming(): ReadonlyArray<Page> {
+    return this.next.waiting
+  }
+
+  /** Forgets the states of the next level. */
+  clear(): void {
+    this.next.remove(this.next.waiting.length)
+  }
+
+  /** Adds states to the next level, by the numbers that they have here. */
+  refill(parcel: Parcel, numbered: Numbered): void {
+    this.unpack(parcel, this.next, numbered)
+  }
+
+  protected unpack(parcel: Parcel, to: PagedFrontier, numbered: Numbered): void {
+    unpack(this.layout, parcel, to, numbered, this.#see)
+  }
+}

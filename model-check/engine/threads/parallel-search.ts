@@ -1,0 +1,298 @@
+/**
+ * A search by several threads. One begins, and where there are many states, others join it at the end of a level.
+ *
+ * Each thread keeps the states that it has found, with numbers of its own; they share the visited set alone. A level is a barrier, so counts, depths,
+ * verdicts and the lengths of traces are the same for any number of threads. Which of several shortest counterexamples they find is chance, so in the end one thread looks for it again.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import { Search } from "../explore/explicit-search.ts"
+import type { Sample } from "../explore/levels.ts"
+import type { Faults } from "../explore/minimal-faults.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import type { Progress, Report, Stopped } from "../report.ts"
+import { type Kept, release } from "./checkpoint-folder.ts"
+import { CheckpointFailed } from "./checkpoint.ts"
+import { FirstCounterexamples } from "./first-counterexamples.ts"
+import { identityOf } from "./identity.ts"
+import { enter, enterFound, interim, type Tally, withArguments } from "./partial-report.ts"
+import type { NamedWay } from "./portable-trace.ts"
+import { revived } from "./portable.ts"
+import { Member } from "./search-thread.ts"
+import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } from "./shared-memory.ts"
+import type { ModelSource, Threads } from "./threads.ts"
+
+/** What keeps a search from being done by several threads, or by one process after the other: each knows a part of the states. Nothing if it can be. */
+export const onlyAlone = (
+  model: Model<any>,
+  { exact = false, search = "bfs" }: { readonly exact?: boolean; readonly search?: string },
+): string | undefined => {
+  if (exact) return "the option exact stores whole states"
+  if (search !== "bfs") return `search is "${search}", and not "bfs"`
+  const [endless] =
+    Object.entries(model.properties).find(([, property]) =>
+      property.about === "graph" || property.about === "cycles" ||
+      (property.about === "behaviours" && property.liveness === true)
+    ) ?? []
+  return endless === undefined ? undefined : `${endless} is about the whole state graph`
+}
+
+/** Who helps a search, and where it is kept. */
+export interface Help {
+  /** None, where one thread is to search alone. */
+  readonly threads: Threads
+  readonly source: ModelSource
+  readonly sizes?: Sizes
+  readonly kept?: Kept
+}
+
+/** The table holds as many states as that of one thread. */
+const SIZES: Sizes = {
+  alone: 500_000,
+  again: 50_000_000,
+  page: 1_024,
+  gift: 16,
+  log2: 16,
+  most: 30,
+  parcel: 2 ** 26,
+  rest: 10,
+}
+
+/** One search of a model, by several threads. */
+export class ParallelSearch {
+  readonly #model: Model<any>
+  readonly #options: SearchOptions
+  readonly #help: Help
+  readonly #shared: SharedMemory
+  /** The thread that begins. */
+  readonly #member: Member
+  #isAsked = false
+  /** What the others have found out, when all is over. */
+  readonly #tallies = new Map<number, Tally | undefined>()
+  /** Does everything again where a thread comes upon an error: alone, it comes upon the same one each time. */
+  #alone: Search | undefined
+  /** The counterexamples that one thread finds, where several have found others. */
+  #first: FirstCounterexamples | undefined
+  /** Why the search can no longer be kept. What it has found is entered first. */
+  #failed: CheckpointFailed | undefined
+  /** Why nobody has helped, if that should not be. */
+  #refusal: string | undefined
+  #isOver = false
+  #seconds = 0
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, options: SearchOptions, help: Help) {
+    this.#model = model
+    this.#options = options
+    this.#help = help
+    const { maxStates, ...own } = options
+    this.#shared = share(help.threads.count + 1, help.sizes ?? SIZES, maxStates, options.memory, help.kept?.place)
+    this.#member = new Member(model, own, this.#shared, 0, help.kept?.parts)
+  }
+
+  /** As {@link Search.run}. */
+  run(milliseconds: number): boolean {
+    const began = performance.now()
+    try {
+      if (this.#first !== undefined) return this.#first.run(milliseconds)
+      this.#isOver ||= this.#alone?.run(milliseconds) ?? this.#run(milliseconds)
+      return this.#isOver && this.#first === undefined
+    } finally {
+      this.#seconds += (performance.now() - began) / 1000
+    }
+  }
+
+  #run(milliseconds: number): boolean {
+    const { barrier, search } = this.#member
+    const { threads } = this.#help
+    const { distinct, queue } = search.progress()
+    const { alone, gift, page } = this.#shared.sizes
+    // To start them takes about as long as to find the other half.
+    const isDue = alone === 0 || (distinct >= alone / 2 && queue >= gift * page)
+    if (!this.#isAsked && threads.count > 0 && isDue) this.#ask()
+    if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
+    try {
+      if (!search.run(milliseconds)) {
+        if (this.#helpers.some((thread) => threads.isLost(thread))) barrier.end("memory")
+        return false
+      }
+    } catch (error) {
+      if (error instanceof CheckpointFailed) {
+        barrier.end("disk")
+        this.#failed = error
+      } else {
+        barrier.end("error")
+        if (this.#helpers.length === 0) throw error
+      }
+    }
+    if (search.stopped !== undefined) barrier.end(search.stopped === "memory" ? "memory" : "stopped")
+    for (const thread of this.#helpers) {
+      if (this.#tallies.has(thread) || threads.isLost(thread)) continue
+      const result = threads.result(thread)
+      if (result === undefined) return this.#wait()
+      this.#tallies.set(thread, result.tally && withArguments(search.exploration, result.tally, revived))
+      if (result.reason !== undefined) {
+        this.#failed ??= new CheckpointFailed(this.#shared.place?.folder ?? "", result.reason)
+      }
+    }
+    this.#member.close()
+    this.#isOver = this.#conclude()
+    if (this.#failed !== undefined) throw this.#failed
+    return this.#isOver
+  }
+
+  /** Asks others to help. */
+  #ask(): void {
+    this.#isAsked = true
+    const { source, threads } = this.#help
+    const { maxSeconds: _, maxStates: __, onCall: ___, ...options } = this.#options
+    threads.help({ source, identity: identityOf(this.#model, options), options, shared: this.#shared })
+  }
+
+  /** The threads that have joined this one. */
+  get #helpers(): ReadonlyArray<number> {
+    return this.#help.threads.numbers.filter((thread) => this.#member.barrier.hasHelped(thread))
+  }
+
+  #wait(): false {
+    this.#member.barrier.pause()
+    return false
+  }
+
+  /** All threads have ended: what the others have found out is entered as if this one had. */
+  #conclude(): boolean {
+    const { barrier, search } = this.#member
+    const { stopped } = this
+    const isWhole = stopped === undefined || stopped === "violation" || stopped === "max-depth"
+    // Without what one of them has found, the others would say that all is well.
+    const isLacking = barrier.ending === "error" || (isWhole && this.#others.length < this.#helpers.length)
+    const found = isLacking ? undefined : this.#found()
+    if (found === undefined) {
+      this.#alone = new Search(this.#model, this.#left)
+      return false
+    }
+    if (this.#isAsked && this.#helpers.length === 0) this.#refusal = this.#help.threads.result(1)?.reason
+    if (stopped !== undefined) search.stop(stopped)
+    const { exploration } = search
+    const decidedAlone = new Set(search.found.keys().take(this.#member.decidedAlone))
+    enterFound(exploration, this.#member.traces, found)
+    for (const tally of this.#others) enter(exploration, tally)
+    const byChance = [...search.found.keys()].filter((name) =>
+      this.#helpers.length > 0 && this.#model.properties[name]?.sought === "counterexample" &&
+      !decidedAlone.has(name)
+    )
+    if (byChance.length > 0) {
+      const isWorthIt = isWhole && exploration.distinct <= this.#shared.sizes.again
+      this.#first = new FirstCounterexamples(byChance, isWorthIt ? new Search(this.#model, this.#left) : undefined)
+    }
+    return true
+  }
+
+  /** The options of a search that begins now, with the time and the memory that are left. */
+  get #left(): SearchOptions {
+    const { maxSeconds = Infinity, memory = Infinity } = this.#options
+    return {
+      ...this.#options,
+      maxSeconds: Math.max(0, maxSeconds - this.#seconds),
+      memory: Math.max(1, memory - told(this.#shared, "memoryBytes")),
+    }
+  }
+
+  get #others(): ReadonlyArray<Tally> {
+    return [...this.#tallies.values()].filter((tally) => tally !== undefined)
+  }
+
+  /** What all threads have found, with the whole ways there; nothing if one of them is lost. */
+  #found(): Tally["found"] | undefined {
+    this.#member.search.exploration.memory.lift()
+    const all = []
+    for (const far of [this.#member.tally(), ...this.#others].flatMap(({ found }) => found)) {
+      const way = this.#whole(far.way)
+      if (way === undefined) return undefined
+      all.push({ ...far, way })
+    }
+    return all
+  }
+
+  /** A way from an initial state on: each thread is asked for the part that it knows. */
+  #whole({ start, steps }: NamedWay): NamedWay | undefined {
+    if ("initial" in start) return { start, steps }
+    const { state, thread } = start
+    const before = thread === 0 ? this.#member.way(state) : this.#help.threads.way(thread, state)
+    return before && this.#whole({ start: before.start, steps: [...before.steps, ...steps] })
+  }
+
+  /** As {@link Search.stop}. */
+  stop(why: Stopped): void {
+    ;(this.#first ?? this.#alone ?? this.#member.search).stop(why)
+  }
+
+  /** Ends all other threads. */
+  end(): void {
+    this.#member.barrier.end("stopped")
+    this.#member.close()
+    if (this.#help.kept !== undefined) release(this.#help.kept.place.folder)
+    void this.#help.threads.end()
+  }
+
+  /** As {@link Search.stopped}. */
+  get stopped(): Stopped | undefined {
+    if (this.#alone !== undefined) return this.#alone.stopped
+    const { barrier: { ending }, search: { stopped } } = this.#member
+    if (ending === "violation" || ending === "max-states" || ending === "memory") return ending
+    if (ending === "disk") return "error"
+    return stopped ?? this.#others.find((tally) => tally.stopped !== undefined)?.stopped
+  }
+
+  /** How many threads have searched: one, where that had to do everything again. */
+  get threads(): number {
+    return this.#alone === undefined ? 1 + this.#helpers.length : 1
+  }
+
+  /** As {@link Search.progress}. */
+  progress(): Progress {
+    if (this.#alone !== undefined) return { ...this.#alone.progress(), seconds: this.#seconds }
+    const own = this.#member.progress()
+    const of = (figure: keyof typeof Figure) => own[figure] + told(this.#shared, figure, 0)
+    return {
+      distinct: this.#isOver ? own.distinct : of("distinct"),
+      generated: this.#isOver ? own.generated : of("generated"),
+      depth: own.depth,
+      queue: of("queue"),
+      userCalls: of("userCalls"),
+      memoryBytes: of("memoryBytes"),
+      seconds: this.#seconds + this.#member.before,
+    }
+  }
+
+  /** As {@link Search.report}. While others search too, it says nothing of what is decided by a way that they know. */
+  report(): Report {
+    if (this.#alone !== undefined) return { ...this.#alone.report(), seconds: this.#seconds }
+    const { search, traces } = this.#member
+    if (!this.#isOver) return { ...interim(search, traces), ...this.progress() }
+    const report = this.#first?.enteredIn(search.report()) ?? search.report()
+    const { stopped } = this
+    const remarks = this.#refusal === undefined ? [] : [`one thread has searched alone: ${this.#refusal}`]
+    return {
+      ...report,
+      ...this.progress(),
+      ...(remarks.length > 0 && { remarks: [...report.remarks ?? [], ...remarks] }),
+      ...(stopped !== undefined && { stopped }),
+      peakMemoryBytes: this.#others.reduce(
+        (sum, tally) => sum + tally.peakMemoryBytes,
+        report.peakMemoryBytes + tableBytes(this.#shared),
+      ),
+    }
+  }
+
+  /** States of some levels. */
+  samples(): ReadonlyArray<Sample> {
+    return (this.#alone ?? this.#member.search).samples()
+  }
+
+  /** What goes wrong on the way to what has decided a property. */
+  faults(property: string): Faults {
+    return this.#first?.faults(property) ?? (this.#alone ?? this.#member.search).faults(property)
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Tallies: what several searches of one model have counted and found out, each for itself. They are added up.
+ *
+ * @module
+ */
+import type { Found } from "../check/checks.ts"
+import type { Search } from "../explore/explicit-search.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import type { FarTraces } from "./far-traces.ts"
+import { type NamedWay, nameOf, retrace, wayTo } from "./portable-trace.ts"
+import { knownIn, type portable } from "./portable.ts"
+
+/** What a search has counted, and what it has put to the test. */
+export interface Counts
+  extends
+    Pick<Progress, "distinct" | "generated" | "depth" | "userCalls" | "seconds">,
+    Pick<Exploration, "outside" | "stuttering">
+{
+  readonly coverage: ReadonlyArray<ActionCoverage>
+  readonly milestones: ReadonlySet<string>
+  readonly tested: ReadonlySet<string>
+  readonly premises: ReadonlyMap<string, boolean>
+}
+
+/** What decides a property, as every thread understands it. */
+export interface FarFound extends Pick<Found, "parameters" | "renaming"> {
+  readonly property: string
+  readonly way: NamedWay
+  /** The step out of the last state, where that decides it. */
+  readonly step?: string
+}
+
+/** What one thread has found out. */
+export interface Tally extends Counts {
+  readonly peakMemoryBytes: number
+  readonly stopped: Stopped | undefined
+  readonly found: ReadonlyArray<FarFound>
+}
+
+/** What a search has counted. */
+export const countsOf = (exploration: Exploration, progress: Progress): Counts => {
+  const { checks: { predicates: { premises, tested } }, outside, stuttering, transitions: { milestones } } = exploration
+  return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises }
+}
+
+/** What it has found out. */
+export const tallyOf = (exploration: Exploration, traces: FarTraces, progress: Progress): Tally => ({
+  ...countsOf(exploration, progress),
+  peakMemoryBytes: exploration.memory.peak,
+  stopped: exploration.stopped,
+  found: Array.from(exploration.checks.found, ([property, { instance, state, ...deciding }]) => ({
+    ...deciding,
+    property,
+    way: wayTo(exploration, traces, state),
+    ...(instance >= 0 && { step: nameOf(exploration, instance) }),
+  })),
+})
+
+/**
+ * A tally with other arguments of properties: `portable` ones before it is sent, and `revived` ones where it arrives.
+ *
+ * @throws NotPortable
+ */
+export const withArguments = ({ transitions }: Exploration, tally: Tally, convert: typeof portable): Tally => {
+  const known = knownIn(transitions.layout.slots)
+  const converted = (one: FarFound) => ({ ...one, parameters: convert(one.parameters, known) as Found["parameters"] })
+  return { ...tally, found: tally.found.map(converted) }
+}
+
+/** Enters what decides each property, by a shortest way. All ways begin at an initial state. */
+export const enterFound = (exploration: Exploration, traces: FarTraces, found: ReadonlyArray<FarFound>): void => {
+  const shortest = new Map<string, FarFound>()
+  const lengthOf = ({ step, way }: FarFound): number => way.steps.length + (step === undefined ? 0 : 1)
+  for (const one of found) {
+    const known = shortest.get(one.property)
+    if (known === undefined || lengthOf(one) < lengthOf(known)) shortest.set(one.property, one)
+  }
+  for (const { property, step, way: { start, steps }, ...deciding } of shortest.values()) {
+    const initial = "initial" in start ? start.initial : 0
+    const instances = retrace(exploration, initial, step === undefined ? steps : [...steps, step])
+    const state = traces.enter(initial, instances.slice(0, steps.length))
+    exploration.checks.found.set(property, { ...deciding, state, instance: instances[steps.length] ?? -1 })
+  }
+}
+
+/** What one search can say while others go on: what it has decided by a way that it knows whole. */
+export const interim = (search: Search, traces: FarTraces): Report => {
+  const { reached: _, vacuous: __, ...report } = search.report()
+  const isKnown = (name: string): boolean => {
+    const found = search.found.get(name)
+    return found !== undefined && "initial" in traces.way(found.state).start
+  }
+  const properties = report.properties.map(({ kind, name, ...found }): PropertyResult =>
+    isKnown(name) ? { kind, name, ...found } : { kind, name, verdict: "incomplete" }
+  )
+  const isViolated = properties.some(({ verdict }) => verdict === "violated")
+  return { ...report, properties, verdict: isViolated ? "violated" : "incomplete" }
+}
+
+/** Enters what another search has counted, as if this one had. */
+export const enter = (
+  exploration: Exploration,
+  { coverage, depth, milestones, premises, tested, ...counts }: Counts,
+): void => {
+  for (const count of ["distinct", "generated", "outside", "stuttering"] as const) exploration[count] += counts[count]
+  exploration.depth = Math.max(exploration.depth, depth)
+  exploration.covered.enter(coverage)
+  const { checks: { predicates }, transitions } = exploration
+  for (const milestone of milestones) transitions.milestones.add(milestone)
+  for (const property of tested) predicates.tested.add(property)
+  for (const [property, isTrue] of premises) if (isTrue) predicates.premises.set(property, true)
+}

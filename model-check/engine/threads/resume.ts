@@ -1,0 +1,207 @@
+/**
+ * Going on from a checkpoint.
+ *
+ * A search begins as ever, with the initial states. When it comes to expand them, it is given all that another process has written instead, as if one thread had found
+ * that; others join it then, or do not. So it does not matter how many there were.
+ *
+ * @module
+ */
+import type { Slot } from "../../../src/model/slot.ts"
+import type { Found } from "../check/checks.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import { LimitReached } from "../memory.ts"
+import { OutsideDomain } from "../state/layout.ts"
+import { type Batch, FRESH, FULL } from "../state/visited-set.ts"
+import type { Keeper, KeptSearch } from "./checkpoint-writer.ts"
+import { CheckpointFailed, type Part, RECORD } from "./checkpoint.ts"
+import { FAR } from "./far-traces.ts"
+import type { LevelFrontier } from "./level-frontier.ts"
+import { enter } from "./partial-report.ts"
+import { leadsTo, nameOf } from "./portable-trace.ts"
+import { knownIn, revived } from "./portable.ts"
+import type { Numbered } from "./state-transfer.ts"
+
+/** The states that are looked up at once. */
+const BATCH = 2 ** 16
+
+/** Of so many pages that wait, some states are reached once more by their ways, to see whether these lead there still. */
+const TRIED = 32
+
+/** States have the numbers of the first thread, then those of the second … */
+const numbering = (parts: ReadonlyArray<Part>): Numbered => {
+  const first = new Map<number, number>()
+  let count = 0
+  for (const { standing, thread } of parts) {
+    first.set(thread, count)
+    count += standing.states
+  }
+  const far = new Map(parts.map(({ standing, thread }) => [thread, standing.far]))
+  return (thread, state) => {
+    while (state >= FAR) {
+      const origins = far.get(thread) as ReadonlyArray<number>
+      const at = 2 * (state - FAR)
+      ;[thread, state] = [origins[at] as number, origins[at + 1] as number]
+    }
+    return (first.get(thread) as number) + state
+  }
+}
+
+const ofAnother = ({ folder }: Keeper, reason: string): CheckpointFailed =>
+  new CheckpointFailed(folder, `is of another search: ${reason}; delete it to begin anew`)
+
+/** The search that goes on: what has been written is entered there. */
+class Resumption {
+  readonly #search: KeptSearch
+  readonly #keeper: Keeper
+  readonly #parts: ReadonlyArray<Part>
+  readonly #numbered: Numbered
+
+  constructor(parts: ReadonlyArray<Part>, search: KeptSearch, keeper: Keeper, numbered: Numbered) {
+    this.#parts = parts
+    this.#search = search
+    this.#keeper = keeper
+    this.#numbered = numbered
+  }
+
+  *all(): Generator<Batch> {
+    const { exploration, frontier } = this.#search
+    const { checks: { found }, questions, transitions: { layout } } = exploration
+    // Elements bring instances.
+    for (const { standing } of this.#parts) {
+      for (const [slot, element] of standing.elements) {
+        layout.element(slot, revived(element, layout.slots[slot] as Slot))
+      }
+    }
+    layout.settle()
+    const known = knownIn(layout.slots)
+    const instances = this.#parts.map((part) => this.#instancesOf(part))
+    for (const [at, part] of this.#parts.entries()) yield* this.#enterStates(part, instances[at] as Int32Array)
+    frontier.clear()
+    for (const part of this.#parts) for (const parcel of part.waiting()) frontier.refill(parcel, this.#numbered)
+    exploration.distinct = exploration.generated = 0
+    found.clear()
+    this.#parts.forEach(({ standing, thread }, at) => {
+      enter(exploration, standing.counts)
+      questions.userCalls += standing.counts.userCalls
+      for (const [property, { instance, parameters, state, ...same }] of standing.found) {
+        this.#enterFound(property, {
+          ...same,
+          parameters: revived(parameters, known) as Found["parameters"],
+          state: this.#numbered(thread, state),
+          instance: instance < 0 ? instance : instances[at]?.[instance] as number,
+        })
+      }
+    })
+  }
+
+  /** The numbers that the instances of a part have here. */
+  #instancesOf({ standing }: Part): Int32Array {
+    const { exploration } = this.#search
+    const numbers = new Map(exploration.transitions.instances.map((_, number) => [nameOf(exploration, number), number]))
+    return Int32Array.from(
+      standing.instances,
+      ([name, action]) => numbers.get(name) ?? this.#refuse(`the action ${action} has other arguments than it had`),
+    )
+  }
+
+  /** Enters the states of a part. Those that are known already are the initial ones. */
+  *#enterStates(part: Part, instances: Int32Array): Generator<Batch> {
+    const { traces } = this.#search
+    const initial = part.thread === 0 ? traces.count : 0
+    const batch = { count: 0, lo: new Int32Array(BATCH), hi: new Int32Array(BATCH), found: new Int32Array(BATCH) }
+    let state = 0
+    for (const records of part.states()) {
+      for (let from = 0; from < records.length; from += RECORD * BATCH) {
+        batch.count = Math.min(BATCH, (records.length - from) / RECORD)
+        for (let index = 0; index < batch.count; index++) {
+          batch.lo[index] = records[from + RECORD * index] as number
+          batch.hi[index] = records[from + RECORD * index + 1] as number
+        }
+        yield batch
+        this.#keeper.note(batch)
+        for (let index = 0; index < batch.count; index++, state++) {
+          if (batch.found[index] === FULL) throw new LimitReached()
+          const parent = records[from + RECORD * index + 2] as number
+          const isInitial = state < initial
+          if ((batch.found[index] === FRESH) === isInitial || parent < 0 !== isInitial) {
+            this.#refuse("the initial states are not what they were")
+          }
+          if (isInitial) continue
+          traces.push(
+            this.#numbered(part.thread, parent),
+            instances[records[from + RECORD * index + 3] as number] as number,
+          )
+        }
+        this.#keeper.add(traces)
+      }
+    }
+  }
+
+  /** Of several ways to decide a property, a shortest one counts. */
+  #enterFound(property: string, one: Found): void {
+    const { exploration: { checks: { found } }, traces } = this.#search
+    const lengthOf = ({ instance, state }: Found) => traces.path(state).instances.length + (instance < 0 ? 0 : 1)
+    const known = found.get(property)
+    if (known === undefined || lengthOf(one) < lengthOf(known)) found.set(property, one)
+  }
+
+  #refuse(reason: string): never {
+    throw ofAnother(this.#keeper, reason)
+  }
+}
+
+/**
+ * Gives a search that has looked at its initial states all that is in a checkpoint.
+ *
+ * @returns the states, in batches: each is to be looked up in the visited set before the next one is asked for.
+ * @throws CheckpointFailed where it turns out that this is of another model, or damaged; a ModelError; LimitReached.
+ */
+export function* goOn(
+  parts: ReadonlyArray<Part>,
+  search: KeptSearch,
+  keeper: Keeper,
+  numbered = numbering(parts),
+): Generator<Batch> {
+  try {
+    yield* new Resumption(parts, search, keeper, numbered).all()
+  } catch (error) {
+    throw error instanceof OutsideDomain ? ofAnother(keeper, `${error.slot.name}: ${error.message}`) : error
+  }
+}
+
+/** A state that waits, and the lanes of its fingerprint. */
+export interface Waiting {
+  readonly state: number
+  readonly lo: number
+  readonly hi: number
+}
+
+/** Some of the states with which a search goes on. */
+export const samplesOf = ({ coming, stride }: LevelFrontier): ReadonlyArray<Waiting> =>
+  coming.filter((_, page) => page % Math.ceil(coming.length / TRIED) === 0).flatMap(({ count, words }) =>
+    [0, count >> 1, count - 1].map((record) => {
+      const [lo = 0, hi = 0, state = 0] = words.subarray(record * stride)
+      return { state, lo, hi }
+    })
+  )
+
+/**
+ * Functions may do something else than they did though they look the same: they may call others, or depend on constants.
+ *
+ * @param way - the way to a state; nothing where it has a step that there is not.
+ * @throws CheckpointFailed unless it still leads there.
+ */
+export const refuseOther = (
+  exploration: Exploration,
+  keeper: Keeper,
+  { hi, lo }: Waiting,
+  way: { readonly initial: number; readonly instances: ReadonlyArray<number> } | undefined,
+): void => {
+  const fingerprint = new Int32Array(2)
+  if (way !== undefined) {
+    exploration.transitions.layout.fingerprint(leadsTo(exploration, way.initial, way.instances), 0, fingerprint)
+  }
+  if (way === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
+    throw ofAnother(keeper, "the functions of the model do something else")
+  }
+}

@@ -1,0 +1,211 @@
+/**
+ * A member: one of the threads that search a model together, with its own search.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import { Search } from "../explore/explicit-search.ts"
+import { inMemory } from "../explore/parts.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import { Memory } from "../memory.ts"
+import type { Progress } from "../report.ts"
+import { Keeper, type KeptSearch } from "./checkpoint-writer.ts"
+import type { Part } from "./checkpoint.ts"
+import { FarTraces } from "./far-traces.ts"
+import { LevelBarrier } from "./level-barrier.ts"
+import { countsOf, type Tally, tallyOf } from "./partial-report.ts"
+import { type NamedWay, wayTo } from "./portable-trace.ts"
+import { goOn, refuseOther, samplesOf } from "./resume.ts"
+import { SharedDecisions } from "./shared-decisions.ts"
+import { SharedFrontier } from "./shared-frontier.ts"
+import { clock, type SharedMemory, tableBytes, tell, told, Word } from "./shared-memory.ts"
+import { SharedSet } from "./shared-set.ts"
+import type { Parcel } from "./state-transfer.ts"
+
+/** Of another model, a thread would find other states. */
+class AnotherModel extends Error {}
+
+/** One of the threads that search a model together. */
+export class Member {
+  readonly search: Search
+  readonly barrier: LevelBarrier
+  readonly traces: FarTraces
+  readonly #shared: SharedMemory
+  readonly #thread: number
+  readonly #initial: number
+  readonly #set: SharedSet
+  #hasBegun = false
+  /** The bytes that it has last told the others of. */
+  #held = -1
+  /** The checkpoint that was written last. */
+  #checkpoint = 0
+  /** Writes down what the search finds, if it is kept. */
+  readonly #keeper: Keeper | undefined
+  /** From what it goes on, until it has. */
+  #parts: ReadonlyArray<Part> | undefined
+  #frontier: SharedFrontier | undefined
+  /** The seconds that it took until the checkpoint from which it goes on. */
+  before = 0
+  /** How many properties were decided before anybody came to help. */
+  decidedAlone = 0
+
+  /**
+   * @param thread - its number: that of the one which begins is 0.
+   * @param options - those that several threads can heed; what is for all together is in the shared memory.
+   * @param parts - the checkpoint from which the search goes on, if there is one.
+   * @throws a ModelError.
+   */
+  constructor(
+    model: Model<any>,
+    options: SearchOptions,
+    shared: SharedMemory,
+    thread: number,
+    parts?: ReadonlyArray<Part>,
+  ) {
+    this.#shared = shared
+    this.#thread = thread
+    this.#initial = model.initial.length
+    const barrier = this.barrier = new LevelBarrier(shared, thread)
+    const memory = new Memory()
+    const traces = this.traces = new FarTraces(memory)
+    const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
+    const keeper = this.#keeper = shared.place && new Keeper(shared.place, thread)
+    this.#parts = parts
+    this.search = new Search(model, options, {
+      memory,
+      kernel: shared.sizes.kernel,
+      stores: {
+        ...inMemory,
+        traces: () => traces,
+        visited: () =>
+          keeper === undefined ? set : {
+            get count() {
+              return set.count
+            },
+            insert: (batch) => {
+              set.insert(batch)
+              keeper.note(batch)
+            },
+          },
+        frontier: (layout) =>
+          this.#frontier ??= new SharedFrontier(layout, {
+            thread,
+            barrier,
+            traces,
+            look: () => this.#look(),
+            isViolated: () => this.search.exploration.checks.stopDepth < Infinity,
+            leave: (other, parcel) => leave(shared, other, parcel),
+            receive: () => receive(shared, thread),
+            see: (words, base, state) => {
+              const { checks, questions } = this.search.exploration
+              questions.slice.whole(() => checks.see(words, base, state))
+            },
+          }, shared.sizes),
+      },
+    })
+    // By these, fingerprints are what they were.
+    const { names } = this.search.exploration
+    if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
+    for (const [key, areSets] of parts?.flatMap(({ standing }) => [...standing.areSets]) ?? []) {
+      names?.areSets.set(key, areSets)
+    }
+  }
+
+  /** Where this thread stands. The one that begins has the table; who comes late has looked at the initial states for the second time. */
+  progress(): Progress {
+    const own = this.search.progress()
+    const progress = { ...own, seconds: own.seconds + this.before }
+    return this.#thread === 0
+      ? { ...progress, memoryBytes: progress.memoryBytes + tableBytes(this.#shared) }
+      : { ...progress, generated: progress.generated - this.#initial }
+  }
+
+  /** Tells the others where it stands, and sees how much memory they have left. */
+  #look(): void {
+    const { distinct, memory } = this.search.exploration
+    if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
+    this.#hasBegun = true
+    if (this.#keeper !== undefined) this.#keep(this.#keeper)
+    const isAlone = this.#shared.words[Word.helpers] === 0
+    if (isAlone) this.decidedAlone = this.search.found.size
+    // Where levels are narrow, to tell takes longer than to search. Until somebody helps, only the memory matters.
+    if (isAlone && memory.held === this.#held) return
+    this.#held = memory.held
+    tell(this.#shared, this.#thread, this.progress())
+    memory.limit = this.#shared.memory - told(this.#shared, "memoryBytes") + memory.held
+  }
+
+  /** Goes on from a checkpoint, if it has not yet, and writes what there is to write. */
+  #keep(keeper: Keeper): void {
+    const { exploration } = this.search
+    const kept: KeptSearch = {
+      exploration,
+      frontier: this.#frontier as SharedFrontier,
+      traces: this.traces,
+      counts: () => countsOf(exploration, this.progress()),
+    }
+    const parts = this.#parts
+    this.#parts = undefined
+    if (parts !== undefined) {
+      try {
+        exploration.questions.slice.whole(() => {
+          for (const batch of goOn(parts, kept, keeper)) this.#set.insert(batch)
+          for (const one of samplesOf(kept.frontier)) refuseOther(exploration, keeper, one, this.traces.path(one.state))
+        })
+      } finally {
+        for (const part of parts) part.close()
+      }
+      this.before = parts[0]?.standing.counts.seconds ?? 0
+    }
+    keeper.look(this.traces)
+    // All threads are told the same at the end of a level, and before they expand anything of the next one.
+    const { sizes: { rest }, words } = this.#shared
+    const number = Atomics.load(words, Word.checkpoint)
+    // One that still rests has not begun that level: its part would have none of the states that wait.
+    if (number === this.#checkpoint || this.barrier.isResting) return
+    this.#checkpoint = number
+    const began = clock()
+    keeper.keep(kept, { number, helpers: Atomics.load(words, Word.helpers) })
+    Atomics.store(words, Word.due, clock() + rest * (1 + clock() - began))
+  }
+
+  /** Nothing more is written. */
+  close(): void {
+    this.#keeper?.close()
+  }
+
+  /** A way as other threads understand it. */
+  way(state: number): NamedWay {
+    return wayTo(this.search.exploration, this.traces, state)
+  }
+
+  /** What it has found out. */
+  tally(): Tally {
+    return tallyOf(this.search.exploration, this.traces, this.progress())
+  }
+}
+
+/** Node's own way to write values that are sent to other threads. There is none where there are no threads. */
+const v8 = () => globalThis.process.getBuiltinModule("node:v8")
+
+/** The bytes before a parcel: its length. */
+const LENGTH = 8
+
+/** Leaves a parcel for a thread; nothing, and false, where there is none or it is too large. */
+const leave = ({ parcels }: SharedMemory, thread: number, parcel: Parcel | undefined): boolean => {
+  const place = parcels[thread] as Uint8Array<SharedArrayBuffer>
+  const length = new Float64Array(place.buffer, 0, 1)
+  length[0] = 0
+  if (parcel === undefined) return false
+  const written = v8().serialize(parcel)
+  if (written.length > place.length - LENGTH) return false
+  place.set(written, LENGTH)
+  length[0] = written.length
+  return true
+}
+
+const receive = ({ parcels }: SharedMemory, thread: number): Parcel | undefined => {
+  const place = parcels[thread] as Uint8Array<SharedArrayBuffer>
+  const [length = 0] = new Float64Array(place.buffer, 0, 1)
+  return length === 0 ? undefined : v8().deserialize(place.slice(LENGTH, LENGTH + length)) as Parcel
+}

@@ -1,0 +1,100 @@
+/**
+ * The frontier of one of several threads that search together: it keeps the states that it has found, gives some to those who have none, and ends
+ * a level when all do.
+ *
+ * @module
+ */
+import type { Page } from "../state/frontier.ts"
+import type { Layout } from "../state/layout.ts"
+import type { FarTraces } from "./far-traces.ts"
+import type { LevelBarrier } from "./level-barrier.ts"
+import { LevelFrontier } from "./level-frontier.ts"
+import { NotPortable } from "./portable.ts"
+import type { Sizes } from "./shared-memory.ts"
+import { pack, type Parcel, type See } from "./state-transfer.ts"
+
+/** What a frontier asks of the thread that it belongs to. */
+export interface Host {
+  readonly thread: number
+  readonly barrier: LevelBarrier
+  readonly traces: FarTraces
+  /** Called before each page. */
+  readonly look: () => void
+  /** Whether this thread has found a counterexample that ends the search. */
+  readonly isViolated: () => boolean
+  /** Leaves a parcel for another thread; false if there is none, or it is too large. */
+  readonly leave: (thread: number, parcel: Parcel | undefined) => boolean
+  /** Takes the parcel that was left here, if there is one. */
+  readonly receive: () => Parcel | undefined
+  readonly see: See
+}
+
+/** The states of one thread. */
+export class SharedFrontier extends LevelFrontier {
+  readonly #host: Host
+  readonly #gift: number
+  readonly #parcel: number
+  #canSend = true
+
+  constructor(layout: Layout, host: Host, { gift, page, parcel }: Sizes) {
+    super(layout, page, host.see)
+    this.#gift = gift
+    this.#parcel = parcel
+    this.#host = host
+  }
+
+  /** @throws Paused while it waits for others. */
+  take(): boolean {
+    const { barrier, isViolated, look } = this.#host
+    for (;;) {
+      look()
+      if (barrier.ending !== "") return false
+      if (this.now.take()) {
+        this.#share()
+        return true
+      }
+      switch (barrier.rest(isViolated())) {
+        case "over":
+          return false
+        case "fed":
+          this.#receive()
+          break
+        case "next":
+          this.turn()
+      }
+    }
+  }
+
+  /** Gives half of the pages that wait to each thread that has none. */
+  #share(): void {
+    const { barrier, leave } = this.#host
+    while (this.#canSend) {
+      const { half } = this.now
+      if (half.length < this.#gift) return
+      const other = barrier.claim()
+      if (other < 0) return
+      // The other half of a parcel is for the values.
+      const fitting = half.slice(-Math.ceil(this.#parcel / 2 / this.current.words.byteLength))
+      const sent = [fitting, half.slice(-1)].find((pages) => leave(other, this.#packed(pages))) ?? []
+      this.now.remove(sent.length)
+      barrier.feed(other)
+    }
+  }
+
+  /** Nothing where states hold instances of classes that no Schema describes. */
+  #packed(pages: ReadonlyArray<Page>): Parcel | undefined {
+    try {
+      return pack(this.layout, pages, this.#host.thread)
+    } catch (error) {
+      if (!(error instanceof NotPortable)) throw error
+      this.#canSend = false
+      return undefined
+    }
+  }
+
+  #receive(): void {
+    const { receive, traces } = this.#host
+    const parcel = receive()
+    if (parcel !== undefined) this.unpack(parcel, this.now, (thread, state) => traces.far(thread, state))
+  }
+}

@@ -1,0 +1,186 @@
+/**
+ * The visited set of threads that search together: one table of 64-bit fingerprints in shared memory.
+ *
+ * A place is taken by the first lane of a fingerprint, with compare-and-swap; the second lane follows. Who finds the first one waits for the second. So two threads
+ * that come with the same fingerprint at the same time agree on who was first. While the table grows, nobody is in it.
+ *
+ * @module
+ */
+import { AMPLE, type Batch, BELIEVED, FRESH, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import type { LevelBarrier } from "./level-barrier.ts"
+import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
+
+/** The table grows at this load … */
+const LOAD = 0.75
+/** … or, when it cannot, goes on until this one. */
+const LAST_LOAD = 0.95
+
+/** All stand still while it grows, so it does that seldom: up to so many places, as a power of two, it gets four times as large; beyond them twice. */
+const FOURFOLD = 24
+
+/** Milliseconds after which one that waits looks again. */
+const LOOK_EVERY = 10
+
+/** The set, as one of the threads has it. */
+export class SharedSet implements VisitedSet {
+  /** How many this thread has found. */
+  count = 0
+  readonly #shared: SharedMemory
+  readonly #barrier: LevelBarrier
+  /** Per place: the two lanes of a fingerprint; 0 where there is none. */
+  readonly #table: Int32Array<SharedArrayBuffer>
+  readonly #expected: number
+
+  /** @param expected - about how many states all threads together will find. */
+  constructor(shared: SharedMemory, barrier: LevelBarrier, expected = 0) {
+    this.#expected = expected
+    this.#shared = shared
+    this.#table = new Int32Array(shared.table)
+    this.#barrier = barrier
+  }
+
+  insert({ count, found, hi, lo }: Batch): void {
+    if (!this.#enter(count)) {
+      found.fill(FULL, 0, count)
+      return
+    }
+    const { maxStates, words } = this.#shared
+    const table = this.#table
+    const shift = 32 - (words[Word.log2] as number)
+    const end = 2 * (2 ** (words[Word.log2] as number) + BEHIND)
+    let touched = 0
+    for (let index = 0; index < count; index++) touched ^= table[((hi[index] as number) >>> shift) << 1] as number
+    // Written where it does no harm, so that the loop above is not optimised away.
+    found[0] = touched
+    let fresh = 0
+    for (let index = 0; index < count; index++) {
+      const first = (lo[index] as number) || 1
+      const second = (hi[index] as number) || 1
+      let at = (second >>> shift) << 1
+      for (;;) {
+        let there = table[at] as number
+        if (there === 0) there = Atomics.compareExchange(table, at, 0, first)
+        if (there === 0) {
+          table[at + 1] = second
+          found[index] = FRESH
+          fresh++
+          break
+        }
+        if (there === first) {
+          let other = table[at + 1] as number
+          while (other === 0) other = Atomics.load(table, at + 1)
+          if (other === second) {
+            found[index] = KNOWN
+            break
+          }
+        }
+        at += 2
+        if (at === end) {
+          found[index] = FULL
+          break
+        }
+      }
+    }
+    this.#leave(count - fresh)
+    const known = Atomics.add(words, Word.distinct, fresh)
+    // All initial states are looked at.
+    const surplus = Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
+    if (surplus > 0) {
+      this.#barrier.end("max-states")
+      for (let index = count - 1, left = surplus; index >= 0 && left > 0; index--) {
+        if (found[index] !== FRESH) continue
+        found[index] = FULL
+        fresh--
+        left--
+      }
+    }
+    this.count += fresh
+  }
+
+  /** Waits until the table has room for so many more, and keeps it from growing until this thread leaves; false if there is none. */
+  #enter(count: number): boolean {
+    const { words } = this.#shared
+    for (;;) {
+      Atomics.add(words, Word.inside, 1)
+      if (Atomics.load(words, Word.growing) === 0) {
+        const taken = Atomics.add(words, Word.taken, count) + count
+        const places = 2 ** (words[Word.log2] as number)
+        if (taken <= LOAD * places) return true
+        const canGrow = this.#canGrow(1)
+        if (!canGrow && taken <= LAST_LOAD * places) return true
+        this.#leave(count)
+        if (!canGrow) return false
+        this.#grow(places)
+      } else {
+        this.#leave(0)
+        Atomics.wait(words, Word.growing, 1, LOOK_EVERY)
+      }
+    }
+  }
+
+  /** Gives back the places that were not needed. */
+  #leave(unused: number): void {
+    const { words } = this.#shared
+    Atomics.sub(words, Word.taken, unused)
+    if (Atomics.sub(words, Word.inside, 1) === 1) Atomics.notify(words, Word.inside)
+  }
+
+  /** How many times the table doubles at once. More than once only where there is room for far more: it is to take nothing that states may need. */
+  #doublings(log2: number): number {
+    const needed = Math.ceil(Math.log2(this.#expected / LOAD)) - log2
+    const isBelieved = LOAD * 2 ** log2 >= BELIEVED * this.#expected
+    if (needed > 0 && isBelieved && this.#canGrow(needed + Math.log2(AMPLE))) return needed
+    return log2 + 2 <= FOURFOLD && this.#canGrow(4) ? 2 : 1
+  }
+
+  /** Whether there is room to double the table so many times. */
+  #canGrow(times: number): boolean {
+    const { memory, words } = this.#shared
+    const places = 2 ** (words[Word.log2] as number)
+    const more = places * (2 ** times - 1)
+    // It grows in its place, and what it takes now is among what was told.
+    return 2 * (places + more + BEHIND) <= this.#table.length && 8 * more + told(this.#shared, "memoryBytes") <= memory
+  }
+
+  /** Lets the table grow, unless somebody else does or has. */
+  #grow(places: number): void {
+    const { words } = this.#shared
+    if (Atomics.compareExchange(words, Word.growing, 0, 1) !== 0) return
+    for (let inside = 1; inside > 0;) {
+      inside = Atomics.load(words, Word.inside)
+      if (inside > 0) Atomics.wait(words, Word.inside, inside, LOOK_EVERY)
+    }
+    const log2 = words[Word.log2] as number
+    if (2 ** log2 === places) {
+      const larger = log2 + this.#doublings(log2)
+      spread(this.#table, log2, larger)
+      words[Word.log2] = larger
+    }
+    Atomics.store(words, Word.growing, 0)
+    Atomics.notify(words, Word.growing)
+  }
+}
+
+/**
+ * Spreads a table over more places, where it is. A fingerprint moves from about `p` to about `2p`, or further; so from the end on, each finds its new place where everything has moved already. The
+ * few near the beginning, of which this is not true, wait until the end.
+ */
+const spread = (table: Int32Array, log2: number, larger: number): void => {
+  const shift = 32 - larger
+  const waiting: Array<number> = []
+  const put = (first: number, second: number): void => {
+    let at = (second >>> shift) << 1
+    while (table[at] !== 0) at += 2
+    table[at] = first
+    table[at + 1] = second
+  }
+  for (let at = 2 * (2 ** log2 + BEHIND) - 2; at >= 0; at -= 2) {
+    const first = table[at] as number
+    if (first === 0) continue
+    const second = table[at + 1] as number
+    table[at] = table[at + 1] = 0
+    if ((second >>> shift) << 1 > at) put(first, second)
+    else waiting.push(first, second)
+  }
+  for (let index = 0; index < waiting.length; index += 2) put(waiting[index] as number, waiting[index + 1] as number)
+}

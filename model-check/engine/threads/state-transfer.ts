@@ -1,0 +1,174 @@
+/**
+ * Parcels: states on their way from one thread to another.
+ *
+ * Each thread has numbers of its own for values, and places of its own for fields. So a parcel says what the numbers in its vectors stand for.
+ *
+ * @module
+ */
+import type { Slot } from "../../../src/model/slot.ts"
+import { type Frontier, HEADER, type Page } from "../state/frontier.ts"
+import type { Layout } from "../state/layout.ts"
+import { portable, revived } from "./portable.ts"
+
+/** A field as the sender has it. */
+interface SentField {
+  readonly slot: number
+  readonly word: number
+  readonly shift: number
+  readonly mask: number
+  /** The element that it is for, and a number that is none of its numbers exceeds; absent where it is the field of a value. */
+  readonly element?: { readonly it: unknown; readonly most: number }
+  /** The values that its numbers stand for. */
+  readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
+}
+
+/** States of one thread, as records of its frontier. */
+export interface Parcel {
+  /** The thread that has found them: it knows their numbers. */
+  readonly from: number
+  readonly stride: number
+  readonly fields: ReadonlyArray<SentField>
+  readonly records: Int32Array
+  /** Whether instances of classes are among the values, which are {@link portable} then. */
+  readonly hasInstances: boolean
+}
+
+/** The numbers that a field has in any of the records. */
+const numbersIn = (
+  records: Int32Array,
+  stride: number,
+  { mask, shift, word }: Pick<SentField, "word" | "shift" | "mask">,
+): ReadonlyArray<number> => {
+  const isThere = new Uint8Array(mask + 1)
+  for (let at = HEADER + word; at < records.length; at += stride) {
+    isThere[((records[at] as number) >>> shift) & mask] = 1
+  }
+  const numbers: Array<number> = []
+  isThere.forEach((is, number) => {
+    if (is === 1) numbers.push(number)
+  })
+  return numbers
+}
+
+/**
+ * Packs the states on some pages of a frontier.
+ *
+ * @throws NotPortable
+ */
+export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): Parcel => {
+  const stride = HEADER + layout.stride
+  const records = new Int32Array(stride * pages.reduce((sum, { count }) => sum + count, 0))
+  let end = 0
+  for (const { count, words } of pages) {
+    records.set(words.subarray(0, count * stride), end)
+    end += count * stride
+  }
+  /** Per word: the bits that any of the states has there. */
+  const bits = new Int32Array(stride)
+  for (let at = 0; at < end; at += stride) {
+    for (let word = HEADER; word < stride; word++) (bits[word] as number) |= records[at + word] as number
+  }
+  const fields: Array<SentField> = []
+  const { holdsInstances: hasInstances } = layout
+  const sent = (slot: number, value: unknown) => hasInstances ? portable(value, layout.slots[slot] as Slot) : value
+  for (let field = 0; field < layout.fieldCount; field++) {
+    const slot = layout.slotOf[field] as number
+    const [word, shift, mask] = [layout.word[field], layout.shift[field], layout.mask[field]] as [
+      number,
+      number,
+      number,
+    ]
+    const isValue = layout.valueField[slot] === field
+    const most = ((bits[HEADER + word] as number) >>> shift) & mask
+    // Of elements, most are in none of the states.
+    if (!isValue && most === 0) continue
+    fields.push({
+      slot,
+      word,
+      shift,
+      mask,
+      values: isValue
+        ? numbersIn(records, stride, { word, shift, mask }).map((
+          number,
+        ) => [number, sent(slot, layout.value(field, number))])
+        : [],
+      ...(!isValue && { element: { it: sent(slot, layout.elementOf(field)), most } }),
+    })
+  }
+  return { from, stride, fields, records, hasInstances }
+}
+
+/** Looks at a state that another search has found. */
+export type See = (words: Int32Array, base: number, state: number) => void
+
+/** Says by which number a state is known here that another search has known by its own. */
+export type Numbered = (thread: number, state: number) => number
+
+/** How the vectors of a parcel become vectors of a layout. */
+interface Translation {
+  /** Bits that mean the same here, and move together: the word that they are in, their mask, the word that they go to, and how far they turn to the left. */
+  readonly moves: Int32Array
+  /** Fields whose values have other numbers here: per number there, the bits that it has in the word here. */
+  readonly others: ReadonlyArray<
+    Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
+  >
+}
+
+/** Numbers what is in a parcel. The layout settles. */
+const translation = (layout: Layout, { fields, hasInstances }: Parcel): Translation => {
+  const known = fields.map((sent) => {
+    const { element, slot, values } = sent
+    const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot] as Slot) : value
+    const field = element === undefined ? layout.valueField[slot] as number : layout.element(slot, received(element.it))
+    // The numbers of elements are counts, which are the same everywhere.
+    if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
+    return {
+      sent,
+      field,
+      numbers: values.map(([there, value]) => [there, layout.number(field, received(value))] as const),
+    }
+  })
+  layout.settle()
+  const moves = new Map<string, [from: number, mask: number, to: number, turn: number]>()
+  const others: Array<Translation["others"][number]> = []
+  for (const { field, numbers, sent: { mask, shift, word } } of known) {
+    const [to, ownShift] = [layout.word[field] as number, layout.shift[field] as number]
+    if (numbers.every(([there, here]) => there === here)) {
+      const turn = (ownShift - shift) & 31
+      const way = [word, to, turn].join()
+      moves.set(way, [word, (moves.get(way)?.[1] ?? 0) | (mask << shift), to, turn])
+    } else {
+      const bits = new Int32Array(numbers.reduce((most, [there]) => Math.max(most, there), 0) + 1)
+      for (const [there, here] of numbers) bits[there] = here << ownShift
+      others.push({ word, shift, mask, to, bits })
+    }
+  }
+  return { moves: Int32Array.from([...moves.values()].flat()), others }
+}
+
+/** Unpacks states onto a frontier. The layout settles. */
+export const unpack = (layout: Layout, parcel: Parcel, frontier: Frontier, numbered: Numbered, see: See): void => {
+  const { from, records, stride } = parcel
+  const { moves, others } = translation(layout, parcel)
+  const own = HEADER + layout.stride
+  for (let at = 0; at < records.length; at += stride) {
+    const { count, words } = frontier.push()
+    const record = (count - 1) * own
+    const source = at + HEADER
+    const base = record + HEADER
+    words[record] = records[at] as number
+    words[record + 1] = records[at + 1] as number
+    const state = words[record + 2] = numbered(from, records[at + 2] as number)
+    words[record + 3] = records[at + 3] as number
+    for (let word = base; word < record + own; word++) words[word] = 0
+    for (let move = 0; move < moves.length; move += 4) {
+      const bits = (records[source + (moves[move] as number)] as number) & (moves[move + 1] as number)
+      const turn = moves[move + 3] as number
+      ;(words[base + (moves[move + 2] as number)] as number) |= (bits << turn) | (bits >>> (32 - turn))
+    }
+    for (const { bits, mask, shift, to, word } of others) {
+      ;(words[base + to] as number) |= bits[((records[source + word] as number) >>> shift) & mask] as number
+    }
+    see(words, base, state)
+  }
+}

@@ -1,0 +1,470 @@
+/**
+ * Walks: single behaviours of a model, each step chosen by a number, with every property evaluated on the way.
+ *
+ * A number does not choose by position among the enabled steps but by *rendezvous hashing*: it gives every step a rank, by a hash
+ * of the number and of the step's name and arguments, and the step of highest rank that is enabled is taken. So a number
+ * means the same step wherever that is enabled, and a walk from which some numbers are removed still goes much the same
+ * way, so that failing walks shrink well.
+ *
+ * A walk consists of *segments*. The first number of a segment takes no step: it is the *swarm seed*, which makes some actions
+ * rarer than others. What needs many messages and one crash is not found where a crash is as likely as a message (Groce, Zhang,
+ * Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0, to which failing walks are shrunk, makes all alike. What a seed has above its
+ * lowest 32 bits makes single steps rarer, whatever their action is: so one process is slow, or what is on its way to it, while others go on.
+ *
+ * A walk is a search that takes one step out of each state. What that has learned is kept from one walk to the next.
+ *
+ * @module
+ */
+import { encode } from "../../../src/model/encoding.ts"
+import type { Asked } from "../../../src/model/errors.ts"
+import type { Model, Property } from "../../../src/model/model.ts"
+import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import type { Found } from "../check/checks.ts"
+import { Search } from "../explore/explicit-search.ts"
+import type { InitialStates } from "../explore/initial-states.ts"
+import { inMemory, type Stores } from "../explore/parts.ts"
+import { LimitReached, type Memory } from "../memory.ts"
+import { key } from "../state/fingerprint.ts"
+import { type Frontier, HEADER, PagedFrontier } from "../state/frontier.ts"
+import { FRESH } from "../state/visited-set.ts"
+import type { Observer } from "../step/observer.ts"
+import type { Written } from "../step/outcomes.ts"
+import { CHANGE, kindOf } from "../step/step-kind.ts"
+import type { Choice, Chosen } from "../step/successors.ts"
+import { DISABLED, type Instance, type Transitions } from "../step/transitions.ts"
+
+/** A property that does not hold on a walk; its last step, or its last state, is to blame. */
+export interface Violation {
+  readonly property: string
+  readonly kind: Property["kind"]
+  /** The arguments for which it is violated. */
+  readonly parameters: { readonly [name: string]: unknown }
+}
+
+/** One behaviour, and what it says about the properties. */
+export interface Walk {
+  /** The number of steps taken. */
+  readonly length: number
+  /** The first violation; the walk ends with it. */
+  readonly violation: Violation | undefined
+  /** The properties of kind `reachable` that some state of the walk satisfies. */
+  readonly reached: ReadonlySet<string>
+  /** The states and steps of the walk. It is made only when it is read: most walks are of no interest. */
+  readonly trace: Trace
+}
+
+/** What has been learned is forgotten when there are more outcomes than this, or trees of more bytes: memory stays bounded. */
+const MOST_OUTCOMES = 2 ** 16
+const MOST_BYTES = 2 ** 26
+
+/** A number of 32 bits from a choice and a hash: the finalizer of MurmurHash3. */
+const mix = (choice: number, hash: number): number => {
+  let mixed = choice ^ hash
+  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b)
+  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)
+  return (mixed ^ (mixed >>> 16)) >>> 0
+}
+
+/** An action is as rare as this or up to so many powers of it rarer than another. */
+const RARER = 4
+const RAREST = 3
+
+/** So many times as large is what a seed says of single steps. */
+export const SLOW = 2 ** 32
+
+/** How rare a seed makes what has this hash. */
+const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
+
+/** No step is taken, though one may be possible. */
+const ENOUGH: Chosen = { instance: -1, kinds: CHANGE }
+
+/** A hash of a value, which is the same on every machine. */
+export const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
+
+/** The numbers of a walk: of each segment the swarm seed, and one for each step. */
+export type Segments = ReadonlyArray<ReadonlyArray<number>>
+
+/** How a walk went: from which initial state, and by which instances of actions, both by their numbers. */
+export interface Course {
+  readonly start: number
+  readonly taken: ReadonlyArray<number>
+}
+
+/** A state out of which a step is to be taken. It lies at `words[base]`. */
+export interface Junction {
+  /** The instances that may be enabled. */
+  readonly open: Int32Array
+  readonly words: Int32Array
+  readonly base: number
+  /** The hash of the name and the arguments of one. Two walkers of one model agree on it. */
+  readonly hashOf: (instance: number) => number
+  /** Whether a walk may take one. */
+  readonly isEnabled: (instance: number) => boolean
+  /** Whether something goes wrong in one that is enabled. */
+  readonly isFault: (instance: number) => boolean
+}
+
+/** How a walker walks. */
+export interface WalkerOptions {
+  /** Where all that is learned is entered, and the most bytes that it may hold. */
+  readonly memory?: Memory
+  readonly most?: number
+  /** Called before each call of a function of the model. */
+  readonly onCall?: ((asked: Asked) => void) | undefined
+  /** Whether steps are taken that change nothing. */
+  readonly stutters?: boolean
+  /** Who follows the walks. The states of each are numbered from 0. */
+  readonly observe?: (transitions: Transitions) => Observer
+}
+
+/** Whether a walk can decide a property: not what is claimed of the whole state graph, or of what happens in the end. */
+export const isDecidedByWalks = ({ about }: Property): boolean => about !== "graph" && about !== "cycles"
+
+/** What has been learned of one model, and the walk that is under way: a search that takes one step out of each state. */
+export class Walker {
+  readonly #search: Search
+  readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
+  readonly #stutters: boolean
+  /** Whether it matters which states are the last. */
+  readonly #judgesEnds: boolean
+  readonly #initial: InitialStates
+  readonly #initialHashes: ReadonlyArray<number>
+  readonly #actionHashes: ReadonlyArray<number>
+  /** Per instance: the hash of its name and arguments. */
+  readonly #hashes: Array<number> = []
+  /** Per action: how rare it is in this segment. */
+  readonly #rarities: Array<number> = []
+  /** Says how rare each instance is, besides; 0 if none is rarer than its action. */
+  #slow = 0
+  #transitions!: Transitions
+  /** Has the last state of the walk, also after that was taken. */
+  #frontier!: Frontier
+  /** How the next step is chosen. */
+  #choose: Choice = () => ENOUGH
+  #start = 0
+  #taken: Array<number> = []
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, { memory, most, observe, onCall, stutters = false }: WalkerOptions = {}) {
+    this.#stutters = stutters
+    this.#properties = Object.entries(model.properties).filter(([, property]) => isDecidedByWalks(property))
+    this.#judgesEnds = this.#properties.some(([, { about }]) => about === "ends")
+    const stores: Stores = {
+      ...inMemory,
+      frontier: (layout) => this.#frontier = new PagedFrontier(layout, "dfs", 1),
+      // A walk may go where others have been, or itself.
+      visited: () => ({
+        count: 0,
+        insert: ({ count, found }) => {
+          for (let index = 0; index < count; index++) found[index] = FRESH
+        },
+      }),
+      traces: () => ({
+        push: (parent, instance) => {
+          if (parent >= 0) this.#taken.push(instance)
+          else [this.#start, this.#taken] = [instance, []]
+        },
+        set: (state, _, instance) => void (this.#taken[state - 1] = instance),
+        path: (state) => ({ initial: this.#start, instances: this.#taken.slice(0, state) }),
+      }),
+    }
+    const options = { ...(most !== undefined && { memory: most }), ...(onCall !== undefined && { onCall }) }
+    this.#search = new Search({ ...model, properties: Object.fromEntries(this.#properties) }, options, {
+      ...(memory !== undefined && { memory }),
+      ...(observe !== undefined && { observe }),
+      stores,
+      choice: (transitions) => {
+        this.#transitions = transitions
+        return (open, count, words, base) => this.#choose(open, count, words, base)
+      },
+    })
+    this.#initial = this.#search.initial()
+    this.#initialHashes = this.#initial.plain.map((state) => hashOf("initial state", state))
+    this.#actionHashes = this.#transitions.actions.map((action) => hashOf("action", action))
+  }
+
+  /** Whether so much has been learned that it should be forgotten. */
+  get full(): boolean {
+    const { outcomes, questions } = this.#transitions
+    return outcomes.length > MOST_OUTCOMES || questions.trees.bytes > MOST_BYTES
+  }
+
+  /** @throws a ModelError. */
+  walk(segments: Segments): Walk {
+    let segment = 0
+    let at = 1
+    this.#choose = (open, count, words, base) => {
+      while (at >= (segments[segment]?.length ?? Infinity)) [segment, at] = [segment + 1, 1]
+      const { [0]: swarmSeed = 0, [at]: choice } = segments[segment] ?? []
+      if (choice === undefined) return ENOUGH
+      if (at === 1) this.#makeRare(swarmSeed)
+      const instance = this.#pick(choice, this.#stutters, open, count, words, base)
+      at++
+      return this.#chosen(instance, open, count, words, base)
+    }
+    return this.#from(this.#startOf(segments[0]?.[0] ?? 0))
+  }
+
+  /**
+   * Goes from the initial state that a number chooses, by steps that somebody else chooses. {@link numbers} makes the same walk of numbers.
+   *
+   * @param steer - gives the next instance; -1 if none can be taken; nothing if the walk is long enough.
+   * @throws a ModelError.
+   */
+  steered(start: number, steer: (junction: Junction) => number | undefined): Walk {
+    this.#choose = (open, count, words, base) => {
+      this.#hashInstances()
+      const instance = steer({
+        open: open.subarray(0, count),
+        words,
+        base,
+        hashOf: (instance) => this.#hashes[instance] as number,
+        isEnabled: (instance) => this.#mayTake(instance, this.#stutters, words, base),
+        isFault: (instance) => this.#isFault(instance, words, base),
+      })
+      return instance === undefined ? ENOUGH : this.#chosen(instance, open, count, words, base)
+    }
+    return this.#from(this.#startOf(start))
+  }
+
+  /** The milestones that steps have reached. */
+  get milestones(): ReadonlySet<string> {
+    return this.#transitions.milestones
+  }
+
+  /** Calls of the model's functions. */
+  get userCalls(): number {
+    return this.#search.progress().userCalls
+  }
+
+  /** The last walk as it went: from which initial state, and by which steps. */
+  get went(): Course {
+    return { start: this.#start, taken: this.#taken }
+  }
+
+  /**
+   * Goes a given way as far as it can be gone: what cannot be taken, or changes nothing, is left out.
+   *
+   * @throws a ModelError.
+   */
+  follow({ start, taken }: Course): Walk {
+    this.#take(taken)
+    return this.#from(start)
+  }
+
+  /**
+   * Goes on in the same manner from where the walk has come to, if it has violated nothing.
+   *
+   * @throws a ModelError.
+   */
+  further(taken: Course["taken"]): Walk {
+    this.#take(taken)
+    this.#search.resume()
+    return this.#run()
+  }
+
+  /** The state that the walk has come to, if it has violated nothing. */
+  get state(): PlainState {
+    return this.#transitions.layout.plain(this.#frontier.current.words, HEADER)
+  }
+
+  /** The instances of actions that are enabled where the walk has come to, of those that are wanted. */
+  enabled(isWanted: (action: string, parameters: Violation["parameters"]) => boolean): ReadonlyArray<number> {
+    this.#transitions.layout.settle()
+    const { words } = this.#frontier.current
+    return [...this.#transitions.instances.keys()].filter((instance) => {
+      const { name, parameters } = (this.#transitions.instances[instance] as Instance).question.asked
+      return isWanted(name, parameters) && this.#transitions.outcome(instance, words, HEADER) !== DISABLED
+    })
+  }
+
+  /** Small numbers that make a walk go the way that another has gone, in one segment. */
+  numbers({ start, taken }: Course): ReadonlyArray<number> {
+    const smallest = (isIt: (number: number) => boolean): number => {
+      for (let number = 0;; number++) if (isIt(number)) return number
+    }
+    const swarmSeed = smallest((number) => this.#startOf(number) === start)
+    this.#makeRare(swarmSeed)
+    const choices: Array<number> = []
+    this.#choose = (open, count, words, base) => {
+      const instance = taken[choices.length]
+      if (instance === undefined) return ENOUGH
+      choices.push(smallest((number) => this.#pick(number, this.#stutters, open, count, words, base) === instance))
+      return { instance, kinds: CHANGE }
+    }
+    this.#from(start)
+    return [swarmSeed, ...choices]
+  }
+
+  /** Lets the next steps be these instances; then it is seen whether something could go on. */
+  #take(taken: Course["taken"]): void {
+    let next = 0
+    this.#choose = (open, count, words, base) => {
+      for (; next < taken.length; next++) {
+        const instance = taken[next] as number
+        const place = open.indexOf(instance)
+        if (place < 0 || place >= count) continue
+        const outcome = this.#transitions.outcome(instance, words, base)
+        if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
+        next++
+        return { instance, kinds: CHANGE }
+      }
+      return { instance: -1, kinds: this.#kinds(open, count, words, base) }
+    }
+  }
+
+  #from(start: number): Walk {
+    this.#search.restart(start)
+    return this.#run()
+  }
+
+  #run(): Walk {
+    while (!this.#search.run(Infinity));
+    if (this.#search.stopped === "memory") throw new LimitReached()
+    const { start, taken } = this.went
+    const { found } = this.#search
+    const decided = found.size === 0 ? [] : this.#properties.filter(([name]) => found.has(name))
+    const violations = decided.filter(([, { sought }]) => sought === "counterexample")
+    // What is wrong with a step comes before what is wrong with the state to which it leads.
+    const violated = violations.find(([name]) => (found.get(name) as Found).instance >= 0) ?? violations[0]
+    const trace = (): Trace => this.#initial.path(start, taken)
+    return {
+      length: taken.length,
+      violation: violated &&
+        { property: violated[0], kind: violated[1].kind, parameters: this.decidedFor(violated[0]) },
+      reached: new Set(decided.flatMap(([name, { sought }]) => sought === "example" ? [name] : [])),
+      get trace() {
+        return trace()
+      },
+    }
+  }
+
+  /** The arguments for which the last walk has decided a property. */
+  decidedFor(property: string): Violation["parameters"] {
+    return this.#search.found.get(property)?.parameters ?? {}
+  }
+
+  /** The initial state that a number chooses. */
+  #startOf(choice: number): number {
+    const ranks = this.#initialHashes.map((hash) => mix(choice, hash))
+    return ranks.indexOf(Math.max(...ranks))
+  }
+
+  #makeRare(seed: number): void {
+    this.#slow = Math.trunc(seed / SLOW)
+    this.#actionHashes.forEach((hash, action) => void (this.#rarities[action] = rarityOf(seed % SLOW, hash)))
+  }
+
+  #chosen(instance: number, open: Int32Array, count: number, words: Int32Array, base: number): Chosen {
+    // Whoever would take a fault may be where nothing else is possible.
+    const isWayOut = instance >= 0 && !(this.#judgesEnds && this.#isFault(instance, words, base))
+    return { instance, kinds: isWayOut ? CHANGE : this.#kinds(open, count, words, base) }
+  }
+
+  /** The kinds of the steps that can be taken, up to one by which the behaviour goes on in any case. */
+  #kinds(open: Int32Array, count: number, words: Int32Array, base: number): number {
+    let kinds = 0
+    for (let index = 0; index < count && (kinds & CHANGE) === 0; index++) {
+      const outcome = this.#transitions.outcome(open[index] as number, words, base)
+      if (outcome !== DISABLED) {
+        kinds |= kindOf(this.#changes(outcome, words, base), this.#transitions.faults[outcome] as boolean)
+      }
+    }
+    return kinds
+  }
+
+  #isFault(instance: number, words: Int32Array, base: number): boolean {
+    return this.#transitions.faults[this.#transitions.outcome(instance, words, base)] as boolean
+  }
+
+  /** The instance of highest rank, of those that are enabled and, unless stutters are taken, change something; -1 if there is none. */
+  #pick(choice: number, stutters: boolean, open: Int32Array, count: number, words: Int32Array, base: number): number {
+    const { instances } = this.#transitions
+    this.#hashInstances()
+    let best = -1
+    let highest = -Infinity
+    for (let index = 0; index < count; index++) {
+      const instance = open[index] as number
+      const uniform = (mix(choice, this.#hashes[instance] as number) + 1) / 2 ** 32
+      // What ranks lower need not be asked. No rank is above this, which is quickly computed.
+      if (uniform - 1 <= highest) continue
+      // Of ranks drawn like this, the chance to be the highest is in inverse proportion to the rarity.
+      const rank = Math.log(uniform) * (this.#rarities[(instances[instance] as Instance).action] as number) *
+        rarityOf(this.#slow, this.#hashes[instance] as number)
+      if (rank <= highest || !this.#mayTake(instance, stutters, words, base)) continue
+      best = instance
+      highest = rank
+    }
+    return best
+  }
+
+  #hashInstances(): void {
+    const { instances } = this.#transitions
+    for (let number = this.#hashes.length; number < instances.length; number++) {
+      const { name, parameters } = (instances[number] as Instance).question.asked
+      this.#hashes.push(hashOf(name, parameters))
+    }
+  }
+
+  #mayTake(instance: number, stutters: boolean, words: Int32Array, base: number): boolean {
+    const outcome = this.#transitions.outcome(instance, words, base)
+    return outcome !== DISABLED && (stutters || this.#changes(outcome, words, base))
+  }
+
+  #changes(outcome: number, words: Int32Array, base: number): boolean {
+    const writes = this.#transitions.outcomes[outcome] as Written
+    for (let at = 0; at < writes.length; at += 2) {
+      if (this.#transitions.layout.get(words, base, writes[at] as number) !== writes[at + 1]) return true
+    }
+    return false
+  }
+}
+
+/**
+ * Walks of a model: behaviours that fast-check, or whoever gives the numbers, chooses. For state spaces that are too large to
+ * explore.
+ *
+ * What is learned of the model on one walk makes the next ones faster, and nothing else depends on it: a walk is a pure
+ * function of the model and the numbers.
+ *
+ * @param model - the model; it may be infinite.
+ * @returns a function that makes a walk. The first number of each segment chooses which actions are rare (that of the first segment
+ *   chooses the initial state too), and each further one takes a step. The walk ends with the numbers, with the first violation, or where no
+ *   step changes anything: if no action is even enabled there, a property of kind `deadlockFree` is violated. What should be
+ *   `reachable` is never violated by one walk. The function throws a ModelError when the model is at fault.
+ * @throws a ModelError when the initial states are.
+ *
+ * @example
+ * ```ts
+ * import { TwoPhase } from "touchstone/spec/tla"
+ * import { walks } from "touchstone/model-check"
+ *
+ * const walk = walks(TwoPhase({ rms: 5 }))
+ * const { length, violation } = walk([17, 4, 42])
+ * length // => 2
+ * violation // => undefined
+ * ```
+ *
+ * @example Fuzzing: fast-check chooses the numbers, and when a walk fails it looks for a short one that does.
+ * ```ts
+ * import { paxosRegister } from "touchstone/spec/stateright"
+ * import { traceLines, walks } from "touchstone/model-check"
+ * import * as fc from "fast-check"
+ *
+ * const model = paxosRegister({ clients: 5 })
+ * const walk = walks(model)
+ * const schedule = fc.noBias(fc.array(fc.nat(), { maxLength: 100, size: "max" }))
+ * const holds = fc.property(schedule, (choices) => {
+ *   const walked = walk(choices)
+ *   if (walked.violation !== undefined) throw new Error(traceLines(model, walked.trace).join("\n"))
+ * })
+ * fc.check(holds, { numRuns: 20, seed: 1 }).failed // => false
+ * ```
+ */
+export const walks = (model: Model<any>): (...segments: Segments) => Walk => {
+  let walker = new Walker(model)
+  return (...segments) => {
+    if (walker.full) walker = new Walker(model)
+    return walker.walk(segments)
+  }
+}

@@ -1,0 +1,68 @@
+import * as fc from "fast-check"
+import { afterAll, describe, expect, it, vi } from "vitest"
+import { CompiledModel, type CompiledState } from "../../../../model-check/engine/step/compiled-model.ts"
+import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
+import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
+import { randomModel, soundDescription } from "../../../random-model.ts"
+import { randomSystem, systemDescription } from "../../../random-system.ts"
+import { models, replay } from "../../../replay.ts"
+
+// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => void vi.resetModules())
+
+// Vectors move whenever anything is new: a state that is kept must not notice.
+vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
+  ...await original(),
+  WORD_BITS: 1,
+  INTERNED_BITS: 1,
+  COUNT_BITS: 1,
+}))
+
+const MOST = 150
+
+describe("a compiled model", () => {
+  it.each([
+    { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
+    { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
+  ])("leads to the states and steps that the naive twin finds in random $what", ({ described }) => {
+    fc.assert(
+      fc.property(described, (modelOf) => {
+        const model = modelOf()
+        const twin = naiveTwin(model, { maxStates: MOST })
+        fc.pre(twin.distinct <= MOST)
+        const compiled = new CompiledModel(model)
+        const states = new Map<string, CompiledState>()
+        let generated = 0
+        const reach = (state: CompiledState) => {
+          generated++
+          const name = compiled.fingerprint(state)
+          if (!states.has(name)) states.set(name, state)
+        }
+        model.initial.forEach((_, index) => reach(compiled.initial(index)))
+        for (const state of states.values()) {
+          for (const step of compiled.enabled(state)) {
+            reach(step.state)
+            const alone = compiled.step(state, step.action, step.parameters)
+            expect(alone && compiled.fingerprint(alone)).toBe(compiled.fingerprint(step.state))
+          }
+        }
+        expect([states.size, generated]).toEqual([twin.distinct, twin.generated])
+        // A state that was kept all the time is still what it was.
+        const start = compiled.initial()
+        const steps = compiled.enabled(start).slice(-1)
+        expect(naiveReplay(model, compiled.trace(start, steps), "")).toBe("there is no ")
+      }),
+      { numRuns: models(20), ...replay },
+    )
+  }, 7_200_000)
+
+  it("names the action that there is not", () => {
+    const compiled = new CompiledModel(TwoPhase({ rms: 2 }))
+    expect(compiled.layout.stride).toBeGreaterThan(2)
+    expect(() => compiled.step(compiled.initial(), "commit")).toThrow(
+      "the model TwoPhase has no action commit; there are: ",
+    )
+    expect(compiled.step(compiled.initial(), "rmPrepare", { rm: "rm3" })).toBeUndefined()
+  })
+})

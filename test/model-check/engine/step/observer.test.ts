@@ -1,0 +1,123 @@
+import * as fc from "fast-check"
+import { afterAll, describe, expect, it, vi } from "vitest"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { type AnyState, type Follower, type Model, variables } from "../../../../src/index.ts"
+import { explore } from "../../../explore.ts"
+import { naiveInitial, naiveSteps, naiveTwin, text } from "../../../naive-twin.ts"
+import { staysPossible } from "../../../own-property.ts"
+import { randomModel, soundDescription } from "../../../random-model.ts"
+import { randomSystem, systemDescription } from "../../../random-system.ts"
+import { models, replay } from "../../../replay.ts"
+
+// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => void vi.resetModules())
+
+// Steps come from tables and from loose instances, in small batches, while vectors move.
+vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
+  ...await original(),
+  WORD_BITS: 1,
+  INTERNED_BITS: 1,
+  COUNT_BITS: 1,
+  STABLE_LEAST: 2,
+  STABLE_MOST: 4,
+  BATCH: 3,
+  FRONTIER_PAGE: 2,
+}))
+
+const MOST = 150
+
+/** All steps, each as a text, and the states from which one in which something is true cannot be reached. */
+const naively = (model: Model<any>, isGoal: (state: AnyState) => boolean) => {
+  const states = new Map(naiveInitial(model).map((state) => [text(state), state]))
+  const steps: Array<string> = []
+  const into = new Map<string, Array<string>>()
+  for (const [from, state] of states) {
+    for (const { action, parameters, state: reached } of naiveSteps(model, state)) {
+      const to = text(reached)
+      if (!states.has(to)) states.set(to, reached)
+      steps.push(`${from} ${action} ${text(parameters)} ${to}`)
+      into.set(to, [...into.get(to) ?? [], from])
+    }
+  }
+  const possible = new Set([...states].filter(([, state]) => isGoal(state)).map(([name]) => name))
+  for (const state of possible) into.get(state)?.forEach((before) => possible.add(before))
+  return { steps: steps.toSorted(), lost: states.size - possible.size }
+}
+
+const search = (model: Model<any>, options: ConstructorParameters<typeof Search>[1]) => {
+  const search = new Search(model, options)
+  // In many slices: nobody may be told anything twice.
+  while (!search.run(0));
+  return search.report()
+}
+
+describe("who follows a search", () => {
+  it.each([
+    { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
+    { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
+  ])("is told of all states and steps of random $what: the state graph, and properties of it", ({ described }) => {
+    let violated = 0
+    fc.assert(
+      fc.property(described, (modelOf) => {
+        const { constraint: _, ...model } = modelOf() as Model<any>
+        fc.pre(naiveTwin(model, { maxStates: MOST }).distinct <= MOST)
+        const goal = Object.values(model.properties).find((property) =>
+          property.about === "states" && Object.keys(property.parameters).length === 0
+        )
+        const isGoal = (state: AnyState) => goal?.about === "states" && goal.holds(state, {})
+        const { lost, steps } = naively(model, isGoal)
+
+        const { edges, states } = explore(model, Infinity)
+        const names = naiveInitial({ ...model, initial: states }).map(text)
+        expect(new Set(names).size).toBe(names.length)
+        const told = edges.map(({ action, from, parameters, to }) =>
+          `${names[from]} ${action} ${text(parameters)} ${names[to]}`
+        )
+        expect(told.toSorted()).toEqual(steps)
+
+        const followed = { ...model, properties: { possible: staysPossible(isGoal) } }
+        for (const options of [{}, { exact: true }, { search: "dfs" }] as const) {
+          const [possible] = search(followed, options).properties
+          expect(possible).toMatchObject({ kind: "staysPossible", verdict: lost === 0 ? "holds" : "violated" })
+          const ends = possible?.trace?.steps.slice(-1) ?? []
+          expect(ends).toHaveLength(lost === 0 ? 0 : 1)
+          for (const { state } of ends) expect(naively({ ...model, initial: [state] }, isGoal).lost).toBeGreaterThan(0)
+        }
+        if (lost > 0) violated++
+      }),
+      { numRuns: models(15), ...replay },
+    )
+    expect(violated).toBeGreaterThan(0)
+  }, 7_200_000)
+})
+
+describe("a follower that is at fault is named by its property", () => {
+  const { action, model } = variables({ n: [0, 1] })
+  const following = (follower: object) =>
+    model({
+      name: "followed",
+      initial: { n: 0 },
+      actions: { turn: action((s) => ({ n: s.n === 0 ? 1 : 0 })) },
+      properties: {
+        possible: { ...staysPossible((s) => s.n === 1), follow: () => ({ ...none, ...follower }) },
+      },
+    })
+  const none: Follower = { state: () => {}, step: () => {}, expanded: () => {}, violatedIn: () => undefined }
+  const fail = () => {
+    throw new Error("oops")
+  }
+
+  it.each(["state", "step", "expanded", "violatedIn"])("where %s throws", (name) => {
+    expect(() => search(following({ [name]: fail }), {})).toThrow("property possible threw: oops")
+  })
+
+  it("where it tells of a state that nobody has found", () => {
+    expect(search(following({ violatedIn: () => 1 }), {}).verdict).toBe("violated")
+    for (const state of [2, -1, 0.5]) {
+      expect(() => search(following({ violatedIn: () => state }), {})).toThrow(
+        `possible is violated in ${state}, which`,
+      )
+    }
+  })
+})

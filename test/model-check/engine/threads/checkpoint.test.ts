@@ -1,0 +1,400 @@
+import { Effect, Option, Schema } from "effect"
+import * as fc from "fast-check"
+import fs from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest"
+import { check, type CheckOptions } from "../../../../model-check/check.ts"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import type { Report } from "../../../../model-check/engine/report.ts"
+import { type Kept, openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
+import { Part } from "../../../../model-check/engine/threads/checkpoint.ts"
+import { identityOf } from "../../../../model-check/engine/threads/identity.ts"
+import { onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { Threads } from "../../../../model-check/engine/threads/threads.ts"
+import {
+  add,
+  type Model,
+  names,
+  type Properties,
+  range,
+  record,
+  set,
+  symmetric,
+  variables,
+} from "../../../../src/index.ts"
+import { naiveTwin } from "../../../naive-twin.ts"
+import { replay } from "../../../replay.ts"
+import { everyKind, listsInstances, load, options } from "./random-source.ts"
+import { ended, outcome, said, until, verdicts } from "./said.ts"
+
+const root = fs.mkdtempSync(join(tmpdir(), "touchstone-checkpoint-"))
+afterAll(() => fs.rmSync(root, { recursive: true }))
+
+/** Larger models take the twin too long. */
+const MOST = 200
+
+/** A checkpoint at the end of each level, and pages of one state. */
+const sizes = { alone: 0, again: Infinity, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0, kernel: 0 }
+
+const alone = new Threads(0)
+
+/** A search that is kept. */
+const kept = (
+  model: Model<any>,
+  options: SearchOptions,
+  { folder = join(root, "kept"), given, threads = alone }: {
+    readonly folder?: string
+    readonly threads?: Threads | undefined
+    readonly given?: unknown
+  } = {},
+) =>
+  new ParallelSearch(model, options, {
+    threads,
+    source: { module: new URL("random-source.ts", import.meta.url).href, model: model.name, given },
+    sizes,
+    kept: openFolder(folder, identityOf(model, options)),
+  })
+
+/** Nothing more comes to the disk from this process. */
+class Killed extends Error {}
+
+/** What is still written until something fails: bytes, and files that are put in the place of others. */
+let left = Infinity
+let failure: Error = new Killed()
+
+beforeEach(() => {
+  left = Infinity
+  failure = new Killed()
+  const { renameSync, writeSync } = fs
+  vi.spyOn(fs, "writeSync").mockImplementation((descriptor: number, bytes: any, at: any) => {
+    const all = bytes as Uint8Array
+    const written = writeSync(descriptor, all, at as number, Math.min(left, all.length - (at as number)))
+    left -= written
+    if (left <= 0) throw failure
+    return written
+  })
+  vi.spyOn(fs, "renameSync").mockImplementation((from, to) => {
+    if (--left <= 0) throw failure
+    renameSync(from, to)
+  })
+  vi.spyOn(fs, "fsyncSync").mockReturnValue()
+})
+afterEach(() => void vi.restoreAllMocks())
+
+/** Searches in processes that are killed after so many bytes, and in a last one that is not. */
+const survived = (model: Model<any>, options: SearchOptions, kills: ReadonlyArray<number>) => {
+  fs.rmSync(join(root, "kept"), { recursive: true, force: true })
+  for (const bytes of kills) {
+    left = bytes
+    try {
+      return ended(kept(model, options))
+    } catch (error) {
+      if (!(error instanceof Killed)) throw error
+    }
+  }
+  left = Infinity
+  return ended(kept(model, options))
+}
+
+const kills = fc.array(fc.oneof(fc.nat(3_000), fc.nat(30_000)), { maxLength: 4 })
+
+const counted = (report: Report) => ({ distinct: report.distinct, properties: verdicts(report) })
+
+/** What the twin counts; up to names, or in part, there are fewer states than it sees. */
+const countedByTwin = (model: Model<any>, report: Report) => {
+  if (report.stopped !== undefined || report.symmetric !== undefined) return counted(report)
+  const { distinct, properties } = naiveTwin(model)
+  return { distinct, properties }
+}
+
+/** What one thread says that is never interrupted; nothing where a model is too large, or cannot be kept. */
+const whole = (model: Model<any>, options: SearchOptions): unknown => {
+  const search = new Search(model, { ...options, maxStates: MOST })
+  const one = outcome(search)
+  return search.stopped === "max-states" || typeof one === "string" ? undefined : one
+}
+
+it.each(everyKind({ graphs: 60, models: 15, "models of rich values": 10, "symmetric models": 30 }))(
+  "says the same of $runs random $kind, however often it is killed",
+  ({ described, kind, runs }) => {
+    fc.assert(
+      fc.property(described, options, kills, (described, options, kills) => {
+        const model: Model<any> = load({ kind, described })
+        fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
+        const one = whole(model, options)
+        fc.pre(one !== undefined)
+        const report = survived(model, options, kills)
+        expect(said(report)).toEqual(one)
+        expect(counted(report)).toEqual(countedByTwin(model, report))
+      }),
+      { numRuns: runs, ...replay },
+    )
+  },
+  7_200_000,
+)
+
+/** One thread that helps, and two. */
+const helpers = [alone, new Threads(1), new Threads(2)]
+afterAll(() => Promise.all(helpers.map((threads) => threads.end())))
+
+/** Removes a part of the last checkpoint, as if its thread had been killed before it could write it. */
+const tear = (): void => {
+  const folder = join(root, "kept")
+  const run = fs.readdirSync(folder).findLast((name) => name.startsWith("run-")) as string
+  const parts = [0, 1, 2].flatMap((thread) =>
+    [0, 1].flatMap((parity) => {
+      const part = Part.read({ folder, run }, thread, parity)
+      part?.close()
+      return part === undefined
+        ? []
+        : [{ number: part.standing.number, path: join(folder, run, `${thread}.${parity}`) }]
+    })
+  )
+  const last = parts.findLast(({ number }) => parts.every((part) => part.number <= number))
+  if (last !== undefined) fs.rmSync(last.path)
+}
+
+it.each(
+  everyKind({
+    graphs: 20,
+    "symmetric models": 5,
+    models: 2,
+    systems: 1,
+    "models of rich values": 1,
+    "models with a constraint": 1,
+  }),
+)("goes on with another number of threads in $runs random $kind", ({ described, kind, runs }) => {
+  const interrupts = fc.array(fc.tuple(fc.nat(2), fc.nat(40), fc.boolean()), { minLength: 1, maxLength: 3 })
+  fc.assert(
+    fc.property(described, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
+      const given = { kind, described }
+      const model: Model<any> = load(given)
+      fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
+      const one = whole(model, options)
+      fc.pre(one !== undefined)
+      fs.rmSync(join(root, "kept"), { recursive: true, force: true })
+      for (const [threads, states, isTorn] of interrupts) {
+        const search = kept(model, options, { threads: helpers[threads], given })
+        until(() => search.run(0) || search.progress().distinct >= states)
+        search.stop("interrupted")
+        ended(search)
+        if (isTorn) tear()
+      }
+      const report = ended(kept(model, options, { threads: helpers[last], given }))
+      expect(said(report)).toEqual(one)
+      expect(counted(report)).toEqual(countedByTwin(model, report))
+    }),
+    { numRuns: runs, ...replay },
+  )
+}, 7_200_000)
+
+it("loses no state where a level ends while a thread that rests looks at the world", () => {
+  // Whenever the others wake this thread, its time to wait is just over.
+  const { wait } = Atomics
+  vi.spyOn(Atomics, "wait").mockImplementation((...given) => {
+    wait(...given)
+    return "timed-out"
+  })
+  const edges = Array.from({ length: 40 }, (_, at) => [at + 1, 2 * at, 3 * at + 1])
+  const given = { kind: "graphs", described: { edges, bad: 60, goal: 60 } } as const
+  const model = load(given)
+  const one = whole(model, {})
+  for (let states = 5; states < 100; states += 5) {
+    fs.rmSync(join(root, "kept"), { recursive: true, force: true })
+    const search = kept(model, {}, { threads: helpers[2], given })
+    until(() => search.run(0) || search.progress().distinct >= states)
+    search.stop("interrupted")
+    ended(search)
+    expect(said(ended(kept(model, {})))).toEqual(one)
+  }
+}, 600_000)
+
+const language = variables({ n: Schema.Int, other: [0, 1] })
+const counter = (
+  { bound = 90, first = 0, name = "counter", step = 1 }: {
+    readonly bound?: number
+    readonly first?: number
+    readonly name?: string
+    readonly step?: number
+  } = {},
+  properties: Properties = { low: language.always((s) => s.n <= 100) },
+): Model<any> =>
+  language.model({
+    name,
+    initial: { n: first, other: 0 },
+    actions: { up: language.action((s) => s.n < bound && { n: s.n + step }) },
+    properties,
+  })
+
+/** Searches some levels of the counter, and keeps them. */
+const keptAt = (name: string) => {
+  const checkpoint = { folder: join(root, name) }
+  ended(kept(counter(), { maxDepth: 9 }, { folder: checkpoint.folder }))
+  return checkpoint
+}
+
+const refusal = async (model: Model<any>, options: CheckOptions) => {
+  const { reason } = await Effect.runPromise(Effect.flip(check(model, options)))
+  return reason.message
+}
+
+it("goes on within other limits, and again when all is over", async () => {
+  const checkpoint = keptAt("limits")
+  for (const _ of [1, 2]) {
+    expect(await Effect.runPromise(check(counter(), { checkpoint }))).toMatchObject({ verdict: "holds", distinct: 91 })
+  }
+})
+
+it.each<{ readonly other: Model<any>; readonly options?: CheckOptions; readonly reason: string }>([
+  { other: counter({ name: "another" }), reason: "the model is another, and was counter" },
+  { other: counter(), options: { seed: 7 }, reason: "the seed is 7, and was 0" },
+  { other: counter(), options: { keepGoing: true }, reason: "the option keepGoing is true, and was false" },
+  { other: counter({}, { low: language.always((s) => s.n <= 99) }), reason: "the property low is not what it was" },
+  { other: counter({}, {}), reason: "the property low is no longer there" },
+  { other: counter({ first: 1 }), reason: "the initial states are not what they were" },
+  { other: counter({ step: 2 }), reason: "the functions of the model do something else" },
+])("does not go on where $reason", async ({ options, other, reason }) => {
+  const checkpoint = keptAt("other")
+  expect(await refusal(other, { ...options, checkpoint })).toContain(`is of another search: ${reason}; `)
+})
+
+it("does not go on with another constant, or another format", async () => {
+  const checkpoint = { ...keptAt("given"), given: { "the region": "eu" } }
+  expect(await refusal(counter(), { checkpoint })).toContain("is of another search: the region is new; ")
+  fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 1, "search": {} }`)
+  expect(await refusal(counter(), { checkpoint })).toContain("is of format 1, and this version reads 2")
+})
+
+it("says that states are damaged", async () => {
+  const { folder } = keptAt("damaged")
+  const path = join(folder, "run-1", "0.states")
+  const bytes = fs.readFileSync(path)
+  bytes[20] = 1 ^ (bytes[20] as number)
+  fs.writeFileSync(path, bytes)
+  expect(await refusal(counter(), { checkpoint: { folder } })).toBe(
+    `the checkpoint in ${folder} is damaged; delete it to begin anew`,
+  )
+})
+
+it("goes on from the one before where a checkpoint was half removed", async () => {
+  const checkpoint = keptAt("removed")
+  const [run, half] = ["run-1", "run-2"].map((name) => join(checkpoint.folder, name)) as [string, string]
+  fs.cpSync(run, half, { recursive: true })
+  fs.rmSync(join(half, "0.states"))
+  expect(await Effect.runPromise(check(counter(), { checkpoint }))).toMatchObject({ verdict: "holds", distinct: 91 })
+})
+
+it("ends where the disk is full, and keeps what was found", async () => {
+  const checkpoint = { folder: join(root, "full") }
+  failure = Object.assign(new Error(), { code: "ENOSPC", errno: -28 })
+  left = 10_000
+  const model = counter({ bound: 17_000 }, { low: language.always((s) => s.n !== 7) })
+  const { reason, report } = await Effect.runPromise(Effect.flip(check(model, { checkpoint, keepGoing: true })))
+  expect(reason.message).toBe(`the checkpoint in ${checkpoint.folder} cannot be kept: no space left on device`)
+  expect(report).toMatchObject({ verdict: "violated", stopped: "error", properties: [{ verdict: "violated" }] })
+  left = Infinity
+  expect(await Effect.runPromise(check(model, { checkpoint, keepGoing: true }))).toMatchObject({ distinct: 17_001 })
+})
+
+it.each<{ readonly options: CheckOptions; readonly properties?: Properties; readonly reason: string }>([
+  { options: { exact: true }, reason: "the option exact stores whole states" },
+  { options: { search: "dfs" }, reason: `search is "dfs", and not "bfs"` },
+  { options: { search: "walk" }, reason: `search is "walk", and not "bfs"` },
+  {
+    options: {},
+    properties: { ends: language.eventually((s) => s.n === 9) },
+    reason: "ends is about the whole state graph",
+  },
+])("refuses what cannot be kept: $reason", async ({ options, properties, reason }) => {
+  const checkpoint = { folder: join(root, "none") }
+  expect(await refusal(counter({}, properties), { ...options, checkpoint })).toBe(
+    `this search cannot be kept in a checkpoint: ${reason}`,
+  )
+  expect(fs.existsSync(checkpoint.folder)).toBe(false)
+})
+
+it("reads the ways to states from the disk where memory is short", () => {
+  const { action, model, reachable } = variables({ a: range(0, 63), b: range(0, 63), c: range(0, 127) })
+  const cube = model({
+    name: "cube",
+    initial: { a: 0, b: 0, c: 0 },
+    actions: {
+      up: action({ of: ["a", "b", "c"] }, (s, { of }) => s[of] < (of === "c" ? 127 : 63) && { [of]: s[of] + 1 }),
+    },
+    properties: { corner: reachable((s) => s.a === 63 && s.b === 63 && s.c === 127) },
+  })
+  const searched = (memory: number, checkpoint?: Kept) =>
+    ended(
+      new ParallelSearch(cube, { memory }, {
+        threads: alone,
+        source: { module: "", model: "" },
+        ...checkpoint && { kept: checkpoint },
+      }),
+    )
+  // That is enough for the states, and too little for a kernel.
+  const all = searched(2 ** 25)
+  expect(all.verdict).toBe("holds")
+  // The steps to all states take 4 MiB.
+  const memory = all.memoryBytes - 2 ** 21
+  expect(searched(memory).stopped).toBe("memory")
+  const report = searched(memory, openFolder(join(root, "cube"), {}))
+  expect(said(report)).toEqual(said(all))
+  expect(report.properties[0]?.trace?.steps.at(-1)?.state).toEqual({ a: 63, b: 63, c: 127 })
+})
+
+it("knows which lists of names stand for sets, and whom an example is about, where names are alike", () => {
+  const P = symmetric(names("p", 3))
+  const { action, model, reachable } = variables({
+    queue: Schema.Array(Schema.Literals(P)),
+    served: record(P, Schema.Int),
+  })
+  const queue = model({
+    name: "queue",
+    initial: { queue: [], served: () => 0 },
+    actions: {
+      join: action({ p: P }, (s, { p }) => s.served[p] < 2 && !s.queue.includes(p) && { queue: [...s.queue, p] }),
+      serve: action((s) => {
+        const [first, ...others] = s.queue
+        return first !== undefined && { queue: others, served: { [first]: s.served[first] + 1 } }
+      }),
+    },
+    properties: { lastIsServed: reachable((s) => s.served.p3 > 0) },
+  })
+  const whole = said(ended(new Search(queue)))
+  for (let depth = 2; depth < whole.depth; depth++) {
+    const given = { folder: join(root, `queue-${depth}`) }
+    ended(kept(queue, { maxDepth: depth }, given))
+    const report = ended(kept(queue, {}, given))
+    expect(said(report)).toEqual(whole)
+    expect(report.properties[0]?.trace?.steps.at(-1)?.state["served"]).toEqual({ p1: 0, p2: 0, p3: 1 })
+  }
+})
+
+class Point extends Schema.Class<Point>("Point")({ x: Schema.Int }) {}
+
+/** Moves a point, and remembers where it was. */
+const moving = (point: typeof Point | typeof Schema.Any): Model<any> => {
+  const { action, model } = variables({ at: point, before: Schema.Option(Schema.Int), seen: set(point) })
+  return model({
+    name: "moving",
+    initial: { at: new Point({ x: 0 }), before: Option.none(), seen: [] },
+    actions: {
+      go: action({ by: [1, 2] }, (s, { by }) => {
+        const { x } = s.at as Point
+        return x < 9 && { at: new Point({ x: x + by }), before: Option.some(x), seen: add(s.at) }
+      }),
+    },
+  })
+}
+
+it("makes instances again by the Schemas of their variables", async () => {
+  const whole = said(ended(new Search(moving(Point))))
+  const given = { folder: join(root, "instances") }
+  ended(kept(moving(Point), { maxDepth: 5 }, given))
+  expect(said(ended(kept(moving(Point), {}, given)))).toEqual(whole)
+  expect(await refusal(moving(Schema.Any), { checkpoint: { folder: join(root, "any") } })).toContain(
+    "cannot hold instances of classes that no Schema of the model's variables describes",
+  )
+})

@@ -1,0 +1,230 @@
+/**
+ * How threads that search together agree that a level is over: `model-check/engine/threads/level-barrier.ts`, with one action for each access to
+ * shared memory.
+ *
+ * A *piece* is something of a level that a worker expands at once, and in which it may find others for the next level. A worker that has no
+ * piece left rests, and another one that has more than it needs gives it half of them. The last one to rest knows that the level is over,
+ * while all others stand still: it decides for all whether there is another level, wakes them, and lets in who has come late.
+ *
+ * @module
+ */
+import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
+
+/** What can be done wrong. */
+export type Mistake =
+  | "none"
+  /** Who gives counts the other one out of those who rest only when that has its pieces. */
+  | "counts too late"
+  /** A worker says that it rests, but not in which level. */
+  | "rests in any level"
+  /** Those who rest are counted anew only when all are awake. */
+  | "wakes too early"
+  /** Who wakes sees for himself whether something is wrong: somebody may have told so in the next level. */
+  | "decides alone"
+  /** A worker rests before it tells what is wrong. */
+  | "tells too late"
+
+/** How a worker stands, in one word of shared memory; from 1 on, it rests in the level of that number. */
+const [BUSY, CLAIMED, FED, WAITS, AWAY] = [0, -1, -2, -3, -4]
+
+/**
+ * @param workers - how many there are from the beginning.
+ * @param late - how many more come at any time.
+ * @param pieces - how many are found in all.
+ */
+export const levelProtocol = (
+  { late = 0, mistake = "none", pieces, workers }: {
+    readonly workers: number
+    readonly late?: number
+    readonly pieces: number
+    readonly mistake?: Mistake
+  },
+): Model<any> => {
+  const all = range(0, workers + late - 1)
+  const few = range(0, pieces)
+  const levels = range(1, pieces + 1)
+  const { action, always, deadlockFree, model, reachable } = variables({
+    // In shared memory.
+    word: record(all, [BUSY, CLAIMED, FED, WAITS, AWAY, ...levels]),
+    /** The pieces that are given to a worker. */
+    parcel: record(all, few),
+    level: levels,
+    resting: range(-all.length, all.length),
+    members: range(1, all.length),
+    /** Pieces for the next level. */
+    found: few,
+    isWrong: [false, true],
+    over: ["no", "violated", "explored"],
+    // What a worker alone knows.
+    worker: record(
+      all,
+      struct({
+        does: ["works", "rests", "counts", "sleeps", "discounts", "sends", "decides", "wakes", "tells", "nothing"],
+        level: levels,
+        now: few,
+        next: few,
+        /** Whom it is about to feed, or to wake. */
+        other: range(0, all.length),
+        hasFoundWrong: [false, true],
+      }),
+    ),
+    /** Pieces that nobody has found yet, and the first level in which something is wrong: nobody knows these. */
+    left: few,
+    wrongIn: range(0, pieces + 1),
+  })
+  return model({
+    name: "levels of a search by several threads",
+    initial: {
+      word: (w) => (w < workers ? BUSY : AWAY),
+      parcel: () => 0,
+      level: 1,
+      resting: 0,
+      members: workers,
+      found: 0,
+      isWrong: false,
+      over: "no",
+      worker: (w) => ({
+        does: w < workers ? "works" : "nothing",
+        level: 1,
+        now: w === 0 ? 1 : 0,
+        next: 0,
+        other: 0,
+        hasFoundWrong: false,
+      }),
+      left: pieces - 1,
+      wrongIn: 0,
+    },
+    actions: {
+      expand: action({ w: all, finds: [0, 1, 2], isWrong: [false, true] }, (s, { finds, isWrong, w }) => {
+        const { does, hasFoundWrong, level, next, now } = s.worker[w]
+        return does === "works" && now > 0 && finds <= s.left && !(isWrong && s.wrongIn > 0) && {
+          worker: { [w]: { now: now - 1, next: next + finds, hasFoundWrong: hasFoundWrong || isWrong } },
+          left: s.left - finds,
+          found: s.found + finds,
+          ...(isWrong && { wrongIn: level }),
+        }
+      }),
+
+      // A worker has more than it needs, and another one rests in the same level.
+      claim: action({ w: all, other: all }, (s, { other, w }) => {
+        const { does, level, now } = s.worker[w]
+        const rests = mistake === "rests in any level" ? s.word[other] > 0 : s.word[other] === level
+        return does === "works" && now > 1 && rests && {
+          word: { [other]: CLAIMED },
+          worker: { [w]: { does: mistake === "counts too late" ? "sends" : "discounts", other } },
+        }
+      }),
+      discount: action({ w: all }, (s, { w }) =>
+        s.worker[w].does === "discounts" && {
+          resting: s.resting - 1,
+          worker: { [w]: { does: mistake === "counts too late" ? "works" : "sends" } },
+        }),
+      send: action({ w: all }, (s, { w }) => {
+        const { does, now, other } = s.worker[w]
+        const half = Math.floor(now / 2)
+        return does === "sends" && {
+          parcel: { [other]: half },
+          word: { [other]: FED },
+          worker: { [w]: { does: mistake === "counts too late" ? "discounts" : "works", now: now - half } },
+        }
+      }),
+
+      // A worker has no piece left. What all must know at the end of the level, it tells before it rests.
+      tell: action({ w: all }, (s, { w }) => {
+        const { does, hasFoundWrong, now } = s.worker[w]
+        return does === "works" && now === 0 && {
+          ...(mistake !== "tells too late" && { isWrong: s.isWrong || hasFoundWrong }),
+          worker: { [w]: { does: "rests" } },
+        }
+      }),
+      rest: action(
+        { w: all },
+        (s, { w }) =>
+          s.worker[w].does === "rests" && { word: { [w]: s.worker[w].level }, worker: { [w]: { does: "counts" } } },
+      ),
+      count: action({ w: all }, (s, { w }) =>
+        s.worker[w].does === "counts" && {
+          resting: s.resting + 1,
+          worker: {
+            [w]: {
+              does: s.resting + 1 === s.members ? "decides" : mistake === "tells too late" ? "tells" : "sleeps",
+            },
+          },
+        }),
+      tellLate: action({ w: all }, (s, { w }) =>
+        s.worker[w].does === "tells" && {
+          isWrong: s.isWrong || s.worker[w].hasFoundWrong,
+          worker: { [w]: { does: "sleeps" } },
+        }),
+
+      // The last one to rest decides, and wakes one after the other, itself too.
+      decide: action({ w: all }, (s, { w }) =>
+        s.worker[w].does === "decides" && {
+          over: s.found === 0 ? "explored" : s.isWrong ? "violated" : "no",
+          found: 0,
+          ...(mistake !== "wakes too early" && { resting: 0 }),
+          level: s.level + 1,
+          worker: { [w]: { does: "wakes", other: 0 } },
+        }),
+      wake: action({ w: all }, (s, { w }) => {
+        const { does, level, other } = s.worker[w]
+        if (does !== "wakes") return false
+        if (other === all.length) {
+          return { worker: { [w]: { does: "sleeps" } }, ...(mistake === "wakes too early" && { resting: 0 }) }
+        }
+        const isLetIn = s.word[other] === WAITS && s.over === "no"
+        return {
+          worker: { [w]: { other: other + 1 } },
+          ...(isLetIn && { members: s.members + 1 }),
+          ...((isLetIn || s.word[other] === level) && { word: { [other]: BUSY } }),
+        }
+      }),
+
+      // One that rests is fed, or there is another level, or none.
+      eat: action({ w: all }, (s, { w }) =>
+        s.worker[w].does === "sleeps" && s.word[w] === FED && {
+          word: { [w]: BUSY },
+          parcel: { [w]: 0 },
+          worker: { [w]: { does: "works", now: s.parcel[w] } },
+        }),
+      goOn: action({ w: all }, (s, { w }) => {
+        const { does, next } = s.worker[w]
+        const isOver = mistake === "decides alone" ? s.isWrong || s.over === "explored" : s.over !== "no"
+        return does === "sleeps" && s.word[w] === BUSY && {
+          worker: { [w]: isOver ? { does: "nothing" } : { does: "works", level: s.level, now: next, next: 0 } },
+        }
+      }),
+
+      // One that comes late has nothing, and waits for the end of a level, or of all.
+      come: action(
+        { w: all },
+        (s, { w }) => s.word[w] === AWAY && { word: { [w]: WAITS }, worker: { [w]: { does: "sleeps" } } },
+      ),
+      leave: action(
+        { w: all },
+        (s, { w }) =>
+          s.word[w] === WAITS && s.over !== "no" && { word: { [w]: BUSY }, worker: { [w]: { does: "nothing" } } },
+      ),
+    },
+    properties: {
+      // Nobody expands anything while there is something left of a lower level.
+      barrier: always((s) =>
+        all.every((w) =>
+          s.worker[w].now === 0 ||
+          all.every((v) => s.worker[v].level >= s.worker[w].level || s.worker[v].now + s.parcel[v] === 0)
+        )
+      ),
+      // The level in which something is wrong is the last one, for all.
+      together: always((s) =>
+        s.wrongIn === 0 || all.every((w) => s.worker[w].now === 0 || s.worker[w].level <= s.wrongIn)
+      ),
+      // No piece is forgotten.
+      complete: always((s) =>
+        s.over !== "explored" || all.every((w) => s.worker[w].now + s.worker[w].next + s.parcel[w] === 0)
+      ),
+      // Nobody waits for ever: there is no way in a circle, so each behaviour ends, and it does so where all are done.
+      ends: deadlockFree((s) => s.over !== "no" && all.every((w) => s.worker[w].does === "nothing")),
+      feeds: reachable((s) => all.some((w) => s.parcel[w] > 0)),
+    },
+  })
+}

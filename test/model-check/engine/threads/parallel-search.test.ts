@@ -1,0 +1,83 @@
+import * as fc from "fast-check"
+import { afterAll, expect, it } from "vitest"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { Report } from "../../../../model-check/engine/report.ts"
+import { type Help, onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { Threads } from "../../../../model-check/engine/threads/threads.ts"
+import type { Model } from "../../../../src/index.ts"
+import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
+import { replay } from "../../../replay.ts"
+import { everyKind, load, options } from "./random-source.ts"
+import { ended, outcome, verdicts } from "./said.ts"
+
+/** One thread that helps, and two. They help one search after the other. */
+const helpers = [new Threads(1), new Threads(2)]
+afterAll(() => Promise.all(helpers.map((threads) => threads.end())))
+
+const SOURCE = new URL("random-source.ts", import.meta.url).href
+
+/** Larger models take the twin too long. */
+const MOST = 200
+
+/** Pages of one state, and a table that grows at once: so states go from thread to thread in the smallest model. */
+const help = (threads: Threads, model: Model<any>, given: unknown, again = 0): Help => ({
+  threads,
+  source: { module: SOURCE, model: model.name, given },
+  sizes: { alone: 0, again, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0, kernel: 0 },
+})
+
+const counterexamples = (model: Model<any>, { properties }: Report) =>
+  properties.filter(({ name, trace }) => trace !== undefined && model.properties[name]?.sought === "counterexample")
+
+it.each(everyKind({ graphs: 150, models: 15, "symmetric models": 20 }))(
+  "says the same with 1, 2 and 3 threads of $runs random $kind",
+  ({ described, kind, runs }) => {
+    fc.assert(
+      fc.property(
+        described,
+        options,
+        fc.nat(1),
+        fc.integer({ min: 1, max: 60 }),
+        fc.constantFrom(0, Infinity),
+        (described, options, more, maxStates, again) => {
+          const given = { kind, described }
+          const model: Model<any> = load(given)
+          fc.pre(onlyAlone(model, options) === undefined)
+          const alone = new Search(model, { ...options, maxStates: MOST })
+          const one = outcome(alone)
+          fc.pre(alone.stopped !== "max-states")
+          const threads = helpers[more] as Threads
+          const search = new ParallelSearch(model, options, help(threads, model, given, again))
+          const all = outcome(search)
+          // Where nobody looks again for a counterexample, that is remarked.
+          const isRemarked = again === 0 && typeof one !== "string" && one.verdict === "violated"
+          expect(all).toEqual(isRemarked ? { ...one, remarks: search.report().remarks } : one)
+          if (typeof one === "string") return
+          expect(one.depth === 1 || search.threads === threads.count + 1).toBe(true)
+          const wrong = search.report().properties.flatMap(({ name, parameters, trace }) =>
+            (trace && naiveReplay(model, trace, name, parameters)) ?? []
+          )
+          expect(wrong).toEqual([])
+          const shown = (report: Report) => again === 0 ? [] : counterexamples(model, report)
+          expect(shown(search.report())).toEqual(shown(alone.report()))
+          // What ends early, or at some depth, is not all that the twin sees.
+          const isWhole = one.stopped === undefined && alone.report().symmetric === undefined
+          const twin = isWhole ? naiveTwin(model) : { distinct: one.distinct, properties: verdicts(search.report()) }
+          expect({ distinct: one.distinct, properties: verdicts(search.report()) }).toEqual({
+            distinct: twin.distinct,
+            properties: twin.properties,
+          })
+
+          // A limit is no answer, whoever reaches it.
+          const part = ended(new ParallelSearch(model, { ...options, maxStates }, help(threads, model, given)))
+          expect(part.distinct).toBe(ended(new Search(model, { ...options, maxStates })).distinct)
+          expect(part.verdict === "holds" && part.distinct < one.distinct).toBe(false)
+          const known = new Map(one.properties.map(([name, verdict]) => [name, verdict]))
+          for (const { name, verdict } of part.properties) expect(["incomplete", known.get(name)]).toContain(verdict)
+        },
+      ),
+      { numRuns: runs, ...replay },
+    )
+  },
+  7_200_000,
+)

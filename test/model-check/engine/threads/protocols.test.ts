@@ -1,0 +1,63 @@
+import { expect, it } from "vitest"
+import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { Model } from "../../../../src/index.ts"
+import { type CheckpointMistake, checkpointProtocol } from "./checkpoint-protocol.ts"
+import { levelProtocol, type Mistake } from "./level-protocol.ts"
+import { type TableMistake, tableProtocol } from "./table-protocol.ts"
+
+const checked = (model: Model<any>) => {
+  const search = new Search(model, { maxStates: 200_000 })
+  while (!search.run(Infinity));
+  return search.report()
+}
+
+/** What is violated, and in how many steps. */
+const violated = (model: Model<any>) =>
+  checked(model).properties.filter(({ verdict }) => verdict === "violated")
+    .map(({ name, trace }) => [name, (trace?.steps.length ?? 0) - 1])
+
+it.each([
+  { workers: 2, pieces: 5 },
+  { workers: 3, pieces: 4 },
+  { workers: 1, late: 2, pieces: 4 },
+  { workers: 2, late: 1, pieces: 4 },
+])("lets $workers threads, and those who come later, agree on levels", (given) => {
+  expect(checked(levelProtocol(given))).toMatchObject({ verdict: "holds" })
+})
+
+it.each<{ readonly mistake: Mistake; readonly violates: string; readonly steps: number }>([
+  { mistake: "counts too late", violates: "complete", steps: 25 },
+  { mistake: "rests in any level", violates: "barrier", steps: 13 },
+  { mistake: "wakes too early", violates: "complete", steps: 17 },
+  { mistake: "decides alone", violates: "ends", steps: 19 },
+  { mistake: "tells too late", violates: "together", steps: 11 },
+])("shows what is wrong where a thread $mistake", ({ mistake, steps, violates }) => {
+  expect(violated(levelProtocol({ workers: 2, late: 1, pieces: 5, mistake }))).toEqual([[violates, steps]])
+})
+
+it("lets threads agree on who has found a state first", () => {
+  expect(checked(tableProtocol())).toMatchObject({ verdict: "holds" })
+})
+
+it.each<{ readonly mistake: TableMistake; readonly steps: number }>([
+  { mistake: "looks before it enters", steps: 19 },
+  { mistake: "does not wait for the second lane", steps: 18 },
+  { mistake: "takes a place without compare-and-swap", steps: 18 },
+])("shows that several are the first where a thread $mistake", ({ mistake, steps }) => {
+  expect(violated(tableProtocol(mistake))).toEqual([["once", steps]])
+})
+
+it.each([{ threads: 1, levels: 5 }, { threads: 3, levels: 5 }])(
+  "lets $threads threads keep a search together, whenever that is killed",
+  (given) => {
+    expect(checked(checkpointProtocol(given))).toMatchObject({ verdict: "holds" })
+  },
+)
+
+it.each<{ readonly mistake: CheckpointMistake; readonly violates: string; readonly steps: number }>([
+  { mistake: "has one file", violates: "survives", steps: 4 },
+  { mistake: "writes nothing when it comes late", violates: "survives", steps: 6 },
+  { mistake: "names itself alone", violates: "whole", steps: 8 },
+])("shows what is lost where a thread $mistake", ({ mistake, steps, violates }) => {
+  expect(violated(checkpointProtocol({ threads: 2, levels: 5, mistake }))).toEqual([[violates, steps]])
+})

@@ -1,0 +1,134 @@
+/**
+ * How threads that search together agree on which of them has found a state first: `model-check/engine/threads/shared-set.ts`, with one action for
+ * each access to shared memory.
+ *
+ * A fingerprint has two lanes, and each is written by itself. While the table grows, all that is in it is taken out and put back, so nobody may look
+ * anything up.
+ *
+ * @module
+ */
+import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
+
+/** What can be done wrong. */
+export type TableMistake =
+  | "none"
+  /** A thread looks first whether the table grows, and says then that it is inside. */
+  | "looks before it enters"
+  /** A lane that is not written yet is taken for that of another fingerprint. */
+  | "does not wait for the second lane"
+  /** A place is taken without a look at whether it is still free. */
+  | "takes a place without compare-and-swap"
+
+/** What each thread inserts: the first two the same, and the third one that begins like it. */
+const FINGERPRINTS = [[1, 1], [1, 1], [1, 2]] as const
+
+/** Threads that insert one fingerprint each, and one that lets the table grow. */
+export const tableProtocol = (mistake: TableMistake = "none"): Model<any> => {
+  const threads = range(0, FINGERPRINTS.length - 1)
+  const places = range(0, FINGERPRINTS.length - 1)
+  const lane = [0, 1, 2]
+  const lanes = struct({ first: lane, second: lane })
+  const { action, always, deadlockFree, model, reachable } = variables({
+    table: record(places, lanes),
+    inside: range(0, threads.length),
+    growing: [false, true],
+    /** What was taken out of the table while it grows. */
+    out: record(places, lanes),
+    grower: ["waits", "asks", "empties", "fills", "done"],
+    thread: record(
+      threads,
+      struct({
+        does: ["enters", "looks", "probes", "takes", "writes", "leaves", "done"],
+        at: range(0, places.length),
+        says: ["nothing", "fresh", "known"],
+      }),
+    ),
+  })
+  const isCareless = mistake === "looks before it enters"
+  return model({
+    name: "the table of threads that search together",
+    initial: {
+      table: () => ({ first: 0, second: 0 }),
+      inside: 0,
+      growing: false,
+      out: () => ({ first: 0, second: 0 }),
+      grower: "waits",
+      thread: () => ({ does: isCareless ? "looks" : "enters", at: 0, says: "nothing" }),
+    },
+    actions: {
+      enter: action({ t: threads }, (s, { t }) =>
+        s.thread[t].does === "enters" && {
+          inside: s.inside + 1,
+          thread: { [t]: { does: isCareless ? "probes" : "looks" } },
+        }),
+      /** One that comes while the table grows leaves again. */
+      look: action({ t: threads }, (s, { t }) =>
+        s.thread[t].does === "looks" && (isCareless
+          ? !s.growing && { thread: { [t]: { does: "enters" } } }
+          : { thread: { [t]: { does: s.growing ? "leaves" : "probes" } } })),
+      probe: action({ t: threads }, (s, { t }) => {
+        const { at, does } = s.thread[t]
+        if (does !== "probes" || at === places.length) return false
+        const [first, second] = FINGERPRINTS[t] as readonly [number, number]
+        const there = s.table[at as 0]
+        if (there.first === 0) {
+          return mistake === "takes a place without compare-and-swap"
+            ? { thread: { [t]: { does: "takes" } } }
+            : { table: { [at]: { first } }, thread: { [t]: { does: "writes" } } }
+        }
+        if (there.first === first && there.second === 0 && mistake !== "does not wait for the second lane") return false
+        return there.first === first && there.second === second
+          ? { thread: { [t]: { does: "leaves", says: "known" } } }
+          : { thread: { [t]: { at: at + 1 } } }
+      }),
+      take: action({ t: threads }, (s, { t }) =>
+        s.thread[t].does === "takes" && {
+          table: { [s.thread[t].at]: { first: FINGERPRINTS[t]?.[0] } },
+          thread: { [t]: { does: "writes" } },
+        }),
+      write: action({ t: threads }, (s, { t }) =>
+        s.thread[t].does === "writes" && {
+          table: { [s.thread[t].at]: { second: FINGERPRINTS[t]?.[1] } },
+          thread: { [t]: { does: "leaves", says: "fresh" } },
+        }),
+      leave: action({ t: threads }, (s, { t }) =>
+        s.thread[t].does === "leaves" && {
+          inside: s.inside - 1,
+          thread: { [t]: { does: s.thread[t].says === "nothing" ? "enters" : "done", at: 0 } },
+        }),
+
+      grow: action((s) => s.grower === "waits" && { grower: "asks", growing: true }),
+      /** Nobody is inside any more. */
+      empty: action((s) =>
+        s.grower === "asks" && s.inside === 0 && {
+          grower: "empties",
+          out: Object.fromEntries(places.map((place) => [place, s.table[place]])),
+        }
+      ),
+      move: action((s) =>
+        s.grower === "empties" && {
+          grower: "fills",
+          table: Object.fromEntries(places.map((place) => [place, { first: 0, second: 0 }])),
+        }
+      ),
+      fill: action((s) =>
+        s.grower === "fills" && {
+          grower: "done",
+          table: Object.fromEntries(places.map((place) => [place, s.out[place]])),
+          growing: false,
+        }
+      ),
+    },
+    properties: {
+      /** Of those who come with the same fingerprint, one is the first; one that begins like it is another one. */
+      once: always((s) =>
+        threads.some((t) => s.thread[t].does !== "done") ||
+        (s.thread[2].says === "fresh" && [0, 1].filter((t) => s.thread[t as 0].says === "fresh").length === 1)
+      ),
+      ends: deadlockFree((s) => s.grower === "done" && threads.every((t) => s.thread[t].does === "done")),
+      growsAmongThem: reachable((s) =>
+        s.grower === "done" && s.thread[0].does === "done" && s.thread[1].does !== "done"
+      ),
+    },
+  })
+}

@@ -1,0 +1,93 @@
+import { afterAll, expect, it, vi } from "vitest"
+import { FRESH, KNOWN } from "../../../../model-check/engine/state/visited-set.ts"
+import { identityOf } from "../../../../model-check/engine/threads/identity.ts"
+import { LevelBarrier } from "../../../../model-check/engine/threads/level-barrier.ts"
+import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { SharedDecisions, Undecidable } from "../../../../model-check/engine/threads/shared-decisions.ts"
+import { share, tableBytes } from "../../../../model-check/engine/threads/shared-memory.ts"
+import { SharedSet } from "../../../../model-check/engine/threads/shared-set.ts"
+import { Threads } from "../../../../model-check/engine/threads/threads.ts"
+import { TwoPhase } from "../../../../spec/tla/index.ts"
+import { ended } from "./said.ts"
+
+const threads = new Threads(1)
+afterAll(() => threads.end())
+
+const sizes = { alone: 0, again: 0, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0 }
+const model = TwoPhase({ rms: 3 })
+const source = { module: new URL("../../fixtures/large-model.ts", import.meta.url).href, model: model.name, given: 3 }
+
+it("does not help where it has loaded another model of the same name", async () => {
+  const task = {
+    source: { ...source, given: 4 },
+    identity: identityOf(model, {}),
+    options: {},
+    shared: share(2, sizes),
+  }
+  threads.help(task)
+  const { reason } = await vi.waitUntil(() => threads.result(1), { timeout: 60_000 })
+  expect(reason).toMatch(/^when the model is loaded again, the variable \S+ is not what it was$/)
+})
+
+it("searches alone where a helper has not said what it has found", () => {
+  const result = threads.result.bind(threads)
+  const silent = vi.spyOn(threads, "result").mockImplementation((thread) => {
+    const said = result(thread)
+    return said && { search: said.search }
+  })
+  const search = new ParallelSearch(model, {}, { threads, source, sizes })
+  expect(ended(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
+  expect(search.threads).toBe(1)
+  silent.mockRestore()
+})
+
+it("does not wait for ever for a helper that is to say how a state was reached", async () => {
+  const impatient = new Threads(1, 20)
+  // It has nothing to tell, since it has another model.
+  const other = { ...source, given: 4 }
+  impatient.help({ source: other, identity: identityOf(model, {}), options: {}, shared: share(2, sizes) })
+  expect([impatient.way(1, 0), impatient.isLost(1)]).toEqual([undefined, true])
+  await impatient.end()
+})
+
+it("searches alone where a helper is lost that knows a part of a way", () => {
+  const result = threads.result.bind(threads)
+  const far = { property: "consistent", depth: 2, parameters: {}, way: { start: { thread: 1, state: 0 }, steps: [] } }
+  vi.spyOn(threads, "result").mockImplementation((thread) => {
+    const said = result(thread)
+    return said?.tally === undefined ? said : { ...said, tally: { ...said.tally, found: [far] } }
+  })
+  const way = vi.spyOn(threads, "way").mockReturnValue(undefined)
+  const search = new ParallelSearch(model, {}, { threads, source, sizes })
+  expect(ended(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
+  expect([search.threads, way.mock.calls.length]).toEqual([1, 1])
+  vi.restoreAllMocks()
+})
+
+it("gives the shared table its last size early where it is known how many states there are", () => {
+  const placesAfter = (count: number, expected: number) => {
+    const shared = share(1, { ...sizes, log2: 6, most: 20 })
+    const set = new SharedSet(shared, new LevelBarrier(shared, 0), expected)
+    const lanes = Int32Array.from({ length: count }, (_, index) => Math.imul(index + 1, 0x9e3779b1))
+    const found = new Int32Array(1)
+    const answers = () =>
+      new Set(Array.from(lanes, (lane) => {
+        set.insert({ count: 1, lo: Int32Array.of(lane), hi: Int32Array.of(lane), found })
+        return found[0]
+      }))
+    expect([answers(), answers()]).toEqual([new Set([FRESH]), new Set([KNOWN])])
+    return tableBytes(shared) / 8
+  }
+  expect([placesAfter(200, 0), placesAfter(200, 1e9)]).toEqual([1_024, 1_024])
+  expect([placesAfter(200, 10_000), placesAfter(10_000, 10_000)]).toEqual([16_384, 16_384])
+})
+
+it("decides about lists of names as the first thread has", () => {
+  const words = new Int32Array(new SharedArrayBuffer(8))
+  const [one, other] = [new SharedDecisions(words), new SharedDecisions(words)]
+  one.set("voters", true)
+  other.set("queue", false)
+  expect(() => other.set("voters", false)).toThrow(Undecidable)
+  expect(() => other.set("no room", false)).toThrow(Undecidable)
+  expect([one.get("queue"), other.get("voters"), other.get("unseen")]).toEqual([false, true, undefined])
+})
