@@ -3,13 +3,6 @@
  *
  * @module touchstone/model-check
  */
-export {
-  type Constant,
-  type ConstantSchema,
-  type ConstantSchemas,
-  type ConstantsOf,
-  ConstantValue,
-} from "./constant.ts"
 export { CompiledModel, type CompiledState, type CompiledStep } from "./engine/step/compiled-model.ts"
 export { type GuidedWalk, guidedWalks } from "./engine/walk/guided-walk.ts"
 export { type Segments, type Violation, type Walk, walks } from "./engine/walk/walk.ts"
@@ -27,5 +20,12 @@ export { listText, type Paint, plain, progressLine, type RunProgress, showConsta
 export { changes, stateLines, traceLines } from "./report/trace.ts"
 export * from "./report/untested.ts"
 export * from "./report/value.ts"
-export { type Configuration, type Expected, isSuite, shown, type Suite, suite } from "./suite.ts"
+export {
+  type Constant,
+  type ConstantSchema,
+  type ConstantSchemas,
+  type ConstantsOf,
+  ConstantValue,
+} from "./suite-definition/constant.ts"
+export { type Configuration, type Expected, isSuite, shown, type Suite, suite } from "./suite-definition/suite.ts"
 export { suites } from "./suites/index.ts"

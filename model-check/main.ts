@@ -36,7 +36,7 @@ const isInRange = engines.node.split("||").some((range) =>
 if (isInRange) {
   // What was compiled before is remembered.
   module.enableCompileCache()
-  const { hooks } = await import("./cli/known-modules.ts")
+  const { hooks } = await import("./cli/load/known-modules.ts")
   module.registerHooks(hooks)
   await import("./cli/launch.ts")
 } else {

@@ -4,7 +4,7 @@
  * @module touchstone
  */
 export * from "../src/index.ts"
-export { checkStream } from "./check-stream.ts"
+export { checkStream } from "./check/check-stream.ts"
 export {
   check,
   CheckFailed,
@@ -15,7 +15,7 @@ export {
   MemoryTooSmall,
   ProgressThrew,
   type ThreadOptions,
-} from "./check.ts"
+} from "./check/check.ts"
 export type { SearchOptions } from "./engine/explore/search-options.ts"
 export * from "./engine/report.ts"
 export { CheckpointFailed } from "./engine/threads/checkpoint.ts"

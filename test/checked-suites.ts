@@ -5,9 +5,9 @@
  * @module
  */
 import { Effect } from "effect"
-import { check } from "../model-check/check.ts"
+import { check } from "../model-check/check/check.ts"
 import type { Report } from "../model-check/engine/report.ts"
-import type { Suite } from "../model-check/suite.ts"
+import type { Suite } from "../model-check/suite-definition/suite.ts"
 import { keep, kept } from "./kept-reports.ts"
 
 /** The report of a configuration with its own constants. */

@@ -5,8 +5,8 @@
  * @module
  */
 import { isAsExpected } from "../../model-check/index.ts"
-import type { Group } from "../../model-check/protocol-page.ts"
 import { escaped } from "../../model-check/report/markup.ts"
+import type { Group } from "../../model-check/suite-definition/protocol-page.ts"
 import { PROBLEMS } from "./problems.ts"
 import { sitePage } from "./site-page.ts"
 import { pageOf, type Subject, titleOf } from "./subject.ts"

@@ -4,15 +4,15 @@
  * @module
  */
 import { Effect } from "effect"
-import { check } from "../../model-check/check.ts"
+import { check } from "../../model-check/check/check.ts"
 import { type Outcome, showArguments, type Suite, withShown } from "../../model-check/index.ts"
-import type { Story } from "../../model-check/protocol-page.ts"
 import { fairnessLines, loopWords } from "../../model-check/report/forever.ts"
 import { escaped } from "../../model-check/report/markup.ts"
 import { reasonOf } from "../../model-check/report/reason.ts"
 import { playerMarkup, traceMarkup } from "../../model-check/report/space-time-drawing.ts"
 import { type SpaceTime, spaceTimeOf } from "../../model-check/report/space-time.ts"
 import { tellingOf } from "../../model-check/report/telling.ts"
+import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
 import { type Model, type Trace, variables } from "../../src/index.ts"
 import { codeMarkup, folded, inline } from "./site-page.ts"

@@ -10,15 +10,15 @@ import { findPackageJSON } from "node:module"
 import { styleText } from "node:util"
 import { ExitStatus } from "../report/exit-status.ts"
 import { listText, type Paint } from "../report/text.ts"
-import { checkFlags } from "./check-flags.ts"
+import { checkFlags } from "./check/check-flags.ts"
 import { cliServices } from "./cli-services.ts"
-import { asCheck, clusterFlags } from "./cluster-flags.ts"
-import { exploreCommand } from "./explore.ts"
-import { withFiles } from "./found-files.ts"
-import { allSuites, suitesFor } from "./loaded-suites.ts"
+import { asCheck, clusterFlags } from "./cluster/cluster-flags.ts"
+import { exploreCommand } from "./explore/explore.ts"
+import { withFiles } from "./load/found-files.ts"
+import { allSuites, suitesFor } from "./load/loaded-suites.ts"
+import { suitesNamed } from "./load/selection.ts"
 import { Refused } from "./refusal.ts"
-import { resumeFlags } from "./resume-flags.ts"
-import { suitesNamed } from "./selection.ts"
+import { resumeFlags } from "./resume/resume-flags.ts"
 
 /** Fails where an argument looks like several flags of one letter, of which `-h` and `-v` must not be taken out: there are only these two. */
 const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, Refused> => {
@@ -41,7 +41,9 @@ const initCommand = Command.make(
     ),
   },
   ({ folder }) =>
-    Effect.promise(() => import("./new-project.ts")).pipe(Effect.flatMap(({ beginProject }) => beginProject(folder))),
+    Effect.promise(() => import("./init/new-project.ts")).pipe(
+      Effect.flatMap(({ beginProject }) => beginProject(folder)),
+    ),
 ).pipe(
   Command.withDescription("Creates a project: a package.json, a tsconfig.json, a first model and its test"),
   Command.withExamples([
@@ -53,7 +55,8 @@ const checkCommand = (target: Argument.Argument<string>) =>
   Command.make(
     "check",
     checkFlags(target),
-    (flags) => Effect.promise(() => import("./checking.ts")).pipe(Effect.flatMap(({ checkAll }) => checkAll(flags))),
+    (flags) =>
+      Effect.promise(() => import("./check/checking.ts")).pipe(Effect.flatMap(({ checkAll }) => checkAll(flags))),
   ).pipe(
     Command.withDescription("Checks suites, single configurations, or the models that your files export"),
     Command.withExamples([
@@ -68,7 +71,7 @@ const resumeCommand = Command.make(
   "resume",
   resumeFlags,
   (flags) =>
-    Effect.promise(() => Promise.all([import("./checking.ts"), import("./kept-command.ts")])).pipe(
+    Effect.promise(() => Promise.all([import("./check/checking.ts"), import("./resume/kept-command.ts")])).pipe(
       Effect.flatMap(([{ checkAll }, { keptCommand }]) => Effect.flatMap(keptCommand(flags), checkAll)),
     ),
 ).pipe(
@@ -83,7 +86,7 @@ const clusterCommand = Command.make(
   "cluster",
   clusterFlags,
   (flags) =>
-    Effect.promise(() => import("./checking.ts")).pipe(
+    Effect.promise(() => import("./check/checking.ts")).pipe(
       Effect.flatMap(({ checkAll }) => checkAll(asCheck(flags), { runners: flags.runners, self: flags.as })),
     ),
 ).pipe(
@@ -121,7 +124,7 @@ export const touchstoneFor = Effect.fnUntraced(function*(args: ReadonlyArray<str
   // The flags of `judge` name all objects, and bring them along: a check need not wait for that.
   const judge = args[0] === "check" && completed === undefined
     ? []
-    : [(yield* Effect.promise(() => import("./judge.ts"))).judgeCommand]
+    : [(yield* Effect.promise(() => import("./judge/judge.ts"))).judgeCommand]
   return Command.make("touchstone").pipe(
     Command.withDescription("A model checker, and verified reference implementations of distributed protocols"),
     Command.withSubcommands([

@@ -6,7 +6,7 @@
 import { Console, Effect } from "effect"
 import { ExitStatus } from "../report/exit-status.ts"
 import { legible } from "../report/string.ts"
-import { plainCheck } from "./plain-check.ts"
+import { plainCheck } from "./check/plain-check.ts"
 
 /** To load the parser takes a tenth of the time of a small check. So one that has no flag does without. */
 const carriedOut = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
@@ -14,7 +14,7 @@ const carriedOut = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
   if (command !== "check" || words.some((word) => word.startsWith("-"))) {
     return yield* (yield* Effect.promise(() => import("./cli.ts"))).parseAndRun(args)
   }
-  yield* (yield* Effect.promise(() => import("./checking.ts"))).checkAll(plainCheck(words))
+  yield* (yield* Effect.promise(() => import("./check/checking.ts"))).checkAll(plainCheck(words))
   return ExitStatus.asExpected
 })
 

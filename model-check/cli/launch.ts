@@ -15,6 +15,6 @@ const isAboutUs = (words: ReadonlyArray<string>): boolean =>
 
 if (!isMainThread || isAboutUs(process.argv.slice(2))) await import("./program.ts")
 else {
-  const { supervise } = await import("./supervisor.ts")
+  const { supervise } = await import("./check/supervisor.ts")
   process.exitCode = await supervise()
 }

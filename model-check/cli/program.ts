@@ -8,10 +8,10 @@ import { Cause, Console, Effect, Exit } from "effect"
 import "effect/schema/SchemaJITCompiler/enable"
 import { ExitStatus } from "../report/exit-status.ts"
 import { legible } from "../report/string.ts"
+import { console, publish } from "./check/publisher.ts"
 import { run } from "./command-line.ts"
-import { reasonOf } from "./model-file.ts"
-import { loadedFiles } from "./module-loader.ts"
-import { console, publish } from "./publisher.ts"
+import { reasonOf } from "./load/model-file.ts"
+import { loadedFiles } from "./load/module-loader.ts"
 
 // What a user's file has begun (a timer, a promise) may fail while the check goes on: that is reported, and nothing is lost.
 const failures = new Set<string>()

@@ -5,12 +5,12 @@
  */
 import { Cause, Effect } from "effect"
 import type { Model } from "../../src/model/model.ts"
-import { check } from "../check.ts"
-import type { ConstantsOf, ConstantValue } from "../constant.ts"
+import { check } from "../check/check.ts"
 import { inWords } from "../report/outcome-text.ts"
 import { renderOutcome } from "../report/rendered.ts"
 import { count, plain, renderedText } from "../report/text.ts"
-import { type Configuration, type Expected, type Suite, withoutCounts } from "../suite.ts"
+import type { ConstantsOf, ConstantValue } from "../suite-definition/constant.ts"
+import { type Configuration, type Expected, type Suite, withoutCounts } from "../suite-definition/suite.ts"
 import { type Beginning, Explorer, sourceOf } from "./explorer.ts"
 import { answer } from "./question.ts"
 

@@ -4,10 +4,10 @@
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
-import type { CheckFailed } from "../check.ts"
-import type { ConstantsOf } from "../constant.ts"
+import type { CheckFailed } from "../check/check.ts"
 import type { Report, Verdict } from "../engine/report.ts"
-import type { Expected } from "../suite.ts"
+import type { ConstantsOf } from "../suite-definition/constant.ts"
+import type { Expected } from "../suite-definition/suite.ts"
 import { ExitStatus } from "./exit-status.ts"
 
 /** What came of one configuration. */

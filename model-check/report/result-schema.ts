@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { jsonSchemaOf } from "../../src/model/json-schema.ts"
-import { ConstantValue } from "../constant.ts"
+import { ConstantValue } from "../suite-definition/constant.ts"
 
 const Values = Schema.Record(Schema.String, Schema.Unknown)
 const Verdict = Schema.Literals(["holds", "violated", "incomplete"])

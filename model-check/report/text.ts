@@ -7,9 +7,9 @@
  */
 import widthOf from "fast-string-width"
 import type { LivenessKind } from "../../src/model/liveness.ts"
-import type { ConstantsOf } from "../constant.ts"
 import type { Growing, Progress, Report, Stopped, Vacuous } from "../engine/report.ts"
-import type { Expected, Suite } from "../suite.ts"
+import type { ConstantsOf } from "../suite-definition/constant.ts"
+import type { Expected, Suite } from "../suite-definition/suite.ts"
 import { showByteSize } from "./byte-size.ts"
 import { fairnessLines } from "./forever.ts"
 import { differences, isAsExpected, type Outcome } from "./judgement.ts"

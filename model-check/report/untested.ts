@@ -6,7 +6,7 @@
  * @module
  */
 import type { Report, Vacuous } from "../engine/report.ts"
-import type { Suite } from "../suite.ts"
+import type { Suite } from "../suite-definition/suite.ts"
 
 /** What is looked at of the report of a configuration that holds. */
 export type Tested = Pick<Report, "coverage" | "reached" | "vacuous"> & {

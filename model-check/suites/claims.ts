@@ -4,7 +4,7 @@
  * @module
  */
 import type { Model, Properties, Property, System } from "../../src/index.ts"
-import { type Row, violated } from "../suite.ts"
+import { type Row, violated } from "../suite-definition/suite.ts"
 import { type Sabotage, sabotage, showing } from "./sabotage.ts"
 
 /** What is claimed of a system `S`, which has the constants `K` and is under the circumstances `C`; or functions that make one property each. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Suite } from "../suite.ts"
+import type { Suite } from "../suite-definition/suite.ts"
 import { consistentHashingSuite } from "./balance/consistent-hashing.ts"
 import { envoyHealthCheckSuite } from "./balance/envoy-health-check.ts"
 import { failingFastSuite } from "./balance/failing-fast.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ToldProtocol, Words } from "../protocol-page.ts"
+import type { ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
 import { answerOf } from "./service-telling.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)

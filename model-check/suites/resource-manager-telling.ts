@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ToldProtocol, Words } from "../protocol-page.ts"
+import type { ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
 
 /** `rm1: prepared, rm2: working` */
 export const statesOf = (states: { readonly [rm: string]: string }): string =>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, ToldProtocol, Words } from "../protocol-page.ts"
+import type { Happening, ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 

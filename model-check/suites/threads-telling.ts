@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ToldProtocol, Words } from "../protocol-page.ts"
+import type { ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
 
 /** What threads do with a counter. */
 export const THREAD_WORDS: Words = {

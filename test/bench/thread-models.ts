@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isSuite } from "../../model-check/suite.ts"
+import { isSuite } from "../../model-check/suite-definition/suite.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
 import type { Model } from "../../src/index.ts"
 

@@ -9,7 +9,7 @@
 import { Effect } from "effect"
 import { execFileSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
-import { check } from "../../model-check/check.ts"
+import { check } from "../../model-check/check/check.ts"
 import { columns } from "../../model-check/report/text.ts"
 import { load, names } from "./thread-models.ts"
 

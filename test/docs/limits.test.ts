@@ -1,8 +1,8 @@
 import { Effect, Schema } from "effect"
 import { readFileSync } from "node:fs"
 import { describe, expect, expectTypeOf, it } from "vitest"
-import { check } from "../../model-check/check.ts"
-import type { ConstantValue } from "../../model-check/constant.ts"
+import { check } from "../../model-check/check/check.ts"
+import type { ConstantValue } from "../../model-check/suite-definition/constant.ts"
 import { clock, list, record, set, subsets, unordered, variables } from "../../src/index.ts"
 
 const page = readFileSync(new URL("../../docs/limits.md", import.meta.url), "utf8").replaceAll("\n", " ")

@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check, graph } from "../../model-check/check.ts"
+import { check, graph } from "../../model-check/check/check.ts"
 import { walks } from "../../model-check/engine/walk/walk.ts"
 import { checkResult, outcomeText, plain, summaryText } from "../../model-check/index.ts"
 import { fifo, machine, type Model, named, type Properties, system, variables } from "../../src/index.ts"

@@ -23,7 +23,7 @@ import {
 } from "effect"
 import { Headers, UrlParams } from "effect/http"
 import { describe, expect, it } from "vitest"
-import { check, type CheckOptions } from "../../model-check/check.ts"
+import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { checkResult } from "../../model-check/report/json.ts"
 import { showValue } from "../../model-check/report/value.ts"
 import { add, type Model, set, variables } from "../../src/index.ts"

@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../model-check/check.ts"
+import { check } from "../../model-check/check/check.ts"
 import { machine, type Model, named, set, struct, system, unordered, variables } from "../../src/index.ts"
 
 /** As JavaScript, without a compiler, would let it pass. */

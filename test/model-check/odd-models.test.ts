@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check, graph } from "../../model-check/check.ts"
+import { check, graph } from "../../model-check/check/check.ts"
 import { dot } from "../../model-check/report/dot.ts"
 import { checkResult } from "../../model-check/report/json.ts"
 import { mermaid } from "../../model-check/report/mermaid.ts"

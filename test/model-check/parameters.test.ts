@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, expectTypeOf, it } from "vitest"
-import { check } from "../../model-check/check.ts"
+import { check } from "../../model-check/check/check.ts"
 import { add, InvalidDefinition, names, type Parameter, record, set, struct, variables } from "../../src/index.ts"
 import { naiveTwin } from "../naive-twin.ts"
 

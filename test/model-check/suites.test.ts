@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import type { Report } from "../../model-check/engine/report.ts"
 import { untested } from "../../model-check/report/untested.ts"
-import type { Expected } from "../../model-check/suite.ts"
+import type { Expected } from "../../model-check/suite-definition/suite.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { checked } from "../checked-suites.ts"
 import { all } from "../replay.ts"

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
-import { check, type ThreadOptions } from "../../model-check/check.ts"
+import { check, type ThreadOptions } from "../../model-check/check/check.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
 import { InvalidDefinition } from "../../src/index.ts"
 

@@ -1,7 +1,7 @@
 /** What the configurations of a suite leave out, all of them together. */
 import { describe, expect, it } from "vitest"
 import { type Tested, unreachableText, untested } from "../../model-check/report/untested.ts"
-import { suite } from "../../model-check/suite.ts"
+import { suite } from "../../model-check/suite-definition/suite.ts"
 import { touchstone } from "./touchstone.ts"
 
 const nothing: Tested = { coverage: [], properties: [], vacuous: [], reached: [] }

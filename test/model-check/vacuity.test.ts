@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check, type CheckOptions } from "../../model-check/check.ts"
+import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { type Actions, add, implies, type Model, range, set, variables } from "../../src/index.ts"
 import { MILESTONES } from "../../src/model/update.ts"
 

@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check, type CheckOptions } from "../../model-check/check.ts"
+import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import { add, bag, type Model, range, record, set, struct, variables } from "../../src/index.ts"
 

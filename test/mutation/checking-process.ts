@@ -7,11 +7,11 @@
 import { Effect, Result } from "effect"
 // It makes schemas faster.
 import "effect/schema/SchemaJITCompiler/enable"
-import { check } from "../../model-check/check.ts"
+import { check } from "../../model-check/check/check.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import { differences } from "../../model-check/report/judgement.ts"
 import type { Tested } from "../../model-check/report/untested.ts"
-import { isSuite, type Suite } from "../../model-check/suite.ts"
+import { isSuite, type Suite } from "../../model-check/suite-definition/suite.ts"
 import { differing, forget } from "./beside.ts"
 import { load } from "./changed-modules.ts"
 import type { Observed } from "./kill.ts"

@@ -4,29 +4,29 @@
  * @module
  */
 
-const KEEPER = "stores/keeper.ts"
-const GOING_ON = "stores/going-on.ts"
-const CHECKPOINT = "stores/checkpoint.ts"
-const MEMBER = "stores/member.ts"
-const TALLY = "stores/tally.ts"
+const WRITER = "threads/checkpoint-writer.ts"
+const RESUME = "threads/resume.ts"
+const CHECKPOINT = "threads/checkpoint.ts"
+const THREAD = "threads/search-thread.ts"
+const PARTIAL_REPORT = "threads/partial-report.ts"
 
 /** The mistakes. */
 export const checkpointMutants = [
   {
     name: "checkpoints: states are written that were known already",
-    file: KEEPER,
+    file: WRITER,
     from: "      if (found[index] !== FRESH) continue\n",
     to: "",
   },
   {
     name: "checkpoints: the last states are not written before a checkpoint is",
-    file: KEEPER,
+    file: WRITER,
     from: "    this.add(search.traces)\n",
     to: "",
   },
   {
     name: "checkpoints: only the first thread is asked for its part",
-    file: MEMBER,
+    file: THREAD,
     from: "helpers: Atomics.load(words, Word.helpers)",
     to: "helpers: 0",
   },
@@ -44,49 +44,49 @@ export const checkpointMutants = [
   },
   {
     name: "checkpoints: the initial states are expanded once more",
-    file: GOING_ON,
+    file: RESUME,
     from: "    frontier.clear()\n",
     to: "",
   },
   {
     name: "checkpoints: states keep the numbers that other threads had for them",
-    file: GOING_ON,
+    file: RESUME,
     from: "this.#numbered(part.thread, parent),",
     to: "parent,",
   },
   {
     name: "checkpoints: elements that are gone bring no instances",
-    file: GOING_ON,
+    file: RESUME,
     from: "layout.element(slot, revived(element, layout.slots[slot] as Slot))",
     to: "void [slot, element, revived]",
   },
   {
     name: "checkpoints: the initial states count twice",
-    file: GOING_ON,
+    file: RESUME,
     from: "exploration.distinct = exploration.generated = 0",
     to: "exploration.distinct = 0",
   },
   {
     name: "checkpoints: what was decided is forgotten",
-    file: GOING_ON,
+    file: RESUME,
     from: "found.set(property, one)",
     to: "void one",
   },
   {
     name: "checkpoints: where names are alike, it is forgotten which lists stand for sets",
-    file: MEMBER,
+    file: THREAD,
     from: "names?.areSets.set(key, areSets)",
     to: "void [names, key, areSets]",
   },
   {
     name: "checkpoints: it is forgotten how often actions were enabled",
-    file: TALLY,
+    file: PARTIAL_REPORT,
     from: "  exploration.covered.enter(coverage)\n",
     to: "",
   },
   {
     name: "checkpoints: the depth is that of states found since",
-    file: TALLY,
+    file: PARTIAL_REPORT,
     from: "  exploration.depth = Math.max(exploration.depth, depth)\n",
     to: "",
   },

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Tested, untested } from "../../model-check/report/untested.ts"
-import type { Expected, Suite } from "../../model-check/suite.ts"
+import type { Expected, Suite } from "../../model-check/suite-definition/suite.ts"
 
 /**
  * From the strongest to the weakest:

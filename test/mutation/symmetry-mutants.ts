@@ -6,8 +6,8 @@
 
 const PROOF = "reduce/equivariance.ts"
 const ORBITS = "reduce/orbits.ts"
-const MENTIONS = "reduce/mentions.ts"
-const NAMES = "reduce/symmetric-names.ts"
+const MENTIONS = "reduce/name-occurrences.ts"
+const NAMES = "state/symmetric-names.ts"
 
 /** The mistakes. */
 export const symmetryMutants = [

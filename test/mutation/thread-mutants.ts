@@ -4,13 +4,13 @@
  * @module
  */
 
-const BARRIER = "stores/level-barrier.ts"
-const SET = "stores/shared-set.ts"
-const PARCEL = "stores/parcel.ts"
-const FRONTIER = "stores/shared-frontier.ts"
-const MEMBER = "stores/member.ts"
-const SEARCH = "stores/parallel-search.ts"
-const TALLY = "stores/tally.ts"
+const BARRIER = "threads/level-barrier.ts"
+const SET = "threads/shared-set.ts"
+const TRANSFER = "threads/state-transfer.ts"
+const FRONTIER = "threads/shared-frontier.ts"
+const THREAD = "threads/search-thread.ts"
+const SEARCH = "threads/parallel-search.ts"
+const PARTIAL_REPORT = "threads/partial-report.ts"
 
 /** The mistakes. */
 export const threadMutants = [
@@ -46,43 +46,43 @@ export const threadMutants = [
   },
   {
     name: "threads: values keep the numbers that another thread has for them",
-    file: PARCEL,
+    file: TRANSFER,
     from: "numbers.every(([there, here]) => there === here)",
     to: "true",
   },
   {
     name: "threads: bits stay where another thread has them in their word",
-    file: PARCEL,
+    file: TRANSFER,
     from: "(ownShift - shift) & 31",
     to: "0",
   },
   {
     name: "threads: of the fields that move together, only the last one does",
-    file: PARCEL,
+    file: TRANSFER,
     from: "(moves.get(way)?.[1] ?? 0) | (mask << shift)",
     to: "mask << shift",
   },
   {
     name: "threads: states are unpacked onto what was there before",
-    file: PARCEL,
+    file: TRANSFER,
     from: "    for (let word = base; word < record + own; word++) words[word] = 0\n",
     to: "",
   },
   {
     name: "threads: there is no room for the copies of an element",
-    file: PARCEL,
+    file: TRANSFER,
     from: `    if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)\n`,
     to: "",
   },
   {
     name: "threads: the layout does not settle before states are unpacked",
-    file: PARCEL,
+    file: TRANSFER,
     from: "  layout.settle()\n",
     to: "",
   },
   {
     name: "threads: nobody looks at states that come from others",
-    file: PARCEL,
+    file: TRANSFER,
     from: "    see(words, base, state)\n",
     to: "",
   },
@@ -94,19 +94,19 @@ export const threadMutants = [
   },
   {
     name: "threads: the initial states count for each thread",
-    file: MEMBER,
+    file: THREAD,
     from: "generated: progress.generated - this.#initial",
     to: "generated: progress.generated",
   },
   {
     name: "threads: the states of others do not count",
-    file: TALLY,
+    file: PARTIAL_REPORT,
     from: "exploration[count] += counts[count]",
     to: "exploration[count] += 0",
   },
   {
     name: "threads: what others have put to the test is not known",
-    file: TALLY,
+    file: PARTIAL_REPORT,
     from: "  for (const property of tested) predicates.tested.add(property)\n",
     to: "",
   },
@@ -118,7 +118,7 @@ export const threadMutants = [
   },
   {
     name: "threads: the longest way is entered, not the shortest",
-    file: TALLY,
+    file: PARTIAL_REPORT,
     from: "lengthOf(one) < lengthOf(known)",
     to: "lengthOf(one) > lengthOf(known)",
   },
@@ -136,13 +136,13 @@ export const threadMutants = [
   },
   {
     name: "threads: what is found with helpers counts as found alone",
-    file: MEMBER,
+    file: THREAD,
     from: "if (isAlone) this.decidedAlone",
     to: "this.decidedAlone",
   },
   {
     name: "threads: nobody hears what the first thread decides about lists of names",
-    file: MEMBER,
+    file: THREAD,
     from: "    if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)\n",
     to: "",
   },

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check, graph } from "../../model-check/check.ts"
+import { check, graph } from "../../model-check/check/check.ts"
 import {
   ACP_NB,
   Barrier,

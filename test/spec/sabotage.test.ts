@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../model-check/check.ts"
+import { check } from "../../model-check/check/check.ts"
 import { Search } from "../../model-check/engine/explore/explicit-search.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"

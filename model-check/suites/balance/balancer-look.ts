@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ToldProtocol } from "../../protocol-page.ts"
+import type { ToldProtocol } from "../../suite-definition/protocol-page.ts"
 
 /** The server to which a request goes in a step, if one does. */
 export const chosenIn = ({ after, before }: { readonly after: any; readonly before: any }): string | undefined =>

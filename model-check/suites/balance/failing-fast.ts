@@ -7,8 +7,8 @@
 import { failingFast } from "../../../spec/balance/failing-fast.ts"
 import { backends, leastConnections, outlierEjection, roundRobin } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { failingFastPage } from "./failing-fast/page.ts"
 

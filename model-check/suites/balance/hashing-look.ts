@@ -5,7 +5,7 @@
  */
 import { type Balancer, hashOf } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
-import type { Happening, Story, ToldProtocol } from "../../protocol-page.ts"
+import type { Happening, Story, ToldProtocol } from "../../suite-definition/protocol-page.ts"
 import { balancerLook, chosenIn } from "./balancer-look.ts"
 
 /** Who chooses in a trace. */

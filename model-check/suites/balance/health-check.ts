@@ -13,8 +13,8 @@ import {
   roundRobin,
 } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { showing } from "../sabotage.ts"
 import { healthCheckPage } from "./health-check/page.ts"

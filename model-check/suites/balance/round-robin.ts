@@ -5,8 +5,8 @@
  */
 import { chosenWell, evenly, nobodyStarves } from "../../../spec/balance/fairness.ts"
 import { backends, roundRobin, type RoundRobinState } from "../../../src/balance/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { balancing, weighted } from "./balancing.ts"
 import { roundRobinPage } from "./round-robin/page.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ToldConfiguration } from "../../protocol-page.ts"
+import type { ToldConfiguration } from "../../suite-definition/protocol-page.ts"
 
 /** The story of dice that are not fair. */
 export const sameForEver: ToldConfiguration = {

@@ -12,8 +12,8 @@ import {
   type SmoothWeightedState,
 } from "../../../src/balance/index.ts"
 import { range } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { balancing, weighted } from "./balancing.ts"
 import { smoothWeightedRoundRobinPage } from "./smooth-weighted-round-robin/page.ts"
 

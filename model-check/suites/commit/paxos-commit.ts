@@ -22,8 +22,8 @@ import {
   type Properties,
   unordered,
 } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"

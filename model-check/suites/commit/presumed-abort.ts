@@ -41,8 +41,8 @@ import {
   variant,
 } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { countingOnRepeats } from "../repeats.ts"

@@ -16,7 +16,7 @@
 import { slotVotes } from "../../../spec/consensus/slot-votes.ts"
 import { majority } from "../../../src/consensus/index.ts"
 import { ignore } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { multiPaxosPage } from "./multi-paxos/page.ts"
 import { sabotages } from "./multi-paxos/sabotage.ts"
 import {

@@ -39,8 +39,8 @@ import {
   unordered,
   view,
 } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { type Instead, next, type Sabotage, sabotage, without } from "../sabotage.ts"

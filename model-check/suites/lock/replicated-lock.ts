@@ -16,8 +16,8 @@ import {
   type Properties,
 } from "../../../src/index.ts"
 import { replicatedLock, type ReplicatedLockAnswers } from "../../../src/lock/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, without } from "../sabotage.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ToldProtocol } from "../../protocol-page.ts"
+import type { ToldProtocol } from "../../suite-definition/protocol-page.ts"
 
 const SERVER = "server"
 

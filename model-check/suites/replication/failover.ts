@@ -27,8 +27,8 @@ import {
   leastTimeout,
   type Safeguards,
 } from "../../../src/replication/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { failoverPage } from "./failover/page.ts"

@@ -5,7 +5,7 @@
  */
 import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { fifo } from "../../../src/index.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
 import type { Past } from "./raft-cluster/past.ts"
 import { raftSabotage } from "./raft-cluster/sabotage.ts"

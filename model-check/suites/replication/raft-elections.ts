@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { RaftElections } from "../../../spec/replication/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { raftElectionsPage } from "./raft-elections/page.ts"
 

@@ -25,8 +25,8 @@ import {
   variant,
 } from "../../../src/index.ts"
 import { type HeartbeatClock, longestLease, raftCluster, type raftServer } from "../../../src/replication/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { timersWhen } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"

@@ -6,8 +6,8 @@
 import { Schema } from "effect"
 import { Raft, type RaftRule } from "../../../spec/replication/index.ts"
 import { variant } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Row, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { raftPage } from "./raft/page.ts"
 

@@ -8,7 +8,7 @@
  */
 import { andThen, ignore } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { changed, type Instead, next, without } from "../sabotage.ts"
 import { viewstampedReplicationPage } from "./viewstamped-replication/page.ts"
 import {

@@ -26,8 +26,8 @@ import {
   view,
 } from "../../../src/index.ts"
 import { type BreakerState, callsThroughBreaker } from "../../../src/service/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, send, without } from "../sabotage.ts"

@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import { type Sagas, withJournal } from "../../../spec/service/index.ts"
 import { defer, names } from "../../../src/index.ts"
 import type { SagaStep } from "../../../src/service/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { atLeast } from "../constants.ts"
 
 const SERVICES = ["payment", "stock", "shipping"]

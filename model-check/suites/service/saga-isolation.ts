@@ -6,7 +6,7 @@
 import { isolated, type Kept, sagaEnds, type Sagas, withJournal } from "../../../spec/service/index.ts"
 import { unordered } from "../../../src/index.ts"
 import { rereadValue, saga, type SagaStep, semanticLock } from "../../../src/service/index.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { sagaIsolationPage } from "./saga-isolation/page.ts"
 

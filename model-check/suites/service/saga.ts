@@ -8,7 +8,7 @@ import { orchestratorsWait, sagaEnds, sagaProperties } from "../../../spec/servi
 import { lasts } from "../../../spec/timer-discipline.ts"
 import { type AnyNetwork, type Clock, type Faults, ignore, unordered } from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import {
   accepted,

@@ -6,8 +6,8 @@
  */
 import { type IncrementLock, incrementLock } from "../../../spec/stateright/increment.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { incrementLockPage } from "./increment-lock/page.ts"
 

@@ -5,8 +5,8 @@
  */
 import { type Increment, increment } from "../../../spec/stateright/increment.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { incrementPage } from "./increment/page.ts"
 

@@ -5,8 +5,8 @@
  */
 import { paxosRegister, registerServer } from "../../../spec/stateright/paxos-register.ts"
 import type { Model } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { paxosRegisterPage } from "./paxos-register/page.ts"
 

@@ -6,7 +6,7 @@
  */
 import { type ACP, ACP_NB, ACP_NB_WRONG, ACP_SB, type ACPConstants } from "../../../spec/tla/acp.ts"
 import { type Model, names, type Property, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { acpPage } from "./acp/page.ts"
 

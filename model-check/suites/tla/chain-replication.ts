@@ -5,7 +5,7 @@
  */
 import { CR, type CRConstants } from "../../../spec/tla/chain-replication.ts"
 import { add, append, type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { chainReplicationPage } from "./chain-replication/page.ts"
 

@@ -5,8 +5,8 @@
  */
 import { Consensus } from "../../../spec/tla/consensus.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { consensusPage } from "./consensus/page.ts"
 

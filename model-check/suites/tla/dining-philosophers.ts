@@ -5,7 +5,7 @@
  */
 import { DiningPhilosophers } from "../../../spec/tla/dining-philosophers.ts"
 import { fair, type Model, range, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { diningPhilosophersPage } from "./dining-philosophers/page.ts"
 

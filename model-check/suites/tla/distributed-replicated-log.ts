@@ -8,7 +8,7 @@ import {
   type DistributedReplicatedLogConstants,
 } from "../../../spec/tla/distributed-replicated-log.ts"
 import { type Action, type Model, type Properties, type Property, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { distributedReplicatedLogPage } from "./distributed-replicated-log/page.ts"
 

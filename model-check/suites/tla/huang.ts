@@ -5,7 +5,7 @@
  */
 import { Huang } from "../../../spec/tla/huang.ts"
 import { add, fair, type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { huangPage } from "./huang/page.ts"
 

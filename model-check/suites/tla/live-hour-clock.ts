@@ -5,7 +5,7 @@
  */
 import { LiveHourClock } from "../../../spec/tla/live-hour-clock.ts"
 import { type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { liveHourClockPage } from "./live-hour-clock/page.ts"
 
 /** Nobody promises that it ticks. */

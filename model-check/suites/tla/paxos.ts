@@ -6,7 +6,7 @@
 import { Paxos, Paxos1a, Paxos1b, Paxos2a, promises } from "../../../spec/tla/paxos.ts"
 import type { ConsensusConstants } from "../../../spec/tla/voting.ts"
 import { add, majorities, type Model, names, range, type State, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { paxosPage } from "./paxos/page.ts"
 

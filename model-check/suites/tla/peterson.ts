@@ -7,7 +7,7 @@
 import { PROCESSES } from "../../../spec/tla/lock.ts"
 import { other, Peterson } from "../../../spec/tla/peterson.ts"
 import { type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { petersonPage } from "./peterson/page.ts"
 
 /** Only mutual exclusion: the other invariants speak of the labels' usual meaning. */

@@ -5,7 +5,7 @@
  */
 import { Prisoners } from "../../../spec/tla/prisoners.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { prisonersPage } from "./prisoners/page.ts"
 

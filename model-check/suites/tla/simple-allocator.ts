@@ -5,7 +5,7 @@
  */
 import { SimpleAllocator } from "../../../spec/tla/simple-allocator.ts"
 import { type Action, fair, type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { simpleAllocatorPage } from "./simple-allocator/page.ts"
 

@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { TwoPCwithBTM, type TwoPCwithBTMConstants } from "../../../spec/tla/two-phase-backup.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { twoPhaseBackupPage } from "./two-phase-backup/page.ts"
 

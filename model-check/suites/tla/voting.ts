@@ -5,7 +5,7 @@
  */
 import { type ConsensusConstants, Voting } from "../../../spec/tla/voting.ts"
 import { type Model, names } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite.ts"
+import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { votingPage } from "./voting/page.ts"
 

@@ -24,8 +24,8 @@ import {
   system,
   unordered,
 } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../constant.ts"
-import { holds, type Suite, suite } from "../../suite.ts"
+import type { ConstantsOf } from "../../suite-definition/constant.ts"
+import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { tutorialConsensusPage } from "./paxos/page.ts"

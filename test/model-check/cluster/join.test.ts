@@ -1,6 +1,6 @@
 import { Effect, Exit, Scope } from "effect"
 import { afterEach, describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { type ClusterOptions, joinCluster } from "../../../model-check/cluster/index.ts"
 import { Regrouped } from "../../../model-check/engine/cluster/runners.ts"
 import { TwoPhase } from "../../../spec/tla/index.ts"

@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
 import { Explorer, type Wanted } from "../../../model-check/explorer/explorer.ts"
 import type { Way } from "../../../model-check/report/way.ts"

@@ -1,7 +1,7 @@
 import { Effect, Result } from "effect"
 import { resolve } from "node:path"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { annotations } from "../../../model-check/report/github.ts"
 import type { Outcome } from "../../../model-check/report/judgement.ts"
 import { junit, type Reported } from "../../../model-check/report/junit.ts"

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { graph } from "../../../model-check/check.ts"
+import { graph } from "../../../model-check/check/check.ts"
 import { dot } from "../../../model-check/report/dot.ts"
 import { mermaid } from "../../../model-check/report/mermaid.ts"
 import { graphInWords } from "../../../model-check/report/state-graph.ts"

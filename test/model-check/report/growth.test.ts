@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check, type CheckOptions } from "../../../model-check/check.ts"
+import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { outcomeText } from "../../../model-check/report/outcome-text.ts"
 import { plain } from "../../../model-check/report/text.ts"
 import {

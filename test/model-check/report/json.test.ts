@@ -1,7 +1,7 @@
 import { Effect, Option, Schema, SchemaRepresentation } from "effect"
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { checkResult } from "../../../model-check/report/json.ts"
 import type { Outcome } from "../../../model-check/report/judgement.ts"
 import { checkResultJsonSchema } from "../../../model-check/report/result-schema.ts"

@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { differences } from "../../../model-check/report/judgement.ts"
 import { range, variables } from "../../../src/index.ts"
 

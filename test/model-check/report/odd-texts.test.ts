@@ -3,7 +3,7 @@
  */
 import { Effect, Result, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { annotations, inert } from "../../../model-check/report/github.ts"
 import { checkResult } from "../../../model-check/report/json.ts"
 import type { Outcome } from "../../../model-check/report/judgement.ts"

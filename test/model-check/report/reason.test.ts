@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { reasonOf } from "../../../model-check/report/reason.ts"
 import { bag, list, type Model, names, record, set, variables } from "../../../src/index.ts"
 

@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
 import type { Outcome } from "../../../model-check/report/judgement.ts"
 import { errorText, outcomeText } from "../../../model-check/report/outcome-text.ts"

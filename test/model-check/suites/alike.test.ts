@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
-import type { Configuration } from "../../../model-check/suite.ts"
+import type { Configuration } from "../../../model-check/suite-definition/suite.ts"
 import { suites } from "../../../model-check/suites/index.ts"
 import type { Model } from "../../../src/index.ts"
 

@@ -1,7 +1,7 @@
 import { Duration, Effect, HashMap, Option, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { walks } from "../../../model-check/engine/walk/walk.ts"
 import { asJson, checkResult } from "../../../model-check/report/json.ts"
 import { replay, traceCodec } from "../../../model-check/testing/testing.ts"

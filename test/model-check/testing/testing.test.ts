@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { suite } from "../../../model-check/suite.ts"
+import { suite } from "../../../model-check/suite-definition/suite.ts"
 import { assertHolds, checkSuite, holds, violates } from "../../../model-check/testing/testing.ts"
 import "../../../model-check/testing/vitest.ts"
 import { implies, type Model, range, variables } from "../../../src/index.ts"

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import { abdProperties } from "../../../spec/replication/index.ts"
 import { majority } from "../../../src/consensus/index.ts"

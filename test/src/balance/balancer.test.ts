@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { loadBalancing } from "../../../spec/balance/index.ts"
 import { backends, type Balancer, balancer, InvalidBackends, outcomes } from "../../../src/balance/index.ts"
 import * as balance from "../../../src/balance/index.ts"

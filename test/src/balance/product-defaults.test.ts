@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { healthy, retrying, withHealthChecks } from "../../../spec/balance/index.ts"
 import { backends, healthCheck, outlierEjection, retryBudget, roundRobin } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"

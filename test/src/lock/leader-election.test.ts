@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, InvalidBudget, InvalidDefinition, unordered } from "../../../src/index.ts"

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { InvalidBudget, InvalidDefinition, react, unordered } from "../../../src/index.ts"
 import {

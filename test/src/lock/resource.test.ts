@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { exclusiveAtResource, noLostUpdate, withReaders, withSections } from "../../../spec/lock/index.ts"
 import { ignore, machine, named, react, system, unordered } from "../../../src/index.ts"
 import { type Fencing, resource, ResourceMessage } from "../../../src/lock/index.ts"

@@ -1,7 +1,7 @@
 import { Effect, Option, Result, Schema, SchemaGetter, SchemaTransformation } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { check, type CheckOptions } from "../../../model-check/check.ts"
+import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import {
   DomainNotEnumerable,
   encode,

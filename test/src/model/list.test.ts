@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, expectTypeOf, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { traceLines } from "../../../model-check/report/trace.ts"
 import {
   append,

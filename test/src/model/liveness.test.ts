@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { fair, names, record, set, variables } from "../../../src/index.ts"
 
 /** Lets a test say what the compiler would refuse. */

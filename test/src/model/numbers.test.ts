@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"

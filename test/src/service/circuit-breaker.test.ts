@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { InvalidDefinition, named, unordered } from "../../../src/index.ts"
 import { callsThroughBreaker, circuitBreaker } from "../../../src/service/index.ts"
 import { HandDriven } from "../hand-driven.ts"

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { sagaProperties } from "../../../spec/service/index.ts"
 import { defer, InvalidDefinition, named, react, unordered } from "../../../src/index.ts"
 import { InvalidSaga, saga, sagaOrchestrator, sagaParticipant, type SagaStep } from "../../../src/service/index.ts"

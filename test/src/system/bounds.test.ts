@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { type Clock, ignore, machine, type Model, named, system, unordered } from "../../../src/index.ts"
 
 const Message = Schema.TaggedUnion({ Ask: {}, Answer: {} })

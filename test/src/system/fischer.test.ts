@@ -7,7 +7,7 @@
  */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { ignore, machine, type MachineState, named, system, unordered } from "../../../src/index.ts"
 
 const THREADS = ["1", "2"] as const

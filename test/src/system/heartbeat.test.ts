@@ -5,7 +5,7 @@
  */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { machine, type Model, named, system, unordered } from "../../../src/index.ts"
 
 const Alive = Schema.TaggedStruct("Alive", {})

@@ -5,7 +5,7 @@
  */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../model-check/check.ts"
+import { check } from "../../../model-check/check/check.ts"
 import { defer, ignore, machine, named, system, type Ticks, unordered } from "../../../src/index.ts"
 
 const Ask = Schema.TaggedStruct("Ask", {})

@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { check, type CheckOptions } from "../../../model-check/check.ts"
+import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { walks } from "../../../model-check/engine/walk/walk.ts"
 import { checkResult } from "../../../model-check/report/json.ts"
 import { outcomeText } from "../../../model-check/report/outcome-text.ts"

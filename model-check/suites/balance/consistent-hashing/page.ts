@@ -4,7 +4,7 @@
  * @module
  */
 import { consistentHashing } from "../../../../src/balance/index.ts"
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { balancerLook } from "../balancer-look.ts"
 import { CACHES_ARE_EMPTY, hashingLook, remainderStory } from "../hashing-look.ts"
 

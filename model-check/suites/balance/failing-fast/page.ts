@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { balancerLook, chosenIn } from "../balancer-look.ts"
 
 /** The broken server is the last one. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { balancerLook } from "../balancer-look.ts"
 
 const isAble = (s: any, backend: string): boolean => s.health[backend].healthy && !s.ejections.ejected.includes(backend)

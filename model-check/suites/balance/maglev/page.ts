@@ -4,7 +4,7 @@
  * @module
  */
 import { maglev } from "../../../../src/balance/index.ts"
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { CACHES_ARE_EMPTY, hashingLook, refusedStory } from "../hashing-look.ts"
 
 const look = hashingLook(maglev(31))

@@ -4,7 +4,7 @@
  * @module
  */
 import { rendezvous } from "../../../../src/balance/index.ts"
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { hashingLook, refusedStory, remainderStory } from "../hashing-look.ts"
 
 const look = hashingLook(rendezvous)

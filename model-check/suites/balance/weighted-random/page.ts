@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { balancerLook, hasHad } from "../balancer-look.ts"
 import { sameForEver } from "../same-for-ever.ts"
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { called, COORDINATOR, transactionLook } from "../../transaction-look.ts"
 
 const decided = (s: any, process: string): string => {

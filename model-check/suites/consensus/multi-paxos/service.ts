@@ -39,8 +39,8 @@ import {
   variant,
   view,
 } from "../../../../src/index.ts"
-import type { ConstantsOf } from "../../../constant.ts"
-import { type Configuration, violated } from "../../../suite.ts"
+import type { ConstantsOf } from "../../../suite-definition/constant.ts"
+import { type Configuration, violated } from "../../../suite-definition/suite.ts"
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"

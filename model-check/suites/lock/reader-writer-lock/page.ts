@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { sharedLockLook } from "../shared-lock-look.ts"
 
 /** The page of the reader–writer lock. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { isSent, SERVICE_STATE, serviceLook, serviceWords, valueOf } from "../../service-telling.ts"
 
 /** The page of chain replication. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { RaftLogEntry } from "../../../../src/replication/index.ts"
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const isServer = (process: string): boolean => process.startsWith("s")
 

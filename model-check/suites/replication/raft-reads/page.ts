@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { raftClusterPage } from "../raft-cluster/page.ts"
 
 /** The page of the reads of Raft. */

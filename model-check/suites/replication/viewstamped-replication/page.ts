@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { answerOf, isSent, saysWhatIsAsked, serviceWords } from "../../service-telling.ts"
 
 /** What happens in a step. */

@@ -39,7 +39,7 @@ import {
   viewstampedReplication,
   viewstampedReplicationByHeartbeats,
 } from "../../../../src/replication/index.ts"
-import type { ConstantsOf } from "../../../constant.ts"
+import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { type Claim, claims, type Timing } from "../../claims.ts"
 import { timersWhen } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"

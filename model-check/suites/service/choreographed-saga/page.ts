@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../protocol-page.ts"
+import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { leftAt, sagaPage, saysWhatIsDone, saysWhatIsUndone } from "../saga/page.ts"
 
 /** Whether a client is told the end of a saga in this step. */

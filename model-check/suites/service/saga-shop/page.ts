@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../protocol-page.ts"
+import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const DATABASE = "outbox.service"
 const SERVICES: { readonly [process: string]: string } = { "saga.stock": "the stock", "saga.payment": "the payment" }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../protocol-page.ts"
+import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const isOrder = (process: string): boolean => process.startsWith("order")
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Reservations } from "../../../../src/service/index.ts"
-import type { Happening, ProtocolPage } from "../../../protocol-page.ts"
+import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const isCustomer = (process: string): boolean => /^c\d+$/.test(process)
 const isService = (process: string): boolean => /^o\d+$/.test(process)

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { THREAD_STATE, THREAD_WORDS } from "../../threads-telling.ts"
 
 /** The page of the counter with a lock. */

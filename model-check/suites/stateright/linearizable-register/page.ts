@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { REGISTER_WORDS, registerLanes, registerLook, registerState } from "../../register-telling.ts"
 
 /** The page of the ABD register among servers. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 /** Who is at one of these labels. */
 const at = ({ pc }: any, labels: ReadonlyArray<string>): string =>

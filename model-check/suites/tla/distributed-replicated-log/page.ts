@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 /** The page of the replicated log whose lag is bounded. */
 export const distributedReplicatedLogPage: ProtocolPage = {

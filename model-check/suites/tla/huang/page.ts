@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 /** A weight as a part of all that there is. */
 const part = ({ msgs, weight }: any, own: number): string => {

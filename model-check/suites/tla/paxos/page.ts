@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 /** `v1 in ballot 0 (a1, a2)` */
 const votesIn = (messages: ReadonlyArray<any>): string => {

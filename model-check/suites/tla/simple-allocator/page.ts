@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 /** `c1: r1, r2` for each who has some. */
 const shownOf = (sets: { readonly [client: string]: ReadonlyArray<string> }): string =>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../../protocol-page.ts"
+import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
 /** The page of transaction commit. */

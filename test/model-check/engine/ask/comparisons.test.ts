@@ -5,7 +5,7 @@ import { Effect, Equal, Result, Schema } from "effect"
 import assert from "node:assert"
 import { inspect, isDeepStrictEqual } from "node:util"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../../model-check/check.ts"
+import { check } from "../../../../model-check/check/check.ts"
 import { bag, list, record, set, type State, struct, variables } from "../../../../src/index.ts"
 
 const ends = ["a", "b"] as const

@@ -1,7 +1,7 @@
 import { Effect, Option, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { check, type CheckOptions } from "../../../../model-check/check.ts"
+import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { fewer } from "../../../../model-check/engine/explore/minimal-faults.ts"
 import {
   fault,

@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../../model-check/check.ts"
+import { check } from "../../../../model-check/check/check.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Fairness, range, variables } from "../../../../src/index.ts"
 import { models, replay } from "../../../replay.ts"

@@ -3,7 +3,7 @@
  */
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { check } from "../../../../model-check/check.ts"
+import { check } from "../../../../model-check/check/check.ts"
 import { fair, type Fairness, range, variables } from "../../../../src/index.ts"
 import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
 

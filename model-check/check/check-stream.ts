@@ -1,0 +1,39 @@
+/**
+ * A check as a stream of its progress.
+ *
+ * @module
+ */
+import { Effect, Option, Stream } from "effect"
+import type { Model, PlainStateOf } from "../../src/model/model.ts"
+import type { Progress, Report } from "../engine/report.ts"
+import { begin, type CheckFailed, type CheckOptions } from "./check.ts"
+
+/**
+ * Checks a model as {@link check} does, and tells after each slice where it stands. The last element, and no other, is the report: it has
+ * a `verdict`. Whoever takes no more elements ends the check.
+ *
+ * @param options - those of `check`, but `onProgress`.
+ *
+ * @example
+ * ```ts
+ * import { TwoPhase } from "touchstone/spec/tla"
+ * import { checkStream } from "touchstone"
+ * import { Effect, Stream } from "effect"
+ *
+ * const seen = await Effect.runPromise(Stream.runCollect(checkStream(TwoPhase({ rms: 3 }))))
+ * seen.at(-1)?.distinct // => 288
+ * ```
+ */
+export const checkStream = <M extends Model<any>>(
+  model: M,
+  options: Omit<CheckOptions, "onProgress"> = {},
+): Stream.Stream<Progress | Report<PlainStateOf<M>>, CheckFailed> =>
+  Stream.unwrap(
+    Effect.map(begin(model, options), ({ end, next, search }) =>
+      Stream.paginate(undefined, () =>
+        Effect.map(next, (report) =>
+          [
+            [report as Report<PlainStateOf<M>> | undefined ?? search.progress()],
+            report === undefined ? Option.some(undefined) : Option.none(),
+          ] as const)).pipe(Stream.ensuring(end))),
+  )

@@ -1,0 +1,340 @@
+/**
+ * Checking a model: the engine as an Effect.
+ *
+ * @module
+ */
+import { Data, Effect, Runtime } from "effect"
+import { withKnownKeys } from "../../src/model/definition.ts"
+import { InvalidDefinition, isModelError, type ModelError } from "../../src/model/errors.ts"
+import type { Model, PlainStateOf } from "../../src/model/model.ts"
+import { show } from "../../src/model/show.ts"
+import { firstThrown, isThrownByUser } from "../../src/model/user-code.ts"
+import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
+import { ClusterFailed } from "../engine/cluster/runners.ts"
+import { GraphSearch, TooLarge } from "../engine/explore/graph.ts"
+import { LimitReached, Memory } from "../engine/memory.ts"
+import type { Report, StateGraph, Stopped } from "../engine/report.ts"
+import { CheckpointFailed } from "../engine/threads/checkpoint.ts"
+import { ExitStatus } from "../report/exit-status.ts"
+import { growingIn } from "../report/growth.ts"
+import { type AnySearch, type CheckOptions, OPTIONS, searchOf } from "./chosen-search.ts"
+import { withFewestFaults } from "./fewest-faults.ts"
+import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
+
+export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./chosen-search.ts"
+
+/** The memory limit leaves no room for a search. */
+export class MemoryTooSmall extends Data.TaggedError("MemoryTooSmall")<{
+  /** The limit, in bytes. */
+  readonly memory: number
+  /** What the process uses before the search begins, and the least that a search needs, in bytes. */
+  readonly needed: number
+  /** Whether nobody gave the limit: then it is what the process uses, and nine tenths of what is free. */
+  readonly isGuessed?: boolean
+}> {
+  override get message(): string {
+    const [memory, needed] = [this.memory, this.needed].map((bytes) => `${Math.ceil(bytes / 2 ** 20)} MiB`)
+    return this.isGuessed === true
+      ? `there is too little free memory: the process could use ${memory}, and needs at least ${needed}; ` +
+        "if there is more, say how much it may use, with --memory or the option memory"
+      : `a memory limit of ${memory} is too small: give at least ${needed}`
+  }
+}
+
+/** The callback `onProgress` of a check threw. */
+export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly cause: unknown }> {
+  override get message(): string {
+    return `onProgress threw: ${this.cause instanceof Error ? this.cause.message : show(this.cause)}`
+  }
+}
+
+/**
+ * A check could not be carried out, for a reason that `Effect.catchReason` finds by its tag. What was found until then is in
+ * `report`.
+ *
+ * @example
+ * ```ts
+ * import { Schema } from "effect"
+ * import { check, range, variables } from "touchstone"
+ * import { Effect } from "effect"
+ *
+ * const { action, model } = variables({ n: Schema.Literals(range(0, 2)) })
+ * const counter = model({ name: "counter", initial: { n: 0 }, actions: { increment: action((s) => ({ n: s.n + 1 })) } })
+ *
+ * const wrong = check(counter).pipe(
+ *   Effect.map(({ verdict }) => verdict as string),
+ *   Effect.catchReason("CheckFailed", "ValueOutsideDomain", ({ value, variable }) => Effect.succeed(`${variable} = ${value}`)),
+ * )
+ * Effect.runSync(wrong) // => "n = 3"
+ * ```
+ */
+export class CheckFailed extends Data.TaggedError("CheckFailed")<{
+  readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed | ClusterFailed
+  readonly report: Report
+}> {
+  /** A program that `runMain` runs ends with the status of the command `touchstone check`. */
+  override get [Runtime.errorExitCode](): number {
+    return ExitStatus.notCarriedOut
+  }
+
+  override get message(): string {
+    return this.reason.message
+  }
+}
+
+/** A state graph has more states than the limit that was given, or does not fit into the memory that may be used. */
+export class GraphTooLarge extends Data.TaggedError("GraphTooLarge")<{
+  readonly limit: number
+  readonly reached: "states" | "memory"
+}> {
+  /** As of the command `touchstone check`. */
+  override get [Runtime.errorExitCode](): number {
+    return ExitStatus.notCarriedOut
+  }
+
+  override get message(): string {
+    const what = this.reached === "states" ? `has more than ${this.limit} states` : "does not fit into memory"
+    return `the state graph ${what}; choose smaller constants`
+  }
+}
+
+/** Milliseconds. A call that takes longer is waited for. */
+const SLICE = 100
+/** The least that a search needs, in bytes. */
+const LEAST = 16 * 2 ** 20
+/** The part of the memory left, and of the heap that JavaScript allows itself, that a search takes before it ends. */
+const MOST = 0.9
+
+/** The report of a check that could not begin, or did not come to its end. */
+export const nothingFound = (model: Model<any>): Report => ({
+  model: model.name,
+  verdict: "incomplete",
+  stopped: "error",
+  properties: Object.entries(model.properties).map(([name, { kind }]) => ({ name, kind, verdict: "incomplete" })),
+  coverage: [],
+  stuttering: 0,
+  distinct: 0,
+  generated: 0,
+  depth: 0,
+  queue: 0,
+  userCalls: 0,
+  memoryBytes: 0,
+  peakMemoryBytes: 0,
+  seconds: 0,
+  collisionProbability: 0,
+})
+
+/**
+ * Lets the engine do something. What a user's function throws is wrapped where it is called; of a Schema's own functions some
+ * are called before, and what they throw is a fault of the model too. All else is a defect.
+ */
+export const attempt = <A>(model: Model<any>, engine: () => A, report: () => Report): Effect.Effect<A, CheckFailed> =>
+  Effect.suspend(() => {
+    try {
+      return Effect.succeed(engine())
+    } catch (error) {
+      return failure(model, error, report)
+    }
+  })
+
+/** What comes of something that the engine has thrown. */
+const failure = (model: Model<any>, error: unknown, report: () => Report): Effect.Effect<never, CheckFailed> => {
+  if (isModelError(error) || error instanceof CheckpointFailed || error instanceof ClusterFailed) {
+    return new CheckFailed({ reason: error, report: report() })
+  }
+  if (!isThrownByUser(error)) return Effect.die(error)
+  const first = firstThrown(error)
+  const said = first instanceof Error ? first.message : show(first)
+  const reason = new InvalidDefinition({ reason: `the model ${model.name} cannot be explored: ${said}` })
+  return new CheckFailed({ reason, report: report() })
+}
+
+/** Lets a search work for a slice; says whether it is over. */
+const worked = (model: Model<any>, search: AnySearch, slice: number): Effect.Effect<boolean, CheckFailed> =>
+  search instanceof ClusterSearch
+    ? Effect.tryPromise(() => search.run(slice)).pipe(
+      Effect.catch(({ cause }) => failure(model, cause, () => search.report())),
+    )
+    : attempt(model, () => search.run(slice), () => search.report())
+
+/** What ended a check that is not to be prolonged. */
+const HURRIED: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
+
+/** The limits at which a search may have no end. */
+const LIMITS: ReadonlySet<Stopped | undefined> = new Set([
+  "max-states",
+  "max-depth",
+  "max-seconds",
+  "memory",
+  "interrupted",
+])
+
+/** What a search has found; where a limit ended it, with what grows. */
+const withGrowth = (model: Model<any>, search: AnySearch): Report => {
+  const found = search.report()
+  const growing = LIMITS.has(found.stopped) ? growingIn(model, search.samples()) : []
+  return growing.length === 0 ? found : { ...found, growing }
+}
+
+/** Milliseconds that a slice may take. */
+const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
+  if (typeof slice === "number" && slice >= 0) return slice
+  throw new InvalidDefinition({ reason: `the slice is ${show(slice)}; give a number of milliseconds from 0` })
+}
+
+/** Explores other models in the same way, within other limits. */
+const exploredAgain = (options: CheckOptions) => {
+  const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...how } = options
+  return (model: Model<any>, limits: CheckOptions): Effect.Effect<Report> =>
+    Effect.catch(explored(model, { ...how, ...limits }, false), ({ report }) => Effect.succeed(report))
+}
+
+/**
+ * Begins a check. `next` works for one slice, lets other fibers have their turn, and gives the report if the check is over.
+ *
+ * @param isFirst - whether traces with fewer faults are looked for in the end.
+ * @internal
+ */
+export const begin = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, isFirst = true) {
+  yield* attempt(model, () => withKnownKeys("the options of check", options, OPTIONS), () => nothingFound(model))
+  const used = usedMemory()
+  const { memory = used + MOST * availableMemory(), onProgress: _, signal, slice: __, ...rest } = options
+  if (memory < used + LEAST) {
+    const reason = new MemoryTooSmall({ memory, needed: used + LEAST, isGuessed: options.memory === undefined })
+    return yield* new CheckFailed({ reason, report: nothingFound(model) })
+  }
+  const [search, slice] = yield* attempt(
+    model,
+    () => [searchOf(model, { ...rest, memory: memory - used }), sliceOf(options)] as const,
+    () => nothingFound(model),
+  )
+  const next = Effect.gen(function*() {
+    if (signal?.aborted === true) search.stop("interrupted")
+    if (usedMemory() > memory || isHeapFull(MOST)) search.stop("memory")
+    const over = yield* worked(model, search, slice)
+    if (!over) return yield* Effect.as(Effect.yieldNow, undefined)
+    const isShortest = "faults" in search && rest.search !== "dfs"
+    const report = withGrowth(model, search)
+    if (!isFirst || !isShortest || HURRIED.has(search.stopped)) return report
+    const { maxSeconds } = options
+    const faults = (property: string) => search.faults(property)
+    return yield* withFewestFaults(model, { report, faults, maxSeconds, again: exploredAgain(options) })
+  })
+  /** Whatever ends the check, nobody goes on. */
+  const end = Effect.sync(() => {
+    if ("end" in search) search.end()
+  })
+  return { next, search, end }
+})
+
+/** Explores a model, and calls `onProgress`: see {@link check}. */
+const explored = Effect.fnUntraced(function*(
+  model: Model<any>,
+  options: CheckOptions,
+  isFirst: boolean,
+): Effect.fn.Return<Report, CheckFailed> {
+  const { end, next, search } = yield* begin(model, options, isFirst)
+  const all = Effect.gen(function*() {
+    for (;;) {
+      const report = yield* next
+      if (report !== undefined) return report
+      yield* Effect.try({
+        try: () => options.onProgress?.(search.progress(), () => search.report()),
+        catch: (cause) => {
+          search.stop("error")
+          return new CheckFailed({ reason: new ProgressThrew({ cause }), report: search.report() })
+        },
+      })
+    }
+  })
+  return yield* Effect.ensuring(all, end)
+})
+
+/**
+ * Explores the reachable states of a model and checks its properties.
+ *
+ * The search is breadth-first unless `search` says otherwise, so that a counterexample is a shortest one; and of the shortest, one
+ * with the fewest faults, if that is found within a million states. A violation is a result, not a failure: it ends the search with
+ * the verdict `violated`. A limit that is reached ends it with `incomplete`, never with `holds`; and walks that find no violation
+ * end with `incomplete` too.
+ *
+ * It works in slices of a tenth of a second, unless `slice` says otherwise, between which other fibers have their turn:
+ * `Effect.timeout` or an interrupt ends it there. A slice lasts longer only while a single call of a function of the model does; only another
+ * thread can stop one that never returns, as the command `touchstone check` does.
+ *
+ * A span `touchstone.check` has the model, the verdict and the number of states.
+ *
+ * @param options - the search order, the limits, cancellation and progress.
+ * @returns the report; fails with {@link CheckFailed} when the model is at fault (a value outside its domain, an action
+ *   that throws or is not pure, …), the memory limit leaves no room, or `onProgress` throws. What else is thrown is a defect.
+ *
+ * @example
+ * ```ts
+ * import { TwoPhase } from "touchstone/spec/tla"
+ * import { check } from "touchstone"
+ * import { Effect } from "effect"
+ *
+ * const report = await Effect.runPromise(check(TwoPhase({ rms: 3 })))
+ * report.verdict // => "holds"
+ * report.distinct // => 288
+ * ```
+ */
+export const check = <M extends Model<any>>(
+  model: M,
+  options: CheckOptions = {},
+): Effect.Effect<Report<PlainStateOf<M>>, CheckFailed> =>
+  explored(model, options, true).pipe(
+    Effect.tap(({ distinct, verdict }) => Effect.annotateCurrentSpan({ verdict, states: distinct })),
+    Effect.map((report) => report as Report<PlainStateOf<M>>),
+    Effect.withSpan("touchstone.check", { attributes: { model: model.name } }),
+  )
+
+/**
+ * The state graph of a small model, listed in slices, as {@link check} explores it.
+ *
+ * @param limit - the most states; more fail with {@link GraphTooLarge}.
+ * @param options - the memory that may be used, and the slice, as in {@link CheckOptions}; where memory is not enough, that fails with
+ *   {@link GraphTooLarge} too.
+ *
+ * @example
+ * ```ts
+ * import { TCommit } from "touchstone/spec/tla"
+ * import { graph } from "touchstone"
+ * import { Effect } from "effect"
+ *
+ * (await Effect.runPromise(graph(TCommit({ rms: 1 }), 100))).states.length // => 4
+ * ```
+ */
+export const graph = <M extends Model<any>>(
+  model: M,
+  limit: number,
+  options: Pick<CheckOptions, "memory" | "slice"> = {},
+): Effect.Effect<StateGraph<PlainStateOf<M>>, CheckFailed | GraphTooLarge> =>
+  Effect.gen(function*() {
+    const report = () => nothingFound(model)
+    const used = usedMemory()
+    const most = options.memory ?? used + MOST * availableMemory()
+    const memory = new Memory()
+    memory.limit = most - used
+    const within = <A>(engine: () => A): A | "states" | "memory" => {
+      try {
+        return engine()
+      } catch (error) {
+        if (error instanceof TooLarge) return "states"
+        if (error instanceof LimitReached) return "memory"
+        throw error
+      }
+    }
+    const slice = yield* attempt(model, () => sliceOf(options), report)
+    const search = yield* attempt(model, () => within(() => new GraphSearch(model, limit, memory)), report)
+    if (typeof search === "string") return yield* new GraphTooLarge({ limit, reached: search })
+    for (;;) {
+      const over = yield* attempt(model, () => within(() => search.run(slice)), report)
+      if (typeof over === "string") return yield* new GraphTooLarge({ limit, reached: over })
+      if (over) return search.graph as StateGraph<PlainStateOf<M>>
+      if (usedMemory() > most || isHeapFull(MOST)) {
+        return yield* new GraphTooLarge({ limit, reached: "memory" })
+      }
+      yield* Effect.yieldNow
+    }
+  })

@@ -1,0 +1,54 @@
+/**
+ * Of several shortest traces, the one in which the least goes wrong, as far as there is time to look for it.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import type { Model } from "../../src/model/model.ts"
+import { type Faults, fewer, withFaults, withoutCounter } from "../engine/explore/minimal-faults.ts"
+import type { SearchOptions } from "../engine/explore/search-options.ts"
+import type { PropertyResult, Report } from "../engine/report.ts"
+
+/** So many states at most are looked at once more, for traces in which less goes wrong. */
+const MOST_AGAIN = 1_000_000
+
+/** How far a search has come, and how it can be done again. */
+interface Searched {
+  readonly report: Report
+  /** What goes wrong on the way to what has decided a property. */
+  readonly faults: (property: string) => Faults
+  /** The seconds that all searches together may take. */
+  readonly maxSeconds?: number | undefined
+  /** Explores another model within other limits; what goes wrong there is in the report. */
+  readonly again: (model: Model<any>, limits: SearchOptions) => Effect.Effect<Report>
+}
+
+/** Of each property that has a trace, the one with the fewest faults among those of its length, as far as there is time. */
+export const withFewestFaults = Effect.fnUntraced(function*(
+  model: Model<any>,
+  { again, faults, maxSeconds = Infinity, report }: Searched,
+) {
+  let { seconds, userCalls } = report
+  let states = MOST_AGAIN
+  const properties = yield* Effect.forEach(
+    report.properties,
+    Effect.fnUntraced(function*(property: PropertyResult) {
+      const { name, trace } = property
+      const about = model.properties[name]?.about
+      // What is true of the whole state graph may be false of one in which less goes wrong.
+      if (trace === undefined || about === "graph" || about === "cycles") return property
+      // Whether a state is stuck is seen when it is expanded.
+      const maxDepth = trace.steps.length + (about === "ends" ? 1 : 0)
+      for (const fewerFaults of fewer(faults(name))) {
+        const limits = { keepGoing: false, maxDepth, maxStates: states, maxSeconds: Math.max(0, maxSeconds - seconds) }
+        const { distinct, properties: [found], ...spent } = yield* again(withFaults(model, name, fewerFaults), limits)
+        seconds += spent.seconds
+        userCalls += spent.userCalls
+        states = Math.max(0, states - distinct)
+        if (found?.trace !== undefined) return { ...found, trace: withoutCounter(model, found.trace) }
+      }
+      return property
+    }),
+  )
+  return { ...report, properties, seconds, userCalls }
+})

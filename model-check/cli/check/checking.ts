@@ -1,0 +1,245 @@
+/**
+ * What `touchstone check` does, once it is known what was asked for.
+ *
+ * @module
+ */
+import { Console, Effect, Option } from "effect"
+import { channel } from "node:diagnostics_channel"
+import { findPackageJSON } from "node:module"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { check, type CheckOptions, nothingFound } from "../../check/check.ts"
+import type { ClusterOptions } from "../../cluster/join.ts"
+import type { Report } from "../../engine/report.ts"
+import type { Expressions } from "../../report/expression.ts"
+import { asJson } from "../../report/json.ts"
+import type { Outcome } from "../../report/judgement.ts"
+import { inWords } from "../../report/outcome-text.ts"
+import type { Renderer } from "../../report/rendered.ts"
+import type { Expected } from "../../suite-definition/suite.ts"
+import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
+import { suitesFor } from "../load/loaded-suites.ts"
+import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
+import { select, type Selected } from "../load/selection.ts"
+import { Refused } from "../refusal.ts"
+import { givenOf, resumable } from "../resume/kept-command.ts"
+import { write } from "../written-file.ts"
+import type { CheckFlags } from "./check-flags.ts"
+import { expressionsOf } from "./expressions.ts"
+import { console, publish, Publisher, skip, stopping } from "./publisher.ts"
+import { threadsFor } from "./thread-count.ts"
+import type { Position } from "./thread-model.ts"
+
+/** From where other threads load what is checked. */
+const THREAD_MODEL = new URL(
+  import.meta.url.endsWith(".ts") ? "./thread-model.ts" : "./thread-model.js",
+  import.meta.url,
+)
+
+/** Said where a memory limit was reached that nobody gave. */
+const GUESSED_MEMORY = "touchstone: the memory limit was a guess, nine tenths of what was free; --memory 8G sets it. " +
+  "The heap of JavaScript has a limit of its own: NODE_OPTIONS=--max-old-space-size=8000 sets that, in MiB"
+
+/** The flags that are only for walks, and those that are for none. */
+const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay" } as const
+const NOT_OF_WALKS = { maxDepth: "max-depth", maxStates: "max-states", exact: "exact" } as const
+
+/** Depth-first search promises neither the depth nor, unless it is iterative, shortest counterexamples. */
+const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected => {
+  if (search === "bfs") return expected
+  if (expected.verdict === "violated") {
+    return search === "dfid"
+      ? expected
+      : { verdict: "violated", property: expected.property }
+  }
+  const { depth: _, ...counts } = expected
+  return counts
+}
+
+/**
+ * Checks a model in the time that there is. A search counts only its own: what is published meanwhile takes some too, and who waits for the
+ * command does not wait for that.
+ */
+const withinTime = (model: Selected["model"], options: CheckOptions) => {
+  const { maxSeconds = Infinity, onProgress, signal = stopping } = options
+  const [began, over] = [performance.now(), new AbortController()]
+  return check(model, {
+    ...options,
+    signal: AbortSignal.any([signal, over.signal]),
+    onProgress: (progress, report) => {
+      if (performance.now() - began >= 1_000 * maxSeconds) over.abort()
+      else onProgress?.(progress, report)
+    },
+  }).pipe(Effect.map((report): Report =>
+    over.signal.aborted && !signal.aborted && report.stopped === "interrupted"
+      ? { ...report, stopped: "max-seconds" }
+      : report
+  ))
+}
+
+const drawings = Effect.promise(() => import("./drawings.ts"))
+
+/** How outcomes are told. What draws them for a page is loaded only then. */
+const rendererFor = ({ html, json }: CheckFlags): Effect.Effect<Renderer<unknown, unknown>> =>
+  Option.isSome(html)
+    ? Effect.promise(async () => (await import("../../report/page.ts")).withDiagrams(inWords))
+    : Effect.succeed(json ? asJson : inWords)
+
+/** For who observes the process: each outcome as a value, with its traces, of which what is shown is the text. */
+const outcomes = channel("touchstone:outcome")
+
+/** Checks a configuration, and publishes what is found. A check that fails is an outcome too. */
+const outcomeOf = Effect.fnUntraced(function*(
+  selected: Selected,
+  given: CheckOptions,
+  flags: CheckFlags,
+  expressions: Expressions,
+) {
+  const expected = anyLength(selected.expected, given.search)
+  const about = { ...selected, expected }
+  const publisher = new Publisher(about, yield* rendererFor(flags), expressions)
+  publisher.begun(nothingFound(selected.model))
+  const how = Option.isSome(flags.dot) || Option.isSome(flags.mermaid)
+    ? yield* (yield* drawings).drawGraph(selected, flags, given)
+    : given
+  const outcome = yield* withinTime(selected.model, { ...how, ...publisher.options }).pipe(
+    Effect.map((report): Outcome => ({ ...about, report })),
+    Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
+  )
+  publisher.checked(outcome)
+  outcomes.publish(outcome)
+  return outcome
+})
+
+/** The files of models in the project around the working directory. A checkout of Touchstone is no such project; nor is a folder with too many files. */
+const ownModels = Effect.try(() => {
+  const project = findPackageJSON("./", pathToFileURL(join(process.cwd(), "any")))
+  return project === findPackageJSON(import.meta.url) ? [] : filesIn(".", 10_000) ?? []
+}).pipe(Effect.catch(() => Effect.succeed([])))
+
+/** Whoever checks the suites of Touchstone in a project with models may have meant those. */
+const tellOfOwnModels = Effect.flatMap(ownModels, ([file, ...others]) => {
+  if (file === undefined) return Effect.void
+  const more = others.length === 0 ? "" : `, and ${others.length} more`
+  return Console.error(
+    `touchstone: these are the suites that come with Touchstone; your own models (${file}${more}) are checked by: touchstone check .`,
+  )
+})
+
+/** Joins a cluster. What that needs is loaded only then. */
+const joined = (options: ClusterOptions) =>
+  Effect.promise(() => import("../../cluster/join.ts")).pipe(
+    Effect.flatMap(({ joinCluster }) =>
+      joinCluster({ ...options, onNotice: (sentence) => console.error(`touchstone: ${sentence}`) })
+    ),
+  )
+
+/**
+ * Checks all that the command line names.
+ *
+ * @param cluster - with whom, if this process is not alone.
+ */
+export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?: ClusterOptions) {
+  const { exact, full, json, keepGoing, search, seed, verbose, watch } = flags
+  if (json && Option.isSome(flags.reporter)) {
+    const { value } = flags.reporter
+    return yield* new Refused(`--json and --reporter ${value} both write on standard output; give one of them`)
+  }
+  if (json && Option.isSome(flags.html)) {
+    return yield* new Refused("--html and --json cannot be used together; give one of them")
+  }
+  // Whether it can be written is known now, and not when all is over.
+  if (Option.isSome(flags.html)) yield* write(flags.html.value, "")
+  publish({
+    _tag: "Understood",
+    reporter: json ? "json" : Option.getOrElse(flags.reporter, () => "text"),
+    verbose,
+    full,
+    watch,
+    ...(Option.isSome(flags.html) && { html: flags.html.value }),
+    maxSeconds: Option.getOrElse(flags.maxSeconds, () => Infinity),
+  })
+  const other = Object.entries(search === "walk" ? NOT_OF_WALKS : OF_WALKS)
+    .find(([name]) => {
+      const given = flags[name as keyof typeof OF_WALKS | keyof typeof NOT_OF_WALKS]
+      return typeof given === "boolean" ? given : Option.isSome<unknown>(given)
+    })
+  if (other !== undefined) {
+    return yield* new Refused(
+      search === "walk"
+        ? `--${other[1]} has no meaning with --search walk, whose limits are --walks, --depth and --max-seconds`
+        : `--${other[1]} works only with --search walk, not with --search ${search}`,
+    )
+  }
+  const suites = yield* suitesFor(flags.targets)
+  const { targets, unnamed } = yield* withFiles(suites, flags.targets)
+  if (flags.typecheck) {
+    const { typeCheck } = yield* Effect.promise(() => import("../load/type-check.ts"))
+    yield* typeCheck(targets)
+  }
+  if (flags.targets.length === 0 && skip === 0) yield* tellOfOwnModels
+  const { leftOut, selected, whole } = yield* select(suites, targets, flags.set, flags.all, unnamed)
+  if (selected.length === 0) return yield* nothingIn(flags.targets.join(", "))
+  const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")
+  const shownOf = yield* expressionsOf(selected, names)
+  if ([flags.dot, flags.mermaid, flags.sequence].some(Option.isSome)) {
+    yield* (yield* drawings).refuseUndrawable(selected, flags)
+  }
+  if ((cluster !== undefined || Option.isSome(flags.checkpoint)) && selected.length > 1) {
+    const one = cluster === undefined ? "--checkpoint keeps the search of" : "a cluster searches"
+    return yield* new Refused(
+      `${one} one configuration, and ${selected.length} are chosen; name one as suite/configuration`,
+    )
+  }
+  if (watch && Option.isSome(flags.checkpoint)) {
+    return yield* new Refused(
+      "--checkpoint keeps a search of files as they are, and --watch waits until they are different",
+    )
+  }
+  if (watch && loadedFiles.size === 0) {
+    return yield* new Refused("--watch waits until a file of your own changes; name one")
+  }
+  publish({ _tag: "Chosen", count: selected.length, leftOut, whole, files: [...loadedFiles] })
+  const how: CheckOptions = {
+    search,
+    exact,
+    seed,
+    keepGoing,
+    signal: stopping,
+    ...(Option.isSome(flags.symmetry) && { symmetry: flags.symmetry.value }),
+    ...(Option.isSome(flags.walks) && { walks: flags.walks.value }),
+    ...(Option.isSome(flags.depth) && { depth: flags.depth.value }),
+    ...(Option.isSome(flags.replay) && { replay: flags.replay.value }),
+    ...(Option.isSome(flags.maxDepth) && { maxDepth: flags.maxDepth.value }),
+    ...(Option.isSome(flags.maxStates) && { maxStates: flags.maxStates.value }),
+    ...(Option.isSome(flags.maxSeconds) && { maxSeconds: flags.maxSeconds.value }),
+    ...(Option.isSome(flags.memory) && { memory: flags.memory.value }),
+  }
+  let isFull = false
+  for (const [position, configuration] of selected.entries()) {
+    if (stopping.aborted) break
+    if (position < skip) continue
+    const given: Position = { targets: flags.targets, set: flags.set, all: flags.all, position, texts: loadedTexts }
+    const { expected } = configuration
+    const count = threadsFor(flags, expected)
+    const searched = () => givenOf(configuration, flags.set)
+    const outcome = yield* outcomeOf(
+      configuration,
+      {
+        ...how,
+        ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
+        threads: { count, module: THREAD_MODEL, given },
+        ...(Option.isSome(flags.checkpoint) && {
+          checkpoint: { folder: flags.checkpoint.value, given: cluster ? searched() : resumable(searched()) },
+        }),
+        ...(cluster && { cluster: yield* joined({ ...cluster, given: searched() }) }),
+      },
+      flags,
+      shownOf(configuration),
+    )
+    isFull ||= outcome.report.stopped === "memory"
+    if (Option.isSome(flags.sequence)) yield* (yield* drawings).drawSequence(outcome, flags.sequence.value)
+  }
+  if (isFull && Option.isNone(flags.memory)) yield* Console.error(GUESSED_MEMORY)
+  publish({ _tag: "Finished" })
+}, Effect.scoped)

@@ -1,0 +1,99 @@
+/**
+ * What `touchstone check` draws into files: state graphs, and sequences of messages. It is loaded when there is something to draw.
+ *
+ * @module
+ */
+import { Duration, Effect, Option } from "effect"
+import { type CheckOptions, graph } from "../../check/check.ts"
+import { dot } from "../../report/dot.ts"
+import type { Outcome } from "../../report/judgement.ts"
+import { mermaid } from "../../report/mermaid.ts"
+import { NotASystem, sequenceDiagram } from "../../report/sequence-diagram.ts"
+import { traceSvg } from "../../report/space-time-drawing.ts"
+import { spaceTimeOf } from "../../report/space-time.ts"
+import { legibleData } from "../../report/string.ts"
+import type { Selected } from "../load/selection.ts"
+import { Refused } from "../refusal.ts"
+import { write } from "../written-file.ts"
+import type { CheckFlags } from "./check-flags.ts"
+import { stopping } from "./publisher.ts"
+
+/** The state graph of a larger model is of no use to anybody. */
+const LARGEST_GRAPH = 2_000
+
+/** Characters of the longest text that Mermaid draws, unless whoever uses it says otherwise (its setting `maxTextSize`). */
+const LARGEST_MERMAID = 50_000
+
+/** Writes a diagram, unless it is too large to be drawn. */
+const writeMermaid = (file: string, what: string, instead: string, text: string): Effect.Effect<void, Refused> =>
+  text.length > LARGEST_MERMAID
+    ? new Refused(
+      `Mermaid draws texts of at most ${LARGEST_MERMAID} characters, and this ${what} has ${text.length}; ${instead}`,
+    )
+    : write(file, text)
+
+const isPicture = (file: string): boolean => file.toLowerCase().endsWith(".svg")
+
+/** Fails unless there is one configuration, of which all can be drawn that is asked for. */
+export const refuseUndrawable = (
+  selected: ReadonlyArray<Selected>,
+  { sequence }: CheckFlags,
+): Effect.Effect<void, Refused | NotASystem> => {
+  const [only] = selected
+  if (only === undefined || selected.length > 1) {
+    return new Refused(
+      `--dot, --mermaid and --sequence draw one configuration, and ${selected.length} are chosen; name one as suite/configuration`,
+    )
+  }
+  const { name, processes } = only.model
+  return Option.exists(sequence, (file) => !isPicture(file)) && processes === undefined
+    ? new NotASystem({ model: name })
+    : Effect.void
+}
+
+/** The supervisor wants this thread to end. */
+const stopped = Effect.callback<void>((resume) => {
+  if (stopping.aborted) resume(Effect.void)
+  else stopping.addEventListener("abort", () => resume(Effect.void), { once: true })
+})
+
+/**
+ * Writes the state graph of a configuration, unless it is stopped before.
+ *
+ * @returns how the configuration can be checked in the time that is left.
+ */
+export const drawGraph = Effect.fnUntraced(
+  function*(only: Selected, drawn: Pick<CheckFlags, "dot" | "mermaid">, how: CheckOptions) {
+    const draw = Effect.gen(function*() {
+      const found = yield* graph(only.model, LARGEST_GRAPH, how)
+      if (Option.isSome(drawn.dot)) yield* write(drawn.dot.value, dot(only.model, found))
+      if (Option.isSome(drawn.mermaid)) {
+        const text = mermaid(only.model, found)
+        yield* writeMermaid(drawn.mermaid.value, "state graph", "write it with --dot, for Graphviz", text)
+      }
+    })
+    const { maxSeconds = Infinity } = how
+    const [spent] = yield* Effect.timed(Effect.raceAllFirst([
+      // A model at fault has no graph; the check that follows says what is wrong with it, and where.
+      Effect.catchTag(draw, "CheckFailed", () => Effect.void),
+      stopped,
+      Effect.sleep(Duration.seconds(maxSeconds)),
+    ]))
+    return { ...how, maxSeconds: Math.max(0, maxSeconds - Duration.toSeconds(spent)) }
+  },
+)
+
+/** Writes the counterexample of a check, or else the path to a reachable state, as a sequence diagram: as a picture where the file is one. */
+export const drawSequence = Effect.fnUntraced(function*(outcome: Outcome, file: string) {
+  const { configuration, model, report, suite } = outcome
+  const traced = report.properties.filter(({ trace }) => trace !== undefined)
+  const { trace } = traced.find(({ verdict }) => verdict === "violated") ?? traced[0] ?? {}
+  if (trace === undefined) {
+    return yield* new Refused(
+      `${suite}/${configuration} has neither a counterexample nor a path to a reachable state, so there is no sequence to draw`,
+    )
+  }
+  yield* isPicture(file)
+    ? write(file, traceSvg(legibleData(spaceTimeOf(model, trace))))
+    : writeMermaid(file, "sequence diagram", "a file that ends in .svg is drawn at once", sequenceDiagram(model, trace))
+})

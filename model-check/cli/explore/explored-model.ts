@@ -1,0 +1,114 @@
+/**
+ * The thread that has the model which somebody steps through: it loads the model, and answers what is asked about it.
+ *
+ * A function of the model may never return, and a module that has changed can be loaded only in another thread.
+ *
+ * @module
+ */
+import { Cause, Effect, Result } from "effect"
+import { parentPort, workerData } from "node:worker_threads"
+import { type Beginning, Explorer, type Source, sourceOf } from "../../explorer/explorer.ts"
+import { answer } from "../../explorer/question.ts"
+import { fileIn } from "../load/argument.ts"
+import { withFiles } from "../load/found-files.ts"
+import { suitesFor } from "../load/loaded-suites.ts"
+import { reasonOf } from "../load/model-file.ts"
+import { loadedFiles } from "../load/module-loader.ts"
+import { select } from "../load/selection.ts"
+import { Refused } from "../refusal.ts"
+
+/** What this thread is to load. */
+export interface Wanted {
+  readonly target: string
+  readonly set: { readonly [name: string]: string }
+}
+
+/** What it says once: whether there is something to explore, and the user's own files on which that depends. */
+export interface Loaded {
+  /** The configuration. */
+  readonly name?: string
+  /** At a counterexample, if there is to be one. */
+  readonly begins?: Beginning
+  /** Why there is nothing to explore. */
+  readonly refused?: string
+  readonly files: ReadonlyArray<string>
+}
+
+/** A question about the model. */
+export interface Asked {
+  readonly number: number
+  readonly question: unknown
+}
+
+/** The answer, or why there is none. */
+export interface Answered {
+  readonly number: number
+  readonly answer?: unknown
+  readonly error?: string
+}
+
+/** The names that tell configurations apart which one argument means. */
+const FEW = 8
+
+/** The one configuration that was named. */
+const chosen = Effect.fnUntraced(function*({ set, target }: Wanted) {
+  const suites = yield* suitesFor([target])
+  const { targets, unnamed } = yield* withFiles(suites, [target])
+  const { selected } = yield* select(suites, targets, set, true, unnamed)
+  const [only, ...others] = selected
+  if (only !== undefined && others.length === 0) return only
+  const names = selected.slice(0, FEW).map(({ configuration, suite }) => `${suite}/${configuration}`)
+  const more = selected.length > FEW ? `, and ${selected.length - FEW} more` : ""
+  return yield* new Refused(
+    selected.length === 0
+      ? `${target}: there is no model`
+      : `${target} has ${selected.length} configurations, and one can be explored; name it: ${names.join(", ")}${more}`,
+  )
+})
+
+/** How a test comes by what a file exports. */
+const sourceIn = (file: string, name: string): Source => ({
+  lines: [`import { ${name} } from ${JSON.stringify(/^[./\\]/.test(file) ? file : `./${file}`)}`],
+  model: name,
+})
+
+const loaded = await Effect.runPromise(
+  chosen(workerData as Wanted).pipe(
+    Effect.flatMap(Effect.fnUntraced(function*(selected) {
+      const name = `${selected.suite}/${selected.configuration}`
+      const source = fileIn(selected.suite).path === undefined
+        ? sourceOf(selected)
+        : sourceIn(selected.suite, selected.configuration)
+      const explorer = yield* Effect.try({
+        try: () => new Explorer(selected.model, selected.show, source),
+        catch: (error) => new Refused(`${name}: ${reasonOf(error)}`),
+      })
+      const { expected } = selected
+      const found = expected.verdict === "violated"
+        ? yield* explorer.find([], { property: expected.property })
+        : undefined
+      return { explorer, name, begins: found !== undefined && "way" in found ? found : { way: [] } }
+    })),
+    Effect.result,
+  ),
+)
+const files = [...loadedFiles]
+const tell = (said: Loaded | Answered): void => parentPort?.postMessage(said)
+
+if (Result.isFailure(loaded)) tell({ refused: loaded.failure.message, files })
+else {
+  const { begins, explorer, name } = loaded.success
+  let waiting = new AbortController()
+  parentPort?.on("message", ({ number, question }: Asked) => {
+    // Whoever asks something else does not wait for what he asked before.
+    waiting.abort()
+    waiting = new AbortController()
+    void Effect.runPromise(
+      answer(explorer, question, waiting.signal).pipe(
+        Effect.map((answer): Answered => ({ number, answer })),
+        Effect.catchCause((cause) => Effect.succeed<Answered>({ number, error: reasonOf(Cause.squash(cause)) })),
+      ),
+    ).then(tell)
+  })
+  tell({ name, begins, files })
+}

@@ -1,0 +1,112 @@
+/**
+ * What `touchstone explore` does, once it is known what was asked for: serves the page, and passes its questions on to the thread that has the
+ * model.
+ *
+ * @module
+ */
+import { Console, Effect } from "effect"
+import { spawn } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
+import { Worker } from "node:worker_threads"
+import { serve } from "../../explorer/server.ts"
+import { wayIn } from "../../report/way.ts"
+import { reasonOf } from "../load/model-file.ts"
+import { compiled } from "../load/module-loader.ts"
+import { changed } from "../load/watching.ts"
+import { Refused } from "../refusal.ts"
+import type { ExploreFlags } from "./explore-flags.ts"
+import type { Answered, Asked, Loaded, Wanted } from "./explored-model.ts"
+
+/** Whether this runs from the sources, or as it was compiled. */
+const isSource = import.meta.url.endsWith(".ts")
+
+/** The script of the page. */
+const browserScript = (): string => {
+  const path = fileURLToPath(new URL(`../../explorer/browser.${isSource ? "ts" : "js"}`, import.meta.url))
+  const text = readFileSync(path, "utf8")
+  return isSource ? compiled(path, text) : text
+}
+
+/** What opens an address in the browser of whoever is there. */
+const OPENERS: { readonly [platform: string]: ReadonlyArray<string> } = {
+  darwin: ["open"],
+  win32: ["rundll32", "url.dll,FileProtocolHandler"],
+}
+
+/** Opens an address in the browser. Where there is none, the address that was printed is left. */
+const openBrowser = (address: string): void => {
+  const [command = "", ...before] = OPENERS[process.platform] ?? ["xdg-open"]
+  spawn(command, [...before, address], { stdio: "ignore", detached: true }).on("error", () => {}).unref()
+}
+
+/** A thread that has the model. */
+class ExploredModel {
+  readonly #worker: Worker
+  readonly #waiting = new Map<number, (answered: Answered) => void>()
+  /** What it says of itself. */
+  readonly loaded: Promise<Loaded>
+  #asked = 0
+
+  constructor(wanted: Wanted) {
+    this.#worker = new Worker(new URL(`explored-model.${isSource ? "ts" : "js"}`, import.meta.url), {
+      workerData: wanted,
+    })
+    this.loaded = new Promise((resolve) => {
+      this.#worker.once("message", (loaded: Loaded) => {
+        resolve(loaded)
+        this.#worker.on("message", (answered: Answered) => this.#waiting.get(answered.number)?.(answered))
+      }).once("error", (error) => resolve({ refused: reasonOf(error), files: [] }))
+    })
+  }
+
+  /** Asks the model; rejected with what is to be told on the page. */
+  async ask(question: unknown): Promise<unknown> {
+    const { refused } = await this.loaded
+    if (refused !== undefined) throw new Error(refused)
+    const number = ++this.#asked
+    const { answer, error } = await new Promise<Answered>((resolve) => {
+      this.#waiting.set(number, resolve)
+      this.#worker.postMessage({ number, question } satisfies Asked)
+    })
+    this.#waiting.delete(number)
+    if (error !== undefined) throw new Error(error)
+    return answer
+  }
+
+  end(): void {
+    void this.#worker.terminate()
+  }
+}
+
+/** Serves the explorer until the process is to end. */
+export const explore = Effect.fnUntraced(function*({ open, port, set, target, watch, way }: ExploreFlags) {
+  let [began, model] = [Date.now(), new ExploredModel({ target, set })]
+  const loaded = yield* Effect.promise(() => model.loaded)
+  const { begins = { way: [] }, name = target } = loaded
+  const files = new Set(loaded.files)
+  const refused = loaded.refused ??
+    (watch && files.size === 0 ? "--watch waits until a file of your own changes; name one" : undefined)
+  const server = refused !== undefined ? new Refused(refused) : Effect.tryPromise({
+    try: () =>
+      serve(name, port, browserScript(), way === "" ? begins : { way: wayIn(way) }, (question) => model.ask(question)),
+    catch: (error) =>
+      new Refused(
+        error instanceof Error && "code" in error && error.code === "EADDRINUSE"
+          ? `another program uses the port ${port}; give another one, or none`
+          : `the port ${port} cannot be used: ${reasonOf(error)}`,
+      ),
+  })
+  const { address, close, tellOfChange, ticket } = yield* Effect.tapError(server, () => Effect.sync(() => model.end()))
+  yield* Console.log(`${name}: open ${address}\nPress Ctrl-C to stop.`)
+  if (open && process.stdout.isTTY) openBrowser(ticket)
+  while (yield* Effect.promise(() => changed(watch ? [...files] : [], began))) {
+    model.end()
+    ;[began, model] = [Date.now(), new ExploredModel({ target, set })]
+    // A file that cannot be loaded imports less than it will: what was watched still is.
+    for (const file of (yield* Effect.promise(() => model.loaded)).files) files.add(file)
+    tellOfChange()
+  }
+  close()
+  model.end()
+})

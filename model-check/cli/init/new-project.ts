@@ -1,0 +1,149 @@
+/**
+ * `touchstone init`: a folder in which a first model is checked, from the command line and by a test.
+ *
+ * @module
+ */
+import { Console, Effect } from "effect"
+import { execFile } from "node:child_process"
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs"
+import { findPackageJSON } from "node:module"
+import { dirname, join, resolve } from "node:path"
+import { promisify } from "node:util"
+import { Refused } from "../refusal.ts"
+import { write } from "../written-file.ts"
+
+const manifest = findPackageJSON(import.meta.url) ?? "package.json"
+const { devDependencies, engines, peerDependencies, version } = JSON.parse(readFileSync(manifest, "utf8")) as {
+  readonly version: string
+  readonly engines: { readonly node: string }
+  readonly peerDependencies: { readonly [name: string]: string }
+  readonly devDependencies: { readonly [name: string]: string }
+}
+
+/** What `npm pack` calls this package. */
+const TARBALL = `touchstone-${version}.tgz`
+
+const asJson = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`
+
+/** The files of a new project, by name. */
+export const projectFiles: { readonly [name: string]: string } = {
+  "package.json": asJson({
+    private: true,
+    type: "module",
+    engines,
+    scripts: { check: "touchstone check --typecheck .", test: "vitest run" },
+    dependencies: { effect: peerDependencies["effect"], touchstone: `file:${TARBALL}` },
+    devDependencies: {
+      typescript: devDependencies["@typescript/native"]?.replace("npm:typescript@", "^"),
+      vitest: peerDependencies["vitest"],
+    },
+  }),
+  "tsconfig.json": asJson({
+    compilerOptions: {
+      module: "nodenext",
+      target: "esnext",
+      types: [],
+      noEmit: true,
+      allowImportingTsExtensions: true,
+      erasableSyntaxOnly: true,
+      verbatimModuleSyntax: true,
+      strict: true,
+      noUncheckedIndexedAccess: true,
+      exactOptionalPropertyTypes: true,
+      skipLibCheck: true,
+    },
+  }),
+  "lease.ts": `import { Schema } from "effect"
+import { names, record, variables } from "touchstone"
+
+const workers = names("w", 2)
+
+const { action, always, model, reachable } = variables({
+  /** Who has the lease, according to the service. */
+  lease: Schema.Literals([...workers, "nobody"]),
+  /** Who is at work. */
+  working: record(workers, Schema.Boolean),
+})
+
+/** Whoever wants to work needs the lease, and gives it back at the end. */
+export const lease = model({
+  name: "A lease",
+  initial: { lease: "nobody", working: () => false },
+  actions: {
+    acquire: action({ w: workers }, (s, { w }) => s.lease === "nobody" && { lease: w, working: { [w]: true } }),
+    finish: action({ w: workers }, (s, { w }) => s.working[w] && { lease: "nobody", working: { [w]: false } }),
+    // What if the service takes the lease back, since the worker may have died? Try it:
+    // expire: action((s) => s.lease !== "nobody" && { lease: "nobody" }),
+  },
+  properties: {
+    /** No two work at the same time. */
+    alone: always((s) => !workers.every((w) => s.working[w])),
+    /** The second worker gets its turn. */
+    turn: reachable((s) => s.working.w2),
+  },
+})
+`,
+  "lease.test.ts": `import { expect, test } from "vitest"
+import "touchstone/vitest"
+import { lease } from "./lease.ts"
+
+test("whoever has the lease works alone", async () => {
+  await expect(lease).toHold()
+})
+`,
+}
+
+/**
+ * Puts the package that runs into a folder, so that the project depends on nothing outside of it. In a checkout that runs from its
+ * sources, npm builds it first.
+ */
+const packInto = (folder: string): Effect.Effect<void, Refused> =>
+  Effect.tryPromise({
+    try: () => {
+      const scripts = import.meta.url.endsWith(".ts") ? [] : ["--ignore-scripts"]
+      return promisify(execFile)("npm", ["pack", "--silent", ...scripts, "--pack-destination", folder], {
+        cwd: dirname(manifest),
+        shell: process.platform === "win32",
+      })
+    },
+    catch: (error) =>
+      new Refused(
+        `npm could not pack Touchstone for the new folder: ${
+          error instanceof Error ? error.message.trim() : String(error)
+        }`,
+      ),
+  })
+
+/**
+ * Writes a new project, and says what to do next.
+ *
+ * @param folder - where; it is created if it does not exist.
+ */
+export const beginProject = Effect.fnUntraced(function*(folder: string) {
+  const names = [...Object.keys(projectFiles), TARBALL]
+  const path = names.map((name) => join(folder, name)).find((path) => existsSync(path))
+  if (path !== undefined) {
+    return yield* new Refused(
+      `${path} exists already, so nothing was written; name another folder, like touchstone init my-protocol`,
+    )
+  }
+  // Where there can be no folder no file can be written either, which is said then.
+  yield* Effect.ignore(Effect.try({ try: () => mkdirSync(folder, { recursive: true }), catch: (error) => error }))
+  for (const [name, text] of Object.entries(projectFiles)) yield* write(join(folder, name), text)
+  // Whoever repairs what was wrong can begin again.
+  const clean = Effect.sync(() => {
+    for (const name of Object.keys(projectFiles)) rmSync(join(folder, name), { force: true })
+  })
+  yield* Effect.tapError(packInto(resolve(folder)), () => clean)
+  const steps = [
+    ...(resolve(folder) === resolve() ? [] : [`cd ${/[^\w./-]/.test(folder) ? `'${folder}'` : folder}`]),
+    "npm install",
+    "npx touchstone check .",
+    "npm test",
+  ]
+  yield* Console.log([
+    `A first model is in ${join(folder, "lease.ts")}, and its test beside it. You need Node ${engines.node}, which`,
+    "node --version shows. To check the model:",
+    ...steps.map((step) => `  ${step}`),
+  ].join("\n"))
+})

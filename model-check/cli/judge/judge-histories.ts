@@ -1,0 +1,137 @@
+/**
+ * The part of the command `touchstone judge` that is about histories, of objects and of transactions alike: judges the file, or one after the other,
+ * and says what it finds.
+ *
+ * @module
+ */
+import { Console, Effect, Option, Result } from "effect"
+import { emptiness, type Evidence } from "../../oracle/histories/evidence.ts"
+import { ExitStatus } from "../../report/exit-status.ts"
+import { count } from "../../report/text.ts"
+import { Refused } from "../refusal.ts"
+import { write } from "../written-file.ts"
+import type { JudgeFlags } from "./judge-flags.ts"
+import { type JudgeResult, printed } from "./judge-result.ts"
+
+/** What came of a history. */
+export interface JudgedHistory {
+  readonly verdict: "consistent" | "inconsistent" | "unknown"
+  /** How much there was to judge, in words. */
+  readonly size: string
+  readonly seconds: number
+  /** How far it came before a limit was reached, if that is known. */
+  readonly progress: string | undefined
+  /** Why it is judged so. It may take long to work out. */
+  readonly reason: () => string
+  readonly result: () => JudgeResult
+  /** The history as a page of HTML. */
+  readonly page: () => string
+}
+
+/** Judges the history of a file. */
+export interface HistoryJudge {
+  /** What is asked of it, in words: `linearizable as a register`. */
+  readonly asked: string
+  readonly judge: (file: string) => Effect.Effect<JudgedHistory, Refused>
+}
+
+/** How many operations of how many processes there are, in words. */
+export const sizeOf = (what: string, recorded: ReadonlyArray<{ readonly process: string }>): string => {
+  const processes = new Set(recorded.map(({ process }) => process)).size
+  return `${count(recorded.length)} ${what} of ${count(processes)} ${processes === 1 ? "process" : "processes"}`
+}
+
+/** No operation of the history was answered. */
+class Unanswered extends Refused {}
+
+/** Fails where no operation was answered, unless that is meant: whatever is asked of such a history, it shows nothing. */
+export const withEvidence = (
+  file: string,
+  evidence: Evidence,
+  recorded: number,
+  { allowEmpty }: JudgeFlags,
+): Effect.Effect<void, Refused> => {
+  const empty = allowEmpty ? undefined : emptiness(evidence, recorded)
+  return empty === undefined
+    ? Effect.void
+    : new Unanswered(`${file}: ${empty}; if that may be, give --allow-empty`)
+}
+
+const statuses = {
+  consistent: ExitStatus.asExpected,
+  inconsistent: ExitStatus.notAsExpected,
+  unknown: ExitStatus.notCarriedOut,
+}
+
+const found = { consistent: "is", inconsistent: "is not", unknown: "may or may not be" }
+
+const judgeOne = Effect.fnUntraced(function*(file: string, { asked, judge }: HistoryJudge, { html, json }: JudgeFlags) {
+  const judged = yield* judge(file)
+  if (Option.isSome(html)) yield* write(html.value, judged.page())
+  yield* Console.log(
+    json ? printed(judged.result()) : [
+      `${file} ${found[judged.verdict]} ${asked}`,
+      `${judged.size}, judged in ${judged.seconds.toFixed(2)} s`,
+      ...(judged.verdict === "consistent" ? [] : ["", judged.reason()]),
+    ].join("\n"),
+  )
+  process.exitCode = statuses[judged.verdict]
+})
+
+/** Judges one file after the other. A line says of each what it is, and the last one how many there are of each kind. */
+const judgeMany = Effect.fnUntraced(function*(
+  files: ReadonlyArray<string>,
+  { asked, judge }: HistoryJudge,
+  json: boolean,
+) {
+  const began = performance.now()
+  const counts = { consistent: 0, inconsistent: 0, unknown: 0, unanswered: 0, unreadable: 0 }
+  for (const file of files) {
+    const judged = yield* Effect.result(judge(file))
+    if (Result.isFailure(judged)) {
+      const { message } = judged.failure
+      const why = judged.failure instanceof Unanswered ? "unanswered" : "unreadable"
+      counts[why]++
+      yield* Console.log(json ? printed({ file, [why]: message }) : message)
+      continue
+    }
+    const { progress, result, verdict } = judged.success
+    counts[verdict]++
+    yield* Console.log(
+      json ? printed(result()) : `${file} ${found[verdict]} ${asked}${progress === undefined ? "" : `: ${progress}`}`,
+    )
+  }
+  const seconds = (performance.now() - began) / 1_000
+  const { consistent, inconsistent, unanswered, unknown, unreadable } = counts
+  yield* Console.log(
+    json ? printed({ files: files.length, ...counts, seconds }) : [
+      "",
+      [
+        `${count(files.length)} histories: ${count(consistent)} ${consistent === 1 ? "is" : "are"} ${asked}`,
+        ...(inconsistent === 0 ? [] : [`${count(inconsistent)} not`]),
+        ...(unknown === 0 ? [] : [`${count(unknown)} may or may not be`]),
+        ...(unanswered === 0 ? [] : [`${count(unanswered)} without an answer`]),
+        ...(unreadable === 0 ? [] : [`${count(unreadable)} cannot be read`]),
+      ].join(", "),
+      `judged in ${seconds.toFixed(2)} s`,
+      ...(inconsistent === 0 ? [] : ["To see why a history is refused, judge it alone."]),
+    ].join("\n"),
+  )
+  process.exitCode = unknown + unanswered + unreadable > 0
+    ? ExitStatus.notCarriedOut
+    : inconsistent > 0
+    ? ExitStatus.notAsExpected
+    : ExitStatus.asExpected
+})
+
+/** Judges the histories of some files, and says what it finds. */
+export const judgeHistories = Effect.fnUntraced(function*(
+  files: ReadonlyArray<string>,
+  judge: HistoryJudge,
+  flags: JudgeFlags,
+) {
+  const [file = "", ...others] = files
+  if (others.length === 0) return yield* judgeOne(file, judge, flags)
+  if (Option.isSome(flags.html)) return yield* new Refused(`--html draws one history, and ${files.length} are given`)
+  yield* judgeMany(files, judge, flags.json)
+})

@@ -1,0 +1,112 @@
+/**
+ * The part of the command `touchstone judge` that is about histories of objects: whether the object would have answered like this.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { InvalidDefinition } from "../../../src/model/errors.ts"
+import { parseEdn } from "../../oracle/formats/edn.ts"
+import {
+  type Consistency,
+  explain,
+  HistoryReader,
+  independentObjects,
+  InvalidHistory,
+  judge,
+  type JudgeOptions,
+  type ReadingOptions,
+  type RecordableName,
+  recordableObjects,
+  type RecordedOperation,
+  timeLinePage,
+} from "../../oracle/index.ts"
+import { count } from "../../report/text.ts"
+import { Refused } from "../refusal.ts"
+import type { JudgeFlags } from "./judge-flags.ts"
+import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
+import { judgeResult } from "./judge-result.ts"
+import { readText } from "./recorded-file.ts"
+
+/** As JSON, if it is some; as EDN, if it is a keyword, a set or tagged, and the history is in EDN; else it is a text. */
+const valueOf = (text: string, isEdn: boolean): unknown => {
+  try {
+    return isEdn && /^[:#]/.test(text) ? parseEdn({ text, line: 1, column: 1 })[0] : JSON.parse(text)
+  } catch {
+    return text
+  }
+}
+
+/** What is asked of a history, in words. */
+const asked: { readonly [consistency in Consistency]: string } = {
+  linearizable: "linearizable",
+  sequential: "sequentially consistent",
+  causal: "causally consistent",
+  "monotonic-reads": "consistent in its monotonic reads",
+  "read-your-writes": "consistent in reading one's writes",
+  "monotonic-writes": "consistent in its monotonic writes",
+  convergent: "convergent",
+}
+
+/** Judges histories as those of an object. Fails where a setting is none. */
+export const objectJudge = Effect.fnUntraced(function*(
+  as: RecordableName,
+  consistency: Consistency,
+  limits: Pick<JudgeOptions, "milliseconds" | "bytes">,
+  flags: JudgeFlags,
+) {
+  const settings = Object.fromEntries(
+    Object.entries(flags.set).map(([name, text]) => [name, valueOf(text, flags.format.startsWith("jepsen"))]),
+  )
+  const object = yield* Effect.try({
+    try: () => {
+      const one = recordableObjects[as].make(settings)
+      return flags.independent ? independentObjects(one) : one
+    },
+    catch: (error) => new Refused(`--set for --as ${as}: ${(error as Error).message}`),
+  })
+  const named = `${/^[aeiou]/.test(as) ? "an" : "a"} ${as}`
+  const judgeFile = Effect.fnUntraced(function*(file: string) {
+    const reader = new HistoryReader(as, flags as ReadingOptions)
+    const operations = yield* readText(file, {
+      read: (piece) => reader.readText(piece),
+      end: () => reader.end(flags),
+    }, flags.format !== "jepsen-log")
+    const began = performance.now()
+    const staleness = { versions: flags.staleVersions, time: flags.staleTime }
+    const verdict = yield* Effect.try({
+      try: () => judge(object, operations, { consistency, staleness, ...limits }),
+      catch: (error) => error,
+    }).pipe(Effect.catch((error) =>
+      error instanceof InvalidHistory
+        ? new Refused(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
+        : error instanceof InvalidDefinition
+        ? new Refused(error.message)
+        : Effect.die(error)
+    ))
+    const seconds = (performance.now() - began) / 1_000
+    const { torn } = reader
+    const lines = new Map(operations.map((operation, index) => [operation, reader.lines[index] as number]))
+    const lineOf = (recorded: RecordedOperation): number => lines.get(recorded) as number
+    const slip = verdict.verdict === "inconsistent" ? verdict.slip : undefined
+    if (slip !== undefined) {
+      return yield* new Refused(`${file}:${lineOf(slip.recorded)}:1: ${slip.reason}`)
+    }
+    yield* withEvidence(file, verdict, operations.length, flags)
+    const explained = verdict.verdict === "unknown" ? verdict.explained : undefined
+    return {
+      verdict: verdict.verdict,
+      size: `${sizeOf("operations", operations)}${torn === undefined ? "" : `, without line ${torn}, which is torn`}`,
+      seconds,
+      progress: explained === undefined ? undefined : `the first ${count(explained)} operations are`,
+      reason: () => explain(verdict, (recorded) => `   (line ${lineOf(recorded)})`),
+      result: () =>
+        judgeResult(
+          { file, as, consistency, operations: operations.length, seconds, ...(torn !== undefined && { torn }) },
+          verdict,
+          lineOf,
+        ),
+      page: () => timeLinePage(`${file} as ${named}`, operations, verdict),
+    } satisfies JudgedHistory
+  })
+  return { asked: `${asked[consistency]} as ${named}`, judge: judgeFile } satisfies HistoryJudge
+})

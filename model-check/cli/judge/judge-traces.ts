@@ -1,0 +1,171 @@
+/**
+ * The part of the command `touchstone judge` that is about traces: whether a model has the behaviour that a system has logged.
+ *
+ * @module
+ */
+import { Console, Effect } from "effect"
+import { isModelError } from "../../../src/model/errors.ts"
+import { InvalidEvent } from "../../oracle/traces/expected-event.ts"
+import { InvalidOrder } from "../../oracle/traces/log-order.ts"
+import { Oracle } from "../../oracle/traces/oracle.ts"
+import type { Unseen } from "../../oracle/traces/trace-coverage.ts"
+import type { TraceEvent } from "../../oracle/traces/trace-event.ts"
+import { explainTrace } from "../../oracle/traces/trace-explanation.ts"
+import { type TraceFormat, TraceReader } from "../../oracle/traces/trace-reader.ts"
+import { traceResult } from "../../oracle/traces/trace-result.ts"
+import type { OracleOptions, TraceVerdict } from "../../oracle/traces/trace-verdict.ts"
+import { ExitStatus } from "../../report/exit-status.ts"
+import { count, grouped } from "../../report/text.ts"
+import { suitesFor } from "../load/loaded-suites.ts"
+import { reasonOf } from "../load/model-file.ts"
+import { select, UnknownName } from "../load/selection.ts"
+import { Refused } from "../refusal.ts"
+import { readText } from "./recorded-file.ts"
+
+/** How traces are judged. */
+interface Judging {
+  /** The model: `suite/configuration`, or the path of a file that exports one. */
+  readonly as: string
+  readonly settings: { readonly [name: string]: string }
+  readonly format: TraceFormat
+  /** Whether the files are the logs of several machines of one run, and not traces one by one. */
+  readonly merge: boolean
+  readonly json: boolean
+  readonly options: OracleOptions
+}
+
+/**
+ * The model by which traces are judged.
+ *
+ * @param objects - what `--as` may mean besides, for who has misspelt it.
+ */
+const modelNamed = Effect.fnUntraced(function*({ as, settings }: Judging, objects: ReadonlyArray<string>) {
+  const { selected } = yield* select(yield* suitesFor([as]), [as], settings, true).pipe(
+    Effect.mapError((error) =>
+      error instanceof UnknownName && error.kind === "suite"
+        ? new UnknownName({ ...error, kind: "object or suite", known: [...objects, ...error.known] })
+        : error
+    ),
+  )
+  const [one, ...others] = selected
+  if (one !== undefined && others.length === 0) return one.model
+  const names = selected.map(({ configuration, suite }) => `${suite}/${configuration}`)
+  return yield* new Refused(`--as ${as} names ${names.length} models; name one: ${names.join(", ")}`)
+})
+
+const unseenText = ({ actions, milestones }: Unseen): ReadonlyArray<string> => [
+  ...(actions.length === 0 ? [] : [`Never seen: ${actions.join(", ")}`]),
+  ...(milestones.length === 0 ? [] : [`Never: ${grouped(milestones).join("; ")}`]),
+]
+
+/**
+ * The verdict of a judge who may find that the logs contradict each other.
+ *
+ * @throws Refused, which names the line with which that shows.
+ */
+const ordered = (
+  files: ReadonlyArray<string>,
+  readers: ReadonlyArray<TraceReader>,
+  judge: () => TraceVerdict,
+): TraceVerdict => {
+  try {
+    return judge()
+  } catch (error) {
+    if (!(error instanceof InvalidOrder)) throw error
+    throw new Refused(`${files[error.log]}:${readers[error.log]?.lines[error.event]}:1: ${error.reason}`)
+  }
+}
+
+/** Judges each of the files, or all of them together, and says what it finds. */
+export const judgeTraces = Effect.fnUntraced(
+  function*(
+    files: ReadonlyArray<string>,
+    how: Judging,
+    objects: ReadonlyArray<string>,
+  ) {
+    const { as, format, json, merge, options } = how
+    const model = yield* modelNamed(how, objects)
+    // States alone do not say which step led to them, nor whether there was one.
+    const oracle = yield* Effect.try({
+      try: () => new Oracle(model, { unlogged: format === "itf" ? 1 : 0, ...options }),
+      catch: (error) => error,
+    }).pipe(
+      Effect.catch((error) =>
+        error instanceof InvalidEvent ? new Refused(`--unlogged-actions: ${error.reason}`) : Effect.die(error)
+      ),
+    )
+    let status: number = ExitStatus.asExpected
+    const tell = (
+      files: ReadonlyArray<string>,
+      readers: ReadonlyArray<TraceReader>,
+      verdict: TraceVerdict,
+      seconds: number,
+    ) => {
+      const lineOf = (log: number, index: number) => readers[log]?.lines[index] as number
+      const events = readers.reduce((sum, { lines }) => sum + lines.length, 0)
+      status = Math.max(
+        status,
+        {
+          consistent: ExitStatus.asExpected,
+          inconsistent: ExitStatus.notAsExpected,
+          unknown: ExitStatus.notCarriedOut,
+        }[verdict.verdict],
+      )
+      if (json) {
+        return Console.log(
+          JSON.stringify(traceResult(model, { files, as, events, seconds }, verdict, oracle.unseen, lineOf)),
+        )
+      }
+      const is = files.length === 1 ? "is" : "are"
+      const found = { consistent: is, inconsistent: `${is} not`, unknown: "may or may not be" }[verdict.verdict]
+      const where = (log: number, index: number) =>
+        `   (${files.length === 1 ? "" : `${files[log]}, `}line ${lineOf(log, index)})`
+      return Console.log([
+        `${files.join(" and ")} ${found} a behaviour of ${as}`,
+        `${count(events)} events, judged in ${seconds.toFixed(2)} s`,
+        ...(verdict.verdict === "consistent" && verdict.unlogged === 0
+          ? []
+          : ["", explainTrace(model, verdict, where)]),
+      ].join("\n"))
+    }
+    if (merge) {
+      const began = performance.now()
+      const readers = files.map(() => new TraceReader(model, format))
+      const logs = yield* Effect.forEach(readers, (reader, log) => {
+        const events: Array<TraceEvent> = []
+        const read = (piece: string) => void events.push(...reader.readText(piece))
+        return readText(files[log] as string, { read, end: () => [...events, ...reader.end()] })
+      })
+      const verdict = yield* Effect.try({
+        try: () => ordered(files, readers, () => oracle.judge(...logs)),
+        catch: (error) => error,
+      }).pipe(Effect.catch((error) => error instanceof Refused ? error : Effect.die(error)))
+      yield* tell(files, readers, verdict, (performance.now() - began) / 1_000)
+    } else {
+      for (const file of files) {
+        const began = performance.now()
+        const reader = new TraceReader(model, format)
+        oracle.begin()
+        const verdict = yield* readText(file, {
+          read: (piece) => {
+            const events = reader.readText(piece)
+            ordered([file], [reader], () => oracle.record(...events))
+          },
+          end: () => {
+            const events = reader.end()
+            return ordered([file], [reader], () => oracle.record(...events))
+          },
+        })
+        yield* tell([file], [reader], verdict, (performance.now() - began) / 1_000)
+      }
+    }
+    const unseen = unseenText(oracle.unseen)
+    if (!json && status === ExitStatus.asExpected && unseen.length > 0) yield* Console.log(["", ...unseen].join("\n"))
+    process.exitCode = status
+  },
+  (judged, _, { as }) =>
+    Effect.catchDefect(
+      judged,
+      (defect) => isModelError(defect) ? new Refused(`${as}: ${reasonOf(defect)}`) : Effect.die(defect),
+    ),
+)

@@ -1,0 +1,91 @@
+/**
+ * The part of the command `touchstone judge` that is about histories of transactions: whether a database that keeps its promise could have answered
+ * so.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import {
+  type Anomaly,
+  InvalidHistory,
+  type IsolationLevel,
+  judgeTransactions,
+  type JudgeTransactionsOptions,
+  type RecordedTransaction,
+  transactionPage,
+  TransactionReader,
+  transactionText,
+} from "../../oracle/index.ts"
+import { Refused } from "../refusal.ts"
+import type { JudgeFlags } from "./judge-flags.ts"
+import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
+import { readText } from "./recorded-file.ts"
+
+/** Judges histories of transactions by an isolation level. */
+export const transactionJudge = (
+  level: IsolationLevel,
+  limits: JudgeTransactionsOptions,
+  flags: JudgeFlags,
+): HistoryJudge => ({
+  asked: level.replace("snapshot-isolation", "consistent with snapshot isolation").replaceAll("-", " "),
+  judge: Effect.fnUntraced(function*(file: string) {
+    const { format } = flags
+    const reader = new TransactionReader(format === "itf" ? "json-lines" : format)
+    const transactions = yield* readText(file, {
+      read: (piece) => reader.readText(piece),
+      end: () => reader.end(flags),
+    }, format !== "jepsen-log")
+    const began = performance.now()
+    const verdict = yield* Effect.try({
+      try: () => judgeTransactions(level, transactions, limits),
+      catch: (error) => error,
+    }).pipe(Effect.catch((error) =>
+      error instanceof InvalidHistory
+        ? new Refused(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
+        : Effect.die(error)
+    ))
+    const seconds = (performance.now() - began) / 1_000
+    yield* withEvidence(file, verdict, transactions.length, flags)
+    const numbers = new Map(transactions.map((transaction, index) => [transaction, index]))
+    const numberOf = (transaction: RecordedTransaction): number => numbers.get(transaction) as number
+    const lineOf = (transaction: RecordedTransaction): number => reader.lines[numberOf(transaction)] as number
+    const anomalies = verdict.verdict === "inconsistent" ? verdict.anomalies : []
+    const told = ({ explanation, name, phenomenon, transactions }: Anomaly): string =>
+      [
+        `${name}${phenomenon === undefined ? "" : ` (${phenomenon})`}: ${explanation}`,
+        ...[...new Set(transactions)].map((one) =>
+          `  T${numberOf(one)}  ${one.process}  ${transactionText(one)}   (line ${lineOf(one)})`
+        ),
+      ].join("\n")
+    const reason = () =>
+      verdict.verdict === "unknown"
+        ? "There is no verdict: the limit of time was reached before an order was found, or all were tried."
+        : anomalies.map(told).join("\n\n")
+    return {
+      verdict: verdict.verdict,
+      size: sizeOf("transactions", transactions),
+      seconds,
+      progress: undefined,
+      reason,
+      result: () => ({
+        file,
+        as: "transactions",
+        consistency: level,
+        verdict: verdict.verdict,
+        operations: transactions.length,
+        answered: verdict.answered,
+        seconds,
+        ...(verdict.verdict === "unknown" && { reached: verdict.reached }),
+        ...(verdict.verdict === "inconsistent" && {
+          anomalies: anomalies.map(({ explanation, name, phenomenon, transactions }) => ({
+            name,
+            ...(phenomenon !== undefined && { phenomenon }),
+            explanation,
+            lines: transactions.map(lineOf),
+          })),
+        }),
+      }),
+      page: () => transactionPage(`${file}: ${level}`, transactions, verdict, reason()),
+    } satisfies JudgedHistory
+  }),
+})

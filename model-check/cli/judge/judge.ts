@@ -1,0 +1,77 @@
+/**
+ * The command `touchstone judge`: whether an object explains a recorded history, or a model a trace.
+ *
+ * @module
+ */
+import { Effect, Option } from "effect"
+import { Command } from "effect/cli"
+import type { Consistency } from "../../oracle/histories/consistency.ts"
+import { type RecordableName, recordableObjects } from "../../oracle/histories/recordable-object.ts"
+import type { TraceFormat } from "../../oracle/traces/trace-reader.ts"
+import type { IsolationLevel } from "../../oracle/transactions/isolation-level.ts"
+import { Refused } from "../refusal.ts"
+import { formatOf, type JudgeFlags, judgeFlags, type Kind, misplaced, names } from "./judge-flags.ts"
+
+/** The command. */
+export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
+  Effect.gen(function*() {
+    const { as, files } = given
+    const flags: JudgeFlags = { ...given, format: Option.getOrElse(given.format, () => formatOf(files)) }
+    const limits = {
+      ...(Option.isSome(flags.maxSeconds) && { milliseconds: 1_000 * flags.maxSeconds.value }),
+      ...(Option.isSome(flags.memory) && { bytes: flags.memory.value }),
+    }
+    const kind: Kind = Object.hasOwn(recordableObjects, as)
+      ? "history"
+      : as === "transactions"
+      ? "transactions"
+      : "trace"
+    const flag = misplaced(flags, kind)
+    if (flag !== undefined) {
+      const judged = kind === "transactions" ? "history of transactions" : kind
+      return yield* new Refused(`--${flag} is not for --as ${as}, which judges a ${judged}`)
+    }
+    if (kind !== "trace") {
+      const { judgeHistories } = yield* Effect.promise(() => import("./judge-histories.ts"))
+      if (kind === "transactions") {
+        const { transactionJudge } = yield* Effect.promise(() => import("./judge-transactions.ts"))
+        const level = Option.getOrElse(flags.consistency, () => "serializable") as IsolationLevel
+        return yield* judgeHistories(files, transactionJudge(level, limits, flags), flags)
+      }
+      const { objectJudge } = yield* Effect.promise(() => import("./judge-history.ts"))
+      const consistency = Option.getOrElse(flags.consistency, () => "linearizable") as Consistency
+      return yield* judgeHistories(files, yield* objectJudge(as as RecordableName, consistency, limits, flags), flags)
+    }
+    const { judgeTraces } = yield* Effect.promise(() => import("./judge-traces.ts"))
+    yield* judgeTraces(files, {
+      as,
+      settings: flags.set,
+      format: flags.format as TraceFormat,
+      merge: flags.merge,
+      json: flags.json,
+      options: {
+        ...limits,
+        ...(Option.isSome(flags.unlogged) && { unlogged: flags.unlogged.value }),
+        ...(Option.isSome(flags.unloggedActions) && { unloggedActions: flags.unloggedActions.value.split(",") }),
+      },
+    }, [...names, "transactions"])
+  })).pipe(
+    Command.withDescription(
+      "Judges what a real system did: whether an object could have given these answers, or a model could have behaved like this",
+    ),
+    Command.withExamples([
+      { command: "touchstone judge history.jsonl --as register", description: "whether it is linearizable" },
+      {
+        command: "touchstone judge history.edn --as key-value-store --html history.html",
+        description: "a history of Jepsen's, drawn as a time line",
+      },
+      {
+        command: "touchstone judge histories/*.edn --as transactions",
+        description: "whether histories of a database are serializable",
+      },
+      {
+        command: "touchstone judge trace.jsonl --as ./my-protocol.ts",
+        description: "whether a model behaves like this",
+      },
+    ]),
+  )

@@ -1,0 +1,84 @@
+/**
+ * Files in which somebody has recorded what a system did.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { createReadStream } from "node:fs"
+import { stat } from "node:fs/promises"
+import { Refused } from "../refusal.ts"
+
+/** Reads one piece of a text after the other, and knows in the end what it has read. */
+interface Reader<A> {
+  readonly read: (piece: string) => void
+  readonly end: () => A
+}
+
+/** A million operations take less than half of this, even if each is written with its times and the stack of an error. */
+const LARGEST = 2 ** 31
+
+/** The encoding of a text: that which its first bytes name, or in which they are characters of JSON or EDN. */
+const encodingOf = ([first, second]: Uint8Array): string => {
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le"
+  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? "utf-16be" : "utf-8"
+}
+
+/** In which line of some bytes there is one that is no UTF-8. A character of which only the end is there does not count. */
+const linesBefore = (bytes: Uint8Array): number => {
+  const begin = bytes.findIndex((byte) => (byte & 0xc0) !== 0x80)
+  const [before = ""] = new TextDecoder().decode(bytes.subarray(Math.max(0, begin))).split("\uFFFD", 1)
+  return before.split("\n").length - 1
+}
+
+/** The text of a file, piece by piece. It is UTF-8, or UTF-16 as some programs on Windows write it. Its lines end with a line feed, whatever they end with. */
+async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> {
+  const { isFile, size } = await stat(path).then((found) => ({ isFile: found.isFile(), size: found.size }))
+  const tooLarge = () => new Refused(`${path}: it has more than ${LARGEST / 2 ** 30} GiB; give a part of it`)
+  if (isFile && size > LARGEST) throw tooLarge()
+  let decoder: InstanceType<typeof TextDecoder> | undefined
+  let [line, read] = [1, 0]
+  /** A carriage return, if one was the last character: a line feed may belong to it. */
+  let last = ""
+  for await (const bytes of createReadStream(path, { highWaterMark: 2 ** 18 }) as AsyncIterable<Uint8Array>) {
+    read += bytes.length
+    if (read > LARGEST) throw tooLarge()
+    decoder ??= new TextDecoder(encodingOf(bytes), { fatal: isStrict })
+    let piece: string
+    try {
+      piece = decoder.decode(bytes, { stream: true })
+    } catch {
+      const reason = `this is no ${decoder.encoding.toUpperCase()}; save the file in that encoding`
+      throw new Refused(`${path}:${line + linesBefore(bytes)}:1: ${reason}`)
+    }
+    piece = last + piece
+    last = piece.endsWith("\r") ? "\r" : ""
+    if (piece.includes("\r")) piece = piece.slice(0, piece.length - last.length).replaceAll(/\r\n?/g, "\n")
+    for (let at = piece.indexOf("\n"); at >= 0; at = piece.indexOf("\n", at + 1)) line++
+    yield piece
+  }
+  if (last !== "") yield "\n"
+}
+
+/**
+ * Reads a file, piece after piece, so that it need not fit into memory.
+ *
+ * @param isStrict - whether a byte that is no character is an error. In a log there may be others among the lines that nobody reads.
+ * @returns what has been read; fails with {@link Refused}, which names the line and the column of what the reader refuses.
+ */
+export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): Effect.Effect<A, Refused> =>
+  Effect.tryPromise({
+    try: async () => {
+      for await (const piece of textOf(path, isStrict)) reader.read(piece)
+      return reader.end()
+    },
+    catch: (error) => error,
+  }).pipe(Effect.catch((error) => {
+    if (error instanceof Refused) return error
+    if (!(error instanceof Error)) return Effect.die(error)
+    if ("line" in error && "column" in error && "reason" in error) {
+      return new Refused(`${path}:${error.line}:${error.column}: ${String(error.reason)}`)
+    }
+    const { code, errno, message } = error as NodeJS.ErrnoException
+    if (errno === undefined) return Effect.die(error)
+    return new Refused(`${path}: ${code === "ENOENT" ? "there is no such file" : message}`)
+  }))

@@ -1,0 +1,97 @@
+/**
+ * The files of models that folders and patterns on the command line stand for.
+ *
+ * A file is loaded to see what it exports, and that may start a server, or a test. So only files that import Touchstone are taken, and
+ * none of them that is a test. Folders of packages and of what has been built are passed over.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { globSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { basename } from "node:path"
+import type { Suite } from "../../suite-definition/suite.ts"
+import { Refused } from "../refusal.ts"
+import { isPattern } from "./argument.ts"
+import { suiteNamed } from "./selection.ts"
+
+/** A folder or a pattern names nothing that could be checked. */
+export const nothingIn = (place: string): Refused =>
+  new Refused(`${place}: no file there imports Touchstone and exports a model or a suite; tests are passed over`)
+
+/** A folder with more files and folders than this is no project. */
+const MOST = 100_000
+
+const SOURCE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/
+const TEST = /\.(?:test|spec)\.(?:[cm]?[jt]s|[jt]sx)$/
+const NOT_WRITTEN = /^(?:\..+|node_modules|dist|build|out|coverage)$/
+
+/** An import at the beginning of a line: in a comment there is something before it. */
+const IMPORTS = /^\s*(?:import|export)\b[^;"'`]*["']touchstone(?:\/[\w/-]+)?["']|\brequire\(\s*["']touchstone\b/m
+
+/** Whether a file is a test, by its name. */
+const isTest = (path: string): boolean => TEST.test(path)
+
+const isOfModels = (path: string): boolean =>
+  SOURCE.test(path) && !isTest(path) && IMPORTS.test(readFileSync(path, "utf8"))
+
+/** The files below a folder, by name. Links to folders are not followed: they may lead back. */
+const filesBelow = (folder: string, most: number): ReadonlyArray<string> => {
+  let count = 0
+  const below = (folder: string): ReadonlyArray<string> => {
+    const entries = readdirSync(folder, { withFileTypes: true })
+    count += entries.length
+    if (count > most) {
+      throw new Error(`there are more than ${most.toLocaleString("en")} files and folders; name a smaller folder`)
+    }
+    return entries.toSorted((one, other) => one.name < other.name ? -1 : 1).flatMap((entry) => {
+      const path = `${folder.replace(/[/\\]$/, "")}/${entry.name}`
+      if (!entry.isDirectory()) return entry.isFile() ? [path] : []
+      return NOT_WRITTEN.test(entry.name) ? [] : below(path)
+    })
+  }
+  return below(folder)
+}
+
+const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+
+/**
+ * The files of models in a folder, or among those that a pattern names; nothing if an argument is neither.
+ *
+ * @throws where something cannot be read, or a folder has more files and folders than `most`.
+ */
+export const filesIn = (argument: string, most = MOST): ReadonlyArray<string> | undefined => {
+  if (isFolder(argument)) return filesBelow(argument, most).filter(isOfModels)
+  if (!isPattern(argument)) return undefined
+  const exclude = (path: string): boolean => NOT_WRITTEN.test(basename(path))
+  return globSync(argument, { exclude }).filter((path) => statSync(path).isFile() && isOfModels(path)).toSorted()
+}
+
+/** The arguments of a command, with files in place of folders and patterns. */
+interface Arguments {
+  readonly targets: ReadonlyArray<string>
+  /** Those of them that were found in a folder, and that nobody named. */
+  readonly unnamed: ReadonlySet<string>
+}
+
+/**
+ * Finds the files that are meant. A name that means a suite goes on meaning it: the folder `consensus` is `./consensus`. Of several
+ * files, as a shell makes them of a pattern, those that are tests are passed over.
+ *
+ * @returns the arguments; fails with {@link Refused} where a folder or a pattern has no file of models.
+ */
+export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite>, given: ReadonlyArray<string>) {
+  const unnamed = new Set<string>()
+  const named = given.every(isTest) ? given : given.filter((argument) => !isTest(argument))
+  const targets: Array<string> = []
+  for (const argument of named) {
+    const files = yield* Effect.try({
+      try: () => suiteNamed(suites, argument) === undefined ? filesIn(argument) : undefined,
+      catch: (error) => new Refused(`${argument}: ${error instanceof Error ? error.message : String(error)}`),
+    })
+    if (files?.length === 0) return yield* nothingIn(argument)
+    for (const file of files ?? []) if (!named.includes(file)) unnamed.add(file)
+    targets.push(...files ?? [argument])
+  }
+  const result: Arguments = { targets, unnamed }
+  return result
+})

@@ -1,0 +1,46 @@
+/**
+ * Modules of which it is known where they are: our own, and those of `effect`.
+ *
+ * For each import Node looks whether the file exists, where it really is, and of what type its package is. There are hundreds of
+ * them, and to look takes longer than to run them.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs"
+import type { LoadHookSync, RegisterHooksOptions, ResolveFnOutput, ResolveHookSync } from "node:module"
+import { fileURLToPath } from "node:url"
+import { partFor, partOf, whole } from "./partial-index.ts"
+
+/** Where our modules are: compiled ones, or their sources, beside which there are files of others, such as those of the tests. */
+const ROOT = new URL("../../../", import.meta.url).href
+const OURS = /^(?:src|spec|model-check)\/.*\.[jt]s$/
+const EFFECT = /^.*\/node_modules\/effect\/dist\/(?!.*\/node_modules\/).*\.js$/
+
+/** Whether a module is one of Touchstone's. */
+export const isOurs = (url: string): boolean => url.startsWith(ROOT) && OURS.test(whole(url).slice(ROOT.length))
+const isKnown = (url: string): boolean => isOurs(url) || EFFECT.test(whole(url))
+const formatOf = (url: string): string => whole(url).endsWith(".ts") ? "module-typescript" : "module"
+const textOf = (url: string): string => readFileSync(fileURLToPath(url), "utf8")
+
+/** What our own modules import of others. */
+const packages = new Map<string, ResolveFnOutput>()
+
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  const { parentURL = "" } = context
+  if (!isKnown(parentURL)) return next(specifier, context)
+  if (/^\.\.?\/.*\.[jt]s$/.test(specifier)) {
+    return { url: new URL(specifier, parentURL).href, format: formatOf(specifier), shortCircuit: true }
+  }
+  if (!isOurs(parentURL)) return next(specifier, context)
+  const found = packages.get(specifier) ?? { ...next(specifier, context), shortCircuit: true }
+  packages.set(specifier, found)
+  return { ...found, url: partFor(specifier, found.url, () => textOf(parentURL)) }
+}
+
+const load: LoadHookSync = (url, context, next) =>
+  isKnown(url)
+    ? { format: formatOf(url), source: url === whole(url) ? textOf(url) : partOf(textOf(url), url), shortCircuit: true }
+    : next(url, context)
+
+/** What finds and reads them at once. */
+export const hooks: RegisterHooksOptions = { resolve, load }

@@ -1,0 +1,42 @@
+/**
+ * The suites that a command line may mean. To load all of them takes longer than to check one, so only these are loaded.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { readdirSync } from "node:fs"
+import { isSuite, type Suite } from "../../suite-definition/suite.ts"
+import { isPlace } from "./argument.ts"
+
+const FOLDER = new URL("../../suites/", import.meta.url)
+
+/** A suite is named after its file, `lock/redlock`; it may be asked for by the last part alone. */
+const mayMean = (argument: string, file: string): boolean => {
+  const name = file.replace(/\.[jt]s$/, "")
+  return [name, name.slice(name.indexOf("/") + 1)].some((one) => argument === one || argument.startsWith(`${one}/`))
+}
+
+/** All suites, in the order in which they are checked. */
+export const allSuites: Effect.Effect<ReadonlyArray<Suite>> = Effect.promise(async () =>
+  (await import("../../suites/index.ts")).suites
+)
+
+/**
+ * The suites that the arguments of a command may mean: all of them if there is no argument, or one that names no suite, since then
+ * it is said which names are like it.
+ */
+export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<ReadonlyArray<Suite>> => {
+  if (targets.length === 0) return allSuites
+  const named = targets.filter((target) => !isPlace(target))
+  if (named.length === 0) return Effect.succeed([])
+  const files = readdirSync(FOLDER, { encoding: "utf8", recursive: true })
+    .filter((file) => /^\w+\/[\w-]+\.[jt]s$/.test(file))
+  const meant = named.map((target) => files.filter((file) => mayMean(target, file)))
+  if (meant.some(({ length }) => length === 0)) return allSuites
+  return Effect.promise(async () => {
+    const modules = await Promise.all(
+      Array.from(new Set(meant.flat()), (file) => import(new URL(file, FOLDER).href) as Promise<object>),
+    )
+    return modules.flatMap((module) => Object.values(module).filter(isSuite))
+  })
+}

@@ -1,0 +1,303 @@
+/**
+ * What to check: the configurations that a request names, with the constants that it sets.
+ *
+ * @module
+ */
+import { Data, Effect } from "effect"
+import { existsSync } from "node:fs"
+import { encode } from "../../../src/model/encoding.ts"
+import type { Model } from "../../../src/model/model.ts"
+import { meant, nearest } from "../../../src/model/nearest.ts"
+import type { Expressions } from "../../report/expression.ts"
+import type { Constant, ConstantsOf, ConstantValue } from "../../suite-definition/constant.ts"
+import { type Configuration, type Expected, type Suite, suite, withoutCounts } from "../../suite-definition/suite.ts"
+import { Refused } from "../refusal.ts"
+import { fileIn } from "./argument.ts"
+import { loadFile, type ModelFile, type NoModels, reasonOf } from "./model-file.ts"
+
+/** So many names are all given where one is unknown; of more, the nearest. */
+const FEW = 8
+
+/** A suite, a configuration, a constant or an expression that does not exist. */
+export class UnknownName extends Data.TaggedError("UnknownName")<{
+  readonly kind: "suite" | "configuration" | "constant" | "expression" | "object or suite"
+  /** What the names are names in: `two-phase/`; empty for all that there is. */
+  readonly within: string
+  readonly name: string
+  /** The names that exist. */
+  readonly known: ReadonlyArray<string>
+  /** Other names for the same. */
+  readonly aliases?: ReadonlyArray<string>
+  /** The command that shows all of them, where there is one. */
+  readonly listedBy?: string
+  /** A file that may have been meant. */
+  readonly file?: string
+}> {
+  override get message(): string {
+    const { aliases = [], file, kind, known, listedBy, name, within } = this
+    const all = [...known, ...aliases]
+    const slips = file === undefined ? meant(name, all).map((slip) => within + slip) : [file]
+    const instead = slips.length > 0
+      ? `did you mean ${slips.join(" or ")}?`
+      : known.length === 0
+      ? "there are none"
+      : known.length <= FEW
+      ? `there ${known.length === 1 ? "is" : "are"}: ${known.join(", ")}`
+      : `the nearest are: ${nearest(name, known).join(", ")}${listedBy === undefined ? "" : `; ${listedBy} shows all`}`
+    return `there is no ${kind} ${within}${name}; ${instead}`
+  }
+}
+
+/** A configuration to check. */
+export interface Selected {
+  /** The suite, or the path of the file that exports the model. */
+  readonly suite: string
+  readonly configuration: string
+  readonly constants: ConstantsOf
+  readonly expected: Expected
+  readonly model: Model<any>
+  /** What the suite can show along a trace, by name. */
+  readonly show: Expressions
+}
+
+/** A suite of which all that holds is checked, apart from what takes long. */
+export interface WholeSuite extends Pick<Suite, "name" | "unreachable"> {
+  /** Whether something that takes long is left out. */
+  readonly isPart: boolean
+}
+
+/** A configuration that was asked for, before any constants are set. */
+interface Candidate {
+  readonly suite: string
+  /** The constants that may be set. */
+  readonly declared: { readonly [name: string]: Constant }
+  readonly show: Expressions
+  readonly configuration: Configuration
+  /** The suite that it is in, if it is in one. */
+  readonly from?: Suite
+  /** Whether it is asked for by its own name, and not with a whole suite. */
+  readonly isNamed?: boolean
+}
+
+/** What is to be checked. */
+export interface Selection {
+  readonly selected: ReadonlyArray<Selected>
+  /** The configurations that take long, and were not asked for by their names. */
+  readonly leftOut: ReadonlyArray<string>
+  readonly whole: ReadonlyArray<WholeSuite>
+}
+
+const candidates = (from: Suite): ReadonlyArray<Candidate> =>
+  from.configurations.map((configuration) => ({
+    suite: from.name,
+    declared: from.constants,
+    show: from.show,
+    configuration,
+    from,
+  }))
+
+/** Paths that were found in a folder, and that nobody named: such a file may export nothing to check. */
+type Unnamed = ReadonlySet<string>
+
+const load = (path: string, unnamed: Unnamed): Effect.Effect<ModelFile, Refused | NoModels> =>
+  loadFile(path).pipe(
+    Effect.catchTag("NoModels", (nothing) => unnamed.has(path) ? Effect.succeed({ models: [], suites: [] }) : nothing),
+  )
+
+const candidatesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed) {
+  const { models, suites } = yield* load(path, unnamed)
+  const ofModels = models.map(({ model, name }): Candidate => ({
+    suite: path,
+    declared: {},
+    show: {},
+    configuration: { name, constants: {}, model: () => model, expected: { verdict: "holds" } },
+  }))
+  return [...suites.flatMap(candidates), ...ofModels]
+})
+
+/**
+ * The suite that an argument asks for, all of it or one configuration, and the name that the argument has for it: the longest that fits,
+ * since `consensus` is a suite, and part of the name of `consensus/multi-paxos`.
+ */
+export const suiteNamed = (suites: ReadonlyArray<Suite>, argument: string): [suite: Suite, asked: string] | undefined =>
+  suites.flatMap((suite) => [suite.name, ...suite.aliases].map((name): [Suite, string] => [suite, name]))
+    .filter(([, name]) => argument === name || argument.startsWith(`${name}/`))
+    .toSorted(([, one], [, other]) => other.length - one.length)[0]
+
+const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName => {
+  const file = [".ts", ".js"].map((extension) => `${name}${extension}`).find((path) => existsSync(path))
+  return new UnknownName({
+    kind: "suite",
+    within: "",
+    name,
+    known: suites.map((suite) => suite.name),
+    aliases: suites.flatMap(({ aliases }) => aliases),
+    listedBy: "touchstone list",
+    ...(file !== undefined && { file }),
+  })
+}
+
+/** The suites of a file, and its models as another one. */
+const suitesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed) {
+  const { models, suites } = yield* load(path, unnamed)
+  const configurations = models.map(({ model, name }): Configuration => ({
+    name,
+    constants: {},
+    model: () => model,
+    expected: { verdict: "holds" },
+  }))
+  const description = "the models that this file exports"
+  return models.length === 0
+    ? suites
+    : [...suites, suite({ name: path, description, source: "", constants: {}, configurations })]
+})
+
+/**
+ * The suites that are asked for by their names, by those of their configurations, or by the path of a file that exports some.
+ *
+ * @param unnamed - as in {@link select}.
+ * @returns all of them where no name is given; fails with {@link UnknownName}, `NoModels` or {@link Refused}.
+ */
+export const suitesNamed = Effect.fnUntraced(
+  function*(suites: ReadonlyArray<Suite>, names: ReadonlyArray<string>, unnamed: Unnamed = new Set()) {
+    if (names.length === 0) return suites
+    const named: Array<Suite> = []
+    for (const name of names) {
+      const [suite] = suiteNamed(suites, name) ?? []
+      const { path } = fileIn(name)
+      if (suite !== undefined) named.push(suite)
+      else if (path === undefined) return yield* unknownSuite(suites, name)
+      else named.push(...yield* suitesOfFile(path, unnamed))
+    }
+    return [...new Set(named)]
+  },
+)
+
+const named = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite>, argument: string, unnamed: Unnamed) {
+  const [suite, asked] = suiteNamed(suites, argument) ?? []
+  const known = suite === undefined ? [] : candidates(suite)
+  if (argument === asked) return known
+  const configuration = known.find((candidate) => `${asked}/${candidate.configuration.name}` === argument)
+  if (configuration !== undefined) return [{ ...configuration, isNamed: true }]
+
+  const { path, wanted } = fileIn(argument)
+  if (path !== undefined) {
+    const found = yield* candidatesOfFile(path, unnamed)
+    const isWanted = ({ configuration: { name }, suite }: Candidate) =>
+      wanted === undefined || [name, suite, `${suite}/${name}`].includes(wanted)
+    const chosen = found.filter(isWanted)
+    if (chosen.length > 0 || wanted === undefined) {
+      return chosen.map((one) => ({ ...one, isNamed: wanted !== undefined && wanted !== one.suite }))
+    }
+    return yield* new UnknownName({
+      kind: "configuration",
+      within: `${path}/`,
+      name: wanted,
+      known: found.map(({ configuration }) => configuration.name),
+    })
+  }
+  if (/[/\\]/.test(argument) && existsSync(argument)) return yield* candidatesOfFile(argument, unnamed)
+  return yield* suite === undefined
+    ? unknownSuite(suites, argument)
+    : new UnknownName({
+      kind: "configuration",
+      within: `${asked}/`,
+      name: argument.slice(`${asked}/`.length),
+      known: known.map(({ configuration }) => configuration.name),
+      listedBy: `touchstone list ${asked}`,
+    })
+})
+
+/** Reads the value of a constant. The checks of its Schema are the user's functions, and may throw. */
+const read = (name: string, text: string, constant: Constant) =>
+  Effect.gen(function*() {
+    const invalid = (reason: string) => new Refused(`${name}=${text}: ${reason}`)
+    const found = yield* Effect.try({ try: () => constant.read(text), catch: (cause) => invalid(reasonOf(cause)) })
+    return "value" in found ? found.value : yield* invalid(found.refused)
+  })
+
+/** The constants of a configuration, with those replaced that are set. */
+const constantsOf = Effect.fnUntraced(function*(
+  { configuration, declared }: Candidate,
+  settings: { readonly [name: string]: string },
+) {
+  const constants: { [name: string]: ConstantValue } = { ...configuration.constants }
+  for (const [name, constant] of Object.entries(declared)) {
+    const text = Object.hasOwn(settings, name) ? settings[name] : undefined
+    if (text !== undefined) constants[name] = yield* read(name, text, constant)
+  }
+  return constants
+})
+
+/**
+ * Resolves a request.
+ *
+ * @param suites - the standard suite.
+ * @param names - suites, `suite/configuration`, or paths; none means all suites.
+ * @param settings - `name=value` pairs; each replaces the constant in every chosen configuration that has it. Counts are
+ *   then no longer expected, and configurations that come to be the same are checked once.
+ * @param all - whether those that take long are to be checked too. They always are where nothing else is asked for.
+ * @param unnamed - which of the paths nobody named: they were found in a folder, and may export nothing to check.
+ * @returns what to check; fails with {@link UnknownName}, `NoModels` or {@link Refused}.
+ */
+export const select = Effect.fn("select")(function*(
+  suites: ReadonlyArray<Suite>,
+  names: ReadonlyArray<string>,
+  settings: { readonly [name: string]: string },
+  all: boolean,
+  unnamed: Unnamed = new Set(),
+) {
+  const wanted = new Set(names.length === 0 ? suites.map(({ name }) => name) : names)
+  const asked: ReadonlyArray<Candidate> = (yield* Effect.forEach(
+    wanted,
+    (argument) => named(suites, argument, unnamed),
+  )).flat()
+  const isLeftOut = ({ configuration, isNamed }: Candidate): boolean =>
+    configuration.long === true && isNamed !== true && !all
+  const chosen = asked.every(isLeftOut) ? asked : asked.filter((candidate) => !isLeftOut(candidate))
+  const leftOut = asked.filter(({ configuration }) => !chosen.some((other) => other.configuration === configuration))
+    .map(({ configuration, suite }) => `${suite}/${configuration.name}`)
+  const known = [...new Set(chosen.flatMap(({ configuration }) => Object.keys(configuration.constants)))]
+  const unknown = Object.keys(settings).find((name) => !known.includes(name))
+  if (unknown !== undefined) return yield* new UnknownName({ kind: "constant", within: "", name: unknown, known })
+
+  const resolved = yield* Effect.forEach(
+    chosen,
+    (candidate) =>
+      Effect.map(constantsOf(candidate, settings), (constants) => {
+        const encoded = encode(constants)
+        return { ...candidate, constants, encoded, changed: encoded !== encode(candidate.configuration.constants) }
+      }),
+  )
+  type Resolved = (typeof resolved)[number]
+  // Of configurations that come to be the same, the one that has these constants anyway is kept: it knows the counts.
+  const isRepeated = (one: Resolved, index: number) =>
+    resolved.some((other, at) =>
+      other.configuration.model === one.configuration.model && other.encoded === one.encoded &&
+      (one.changed ? !other.changed || at < index : other.configuration === one.configuration && at < index)
+    )
+  const selected = yield* Effect.forEach(
+    resolved.filter((one, index) => !isRepeated(one, index)),
+    ({ changed, configuration, constants, show, suite }) =>
+      Effect.try({
+        try: (): Selected => ({
+          suite,
+          configuration: configuration.name,
+          constants,
+          expected: changed ? withoutCounts(configuration.expected) : configuration.expected,
+          model: configuration.model(constants),
+          show,
+        }),
+        catch: (cause) => new Refused(`${suite}/${configuration.name}: its model cannot be built: ${reasonOf(cause)}`),
+      }),
+  )
+  const unchanged = new Set(resolved.flatMap(({ changed, configuration }) => changed ? [] : [configuration]))
+  const whole = [...new Set(chosen.flatMap(({ from }) => from ?? []))].flatMap(
+    ({ configurations, name, unreachable }): ReadonlyArray<WholeSuite> => {
+      const others = configurations.filter((one) => one.expected.verdict === "holds" && !unchanged.has(one))
+      return others.every(({ long }) => long === true) ? [{ name, unreachable, isPart: others.length > 0 }] : []
+    },
+  )
+  const selection: Selection = { selected, leftOut, whole }
+  return selection
+})

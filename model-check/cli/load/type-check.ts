@@ -1,0 +1,79 @@
+/**
+ * The types of a user's own files, checked by the user's own TypeScript.
+ *
+ * @module
+ */
+import { Console, Effect } from "effect"
+import { execFile } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { createRequire } from "node:module"
+import { dirname, join, relative, resolve } from "node:path"
+import { stopping } from "../check/publisher.ts"
+import { Refused } from "../refusal.ts"
+import { fileIn } from "./argument.ts"
+import { loadedFiles } from "./module-loader.ts"
+import { atTheName } from "./type-error.ts"
+import { settingsOf } from "./type-settings.ts"
+
+/** The compiler that a file's own project has installed: TypeScript's package has a single command of that kind, whatever its version. */
+const compilerOf = (file: string): string | undefined => {
+  try {
+    const manifest = createRequire(file).resolve("typescript/package.json")
+    const { bin } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly bin: { readonly [name: string]: string } }
+    const [command] = Object.entries(bin).find(([name]) => name.startsWith("tsc"))?.slice(1) ?? []
+    return command === undefined ? undefined : join(dirname(manifest), command)
+  } catch {
+    return undefined
+  }
+}
+
+/** What a compiler says of a project; nothing if all is well. */
+const said = (compiler: string, project: string): Effect.Effect<string> =>
+  Effect.callback((resume) => {
+    const args = [compiler, "--noEmit", "--pretty", "false", "--project", project]
+    const options = { signal: stopping, maxBuffer: Infinity }
+    execFile(process.execPath, args, options, (error, stdout, stderr) => {
+      resume(Effect.succeed(error === null ? "" : `${stdout}${stderr}`.trim() || error.message))
+    })
+  })
+
+/**
+ * Checks the types of the projects to which files belong, by the nearest `tsconfig.json` that has them among its files, or
+ * refers to one that does.
+ *
+ * @param targets - what is to be checked, as it is named on the command line.
+ * @returns nothing; fails when the compiler has found something wrong, and when there is no compiler, no `tsconfig.json` or no file of a
+ *   user's own.
+ */
+export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<string>) {
+  const files = targets.flatMap((target) => fileIn(target).path ?? [])
+  if (files.length === 0) {
+    return yield* new Refused("--typecheck: it checks the types of your own files; name one")
+  }
+  // With --watch, whoever repairs them need not start again.
+  for (const file of files) loadedFiles.add(resolve(file))
+  const projects = new Map<string, string>()
+  for (const file of files) {
+    const compiler = compilerOf(resolve(file))
+    if (compiler === undefined) {
+      return yield* new Refused(
+        `--typecheck: there is no TypeScript for ${file}; install it with npm install --save-dev typescript`,
+      )
+    }
+    const settings = settingsOf(resolve(file))
+    if (settings === undefined) {
+      return yield* new Refused(
+        `--typecheck: no tsconfig.json has ${file} among its files; add it there, or let npx tsc --init write one`,
+      )
+    }
+    projects.set(settings.path, compiler)
+  }
+  for (const [project, compiler] of projects) {
+    const wrong = yield* said(compiler, project)
+    if (wrong === "") continue
+    yield* Console.error(atTheName(wrong, (file) => readFileSync(file, "utf8")))
+    return yield* new Refused(
+      `nothing was checked, because TypeScript finds errors, with the settings of ${relative("", project)}`,
+    )
+  }
+})

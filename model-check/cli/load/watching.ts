@@ -1,0 +1,75 @@
+/**
+ * Checking again when a file changes.
+ *
+ * @module
+ */
+import { statSync, watch } from "node:fs"
+import { dirname, join } from "node:path"
+import type { Judged, Outcome } from "../../report/judgement.ts"
+import { count, nameOf } from "../../report/text.ts"
+
+/** Milliseconds that an editor may take to write a file in several steps. */
+const WRITING = 100
+
+const isNewer = (file: string, than: number): boolean => {
+  try {
+    return statSync(file).mtimeMs > than
+  } catch {
+    // It is gone, or about to be written again.
+    return true
+  }
+}
+
+/**
+ * Waits until one of these files is another one than it was at a time.
+ *
+ * @returns false if a signal came first.
+ */
+export const changed = (files: ReadonlyArray<string>, since: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const end = (isChanged: boolean): void => {
+      for (const watcher of watchers) watcher.close()
+      process.off("SIGINT", stop).off("SIGTERM", stop)
+      setTimeout(() => resolve(isChanged), isChanged ? WRITING : 0)
+    }
+    const stop = (): void => end(false)
+    process.on("SIGINT", stop).on("SIGTERM", stop)
+    // Folders are watched, since many editors put another file in the place of the old one.
+    const watchers = [...new Set(files.map((file) => dirname(file)))].map((folder) =>
+      watch(folder, (_, name) => {
+        if (name === null || files.includes(join(folder, name))) end(true)
+      })
+    )
+    if (files.some((file) => isNewer(file, since))) end(true)
+  })
+
+/** What is compared of an outcome. */
+type Compared = Pick<Outcome, "suite" | "configuration"> & { readonly report: Judged }
+
+const verdictOf = ({ properties, verdict }: Judged): string => {
+  const wrong = properties.filter((property) => property.verdict === "violated")
+    .map(({ name, trace }) => trace === undefined ? name : `${name}, ${trace.steps.length - 1} steps`)
+  return wrong.length === 0 ? verdict : `${verdict} (${wrong.join("; ")})`
+}
+
+/** What became different from one run to the next, a line for each configuration of which something did. */
+export const becameDifferent = (
+  before: ReadonlyArray<Compared>,
+  after: ReadonlyArray<Compared>,
+): ReadonlyArray<string> => {
+  const known = new Map(before.map((outcome) => [nameOf(outcome), outcome.report]))
+  const names = new Set(after.map(nameOf))
+  return [
+    ...after.flatMap((outcome) => {
+      const [name, { report }] = [nameOf(outcome), outcome]
+      const former = known.get(name)
+      if (former === undefined) return [`${name}: new, ${verdictOf(report)}`]
+      const [was, is] = [verdictOf(former), verdictOf(report)]
+      if (was !== is) return [`${name}: ${was} → ${is}`]
+      return former.distinct === report.distinct
+        ? []
+        : [`${name}: ${count(former.distinct)} → ${count(report.distinct)} distinct states`]
+    }),
+    ...[...known.keys()].filter((name) => !names.has(name)).map((name) => `${name}: gone`),
+  ]
+}

@@ -1,0 +1,24 @@
+import { execFileSync } from "node:child_process"
+import { expect, it } from "vitest"
+import { stoppedBy } from "../../../../model-check/cli/check/supervisor.ts"
+
+it("says what was thrown in a worker, also where it has lost its prototype on the way", async () => {
+  const thrown: unknown = Object.assign(Object.create(null), { reason: "odd" })
+  expect(await stoppedBy(thrown)).toMatchObject({ why: "error", said: expect.stringContaining("reason: 'odd'") })
+  expect(await stoppedBy(new Error("no"))).toMatchObject({
+    said: expect.stringMatching(/^something was thrown .*: no/),
+  })
+})
+
+it("starts fast: it loads nothing of effect, which its worker needs", () => {
+  const program = [
+    `import { registerHooks } from "node:module"`,
+    `const load = (url, context, next) => { if (url.includes("/effect/")) console.log(url); return next(url, context) }`,
+    `registerHooks({ load })`,
+    `await import("./model-check/cli/check/supervisor.ts")`,
+  ]
+  const loaded = execFileSync(process.execPath, ["--input-type=module", "--eval", program.join("\n")], {
+    encoding: "utf8",
+  })
+  expect(loaded).toBe("")
+})

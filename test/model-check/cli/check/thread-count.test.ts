@@ -1,0 +1,26 @@
+import { Option } from "effect"
+import { expect, it } from "vitest"
+import { threadsFor } from "../../../../model-check/cli/check/thread-count.ts"
+
+const none = { threads: Option.none(), maxStates: Option.none(), memory: Option.none() }
+const holds = { verdict: "holds" } as const
+const machine = (cores: number, gibibytes = 64) => ({ cores: () => cores, memory: () => gibibytes * 2 ** 30 })
+
+it("takes a thread for each core, up to eight, and as far as there is memory", () => {
+  const machines = [machine(1), machine(6), machine(64), machine(6, 3.5), machine(6, 0.5)]
+  expect(machines.map((one) => threadsFor(none, holds, one))).toEqual([1, 6, 8, 3, 1])
+})
+
+it("takes one where others would not help", () => {
+  expect([
+    threadsFor({ ...none, memory: Option.some(2 ** 33) }, holds, machine(6)),
+    threadsFor({ ...none, maxStates: Option.some(1e7) }, holds, machine(6)),
+    threadsFor(none, { verdict: "violated", property: "safe" }, machine(6)),
+    threadsFor(none, { ...holds, distinct: 1_200_000 }, machine(6)),
+    threadsFor(none, { ...holds, distinct: 5_000_000 }, machine(6)),
+  ]).toEqual([1, 1, 1, 1, 6])
+})
+
+it("takes as many as it is told to", () => {
+  expect(threadsFor({ ...none, threads: Option.some(12), memory: Option.some(2 ** 33) }, holds, machine(2))).toBe(12)
+})

@@ -1,0 +1,43 @@
+import { execFileSync } from "node:child_process"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, expect, it } from "vitest"
+import { env, root } from "../../touchstone.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "touchstone-thread-model-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const file = join(folder, "model.ts")
+const write = (bound: number) =>
+  writeFileSync(
+    file,
+    `import { Schema } from "${root}node_modules/effect/dist/index.js"
+    import { variables } from "${root}src/index.ts"
+    const bound = ${bound}
+    const { action, model } = variables({ n: Schema.Int })
+    export const counter = model({ name: "counter", initial: { n: 0 }, actions: { up: action((s) => s.n < bound && { n: s.n + 1 }) }, properties: {} })`,
+  )
+
+/** Loads the file in a process of its own, as a thread does that knows these texts; says what it has loaded, or why not. */
+const loaded = (texts: unknown): { readonly name?: string; readonly texts?: unknown; readonly reason?: string } => {
+  const program = `
+    import { loadedTexts } from "./model-check/cli/module-loader.ts"
+    import { load } from "./model-check/cli/thread-model.ts"
+    const position = { targets: [${JSON.stringify(file)}], set: {}, all: false, position: 0 }
+    await load({ ...position, texts: new Map(${JSON.stringify(texts)}) })
+      .then(({ name }) => ({ name, texts: [...loadedTexts] }), ({ message }) => ({ reason: message }))
+      .then((said) => console.log(JSON.stringify(said)))`
+  return JSON.parse(
+    execFileSync(process.execPath, ["--input-type=module", "--eval", program], { cwd: root, env, encoding: "utf8" }),
+  )
+}
+
+it("does not help with a file that has changed since the check began", () => {
+  write(3)
+  const { name, texts } = loaded([])
+  expect(name).toBe("counter")
+  expect(loaded(texts).name).toBe("counter")
+  write(4)
+  expect(loaded(texts)).toEqual({ reason: `${file} has changed since the check began` })
+})

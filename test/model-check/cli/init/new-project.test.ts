@@ -1,0 +1,27 @@
+import { Effect } from "effect"
+import { mkdtempSync, readdirSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, it, vi } from "vitest"
+import { beginProject } from "../../../../model-check/cli/init/new-project.ts"
+
+/** What it fails with. */
+const refusal = (folder: string): Promise<string> =>
+  Effect.runPromise(beginProject(folder).pipe(Effect.flip, Effect.map(({ message }) => message)))
+
+describe("touchstone init", () => {
+  it("overwrites nothing", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
+    writeFileSync(join(folder, "tsconfig.json"), "{}")
+    expect(await refusal(folder)).toMatch(/tsconfig\.json exists already, so nothing was written/)
+    expect(readdirSync(folder)).toEqual(["tsconfig.json"])
+  })
+
+  it("leaves nothing behind where there is no npm", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
+    vi.stubEnv("PATH", "")
+    expect(await refusal(folder)).toBe("npm could not pack Touchstone for the new folder: spawn npm ENOENT")
+    vi.unstubAllEnvs()
+    expect(readdirSync(folder)).toEqual([])
+  })
+})

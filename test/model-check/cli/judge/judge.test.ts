@@ -1,0 +1,255 @@
+import { Ajv2020 } from "ajv/dist/2020.js"
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, it } from "vitest"
+import { judgeResultJsonSchema, judgeResultsJsonSchema } from "../../../../model-check/cli/judge/judge-result.ts"
+import { transactionLineJsonSchema } from "../../../../model-check/oracle/index.ts"
+import { root } from "../../touchstone.ts"
+import { run as touchstone } from "../in-process.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
+const file = (name: string, ...lines: ReadonlyArray<string>): string => {
+  const path = join(folder, name)
+  writeFileSync(path, lines.map((line) => `${line}\n`).join(""))
+  return path
+}
+const event = (process: string, tag: string, more: object = {}) => JSON.stringify({ process, _tag: tag, ...more })
+const write = [
+  event("a", "Invoked", { operation: { _tag: "Write", value: 1 } }),
+  event("a", "Ok", { result: { _tag: "WriteOk" } }),
+]
+const read = (value: number) => [
+  event("b", "Invoked", { operation: { _tag: "Read" } }),
+  event("b", "Ok", { result: { _tag: "ReadOk", value } }),
+]
+
+describe("touchstone judge", () => {
+  it("ends with 0 for a history that is consistent", async () => {
+    const good = file("good.jsonl", ...write, ...read(1))
+    const { status, stderr, stdout } = await touchstone("judge", good, "--as", "register")
+    expect([status, stderr]).toEqual([0, ""])
+    expect(stdout).toContain(`${good} is linearizable as a register\n2 operations of 2 processes`)
+  })
+
+  it("judges an object for each key, where Jepsen's values are pairs", async () => {
+    const edn = (type: string, f: string, value: string) => `{:process 0, :type :${type}, :f :${f}, :value ${value}}`
+    const keyed = file(
+      "keyed.edn",
+      ...[edn("invoke", "write", "[3 1]"), edn("ok", "write", "[3 1]")],
+      ...[edn("invoke", "read", "[4 nil]"), edn("ok", "read", "[4 nil]")],
+    )
+    const judged = ["judge", keyed, "--as", "register", "--independent"]
+    expect((await touchstone(...judged, "--format", "jepsen")).stdout).toContain("is linearizable as a register")
+    // The name of the file says as much.
+    expect((await touchstone(...judged)).stdout).toContain("is linearizable as a register")
+    expect((await touchstone(...judged, "--format", "json-lines")).stderr).toContain(
+      "--independent with --format json-lines is not for",
+    )
+  })
+
+  it("ends with 1 for one that is not, says why, and draws it", async () => {
+    const stale = file("stale.jsonl", "", ...write, ...read(0))
+    const page = join(folder, "stale.html")
+    const { status, stdout } = await touchstone(
+      "judge",
+      stale,
+      "--as",
+      "register",
+      "--set",
+      "initial=0",
+      "--html",
+      page,
+    )
+    expect(status).toBe(1)
+    expect(stdout).toContain("a  Write 1 → ok   (line 2)\n  b  Read → 0   (line 4)\n")
+    expect(readFileSync(page, "utf8")).toContain("<svg")
+    const weaker = await touchstone(
+      "judge",
+      stale,
+      "--as",
+      "register",
+      "--set",
+      "initial=0",
+      "--consistency",
+      "sequential",
+    )
+    expect(weaker.status).toBe(0)
+  })
+
+  it("prints JSON of the published schema", async ({ expect }) => {
+    const published = join(root, "docs/judge-result.schema.json")
+    await expect(`${JSON.stringify(judgeResultJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(published)
+    const validate = new Ajv2020().compile(judgeResultJsonSchema())
+    const results = await Promise.all([[...write, ...read(1)], [...write, ...read(2)]].map(async (lines, index) => {
+      const { stdout } = await touchstone("judge", file(`json-${index}.jsonl`, ...lines), "--as", "register", "--json")
+      return JSON.parse(stdout) as unknown
+    }))
+    for (const result of results) expect([validate(result), validate.errors]).toEqual([true, null])
+    expect(results).toMatchObject([{ verdict: "consistent" }, {
+      verdict: "inconsistent",
+      core: [{ line: 3, process: "b" }],
+    }])
+  })
+
+  it("knows keywords of EDN in settings", async () => {
+    const lines = ["{:process 0, :type :invoke, :f :read}", "{:process 0, :type :ok, :f :read, :value :a}"]
+    const judged = ["judge", file("keyword.edn", ...lines), "--as", "register", "--format", "jepsen", "--set"]
+    expect((await touchstone(...judged, "initial=:a")).status).toBe(0)
+    expect((await touchstone(...judged, "initial=a")).status).toBe(1)
+  })
+
+  it("judges many histories in one call, each on a line, and counts them", async ({ expect }) => {
+    const files = [
+      file("m1.jsonl", ...write, ...read(1)),
+      file("m2.jsonl", ...write, ...read(2)),
+      file("m3.jsonl", "{"),
+    ]
+    const [good = "", wrong = "", broken = ""] = files
+    const { status, stdout } = await touchstone("judge", ...files, "--as", "register")
+    expect(status).toBe(2)
+    expect(stdout.replace(/judged in .* s/, "judged in 0 s").split("\n")).toEqual([
+      `${good} is linearizable as a register`,
+      `${wrong} is not linearizable as a register`,
+      `${broken}:1:2: Expected property name or '}'`,
+      "",
+      "3 histories: 1 is linearizable as a register, 1 not, 1 cannot be read",
+      "judged in 0 s",
+      "To see why a history is refused, judge it alone.",
+      "",
+    ])
+    const published = join(root, "docs/judge-results.schema.json")
+    await expect(`${JSON.stringify(judgeResultsJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(published)
+    const validate = new Ajv2020().compile(judgeResultsJsonSchema())
+    const json = await touchstone("judge", ...files, "--as", "register", "--json")
+    const results = json.stdout.trim().split("\n").map((line) => JSON.parse(line) as unknown)
+    for (const result of results) expect([validate(result), validate.errors]).toEqual([true, null])
+    expect(results).toMatchObject([
+      { file: good, verdict: "consistent" },
+      { file: wrong, verdict: "inconsistent" },
+      { file: broken, unreadable: expect.stringContaining("m3.jsonl:1:2") as string },
+      { files: 3, consistent: 1, inconsistent: 1, unknown: 0, unanswered: 0, unreadable: 1 },
+    ])
+    expect((await touchstone("judge", ...files, "--as", "register", "--html", "x.html")).stderr)
+      .toContain("--html draws one history, and 3 are given")
+  })
+
+  it("judges transactions, as JSON and as Elle has them", async ({ expect }) => {
+    const elle = file(
+      "elle.edn",
+      "{:process 0, :type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]]}",
+      "{:process 1, :type :invoke, :f :txn, :value [[:r :y nil] [:append :x 2]]}",
+      "{:process 0, :type :ok, :f :txn, :value [[:r :x nil] [:append :y 1]]}",
+      "{:process 1, :type :ok, :f :txn, :value [[:r :y []] [:append :x 2]]}",
+    )
+    const page = join(folder, "elle.html")
+    const judged = ["judge", elle, "--as", "transactions", "--format", "jepsen"]
+    const { status, stdout } = await touchstone(...judged, "--html", page)
+    expect(status).toBe(1)
+    expect(stdout).toContain(`${elle} is not serializable\n2 transactions of 2 processes`)
+    expect(stdout).toContain("write skew (G2): T0 read x without 2")
+    expect(stdout).toContain("  T1  1  read [] from y, append 2 to x   (line 2)")
+    expect(readFileSync(page, "utf8")).toContain("write skew (G2)")
+    expect((await touchstone(...judged, "--consistency", "snapshot-isolation")).status).toBe(0)
+    expect((await touchstone(...judged, "--consistency", "linearizable")).stderr)
+      .toContain("--consistency linearizable is not for --as transactions, which judges a history of transactions")
+
+    const step = (_tag: string, value: unknown) => ({ _tag, key: "x", value })
+    const lines = (seen: number) =>
+      [
+        { process: "a", steps: [step("Write", 1)], invoked: 1, outcome: { _tag: "Ok", at: "2.5" } },
+        { process: "b", steps: [step("Read", seen)], invoked: 3, outcome: { _tag: "Ok", at: 4 }, node: "n1" },
+      ].map((line) => JSON.stringify(line))
+    const published = join(root, "docs/transaction-line.schema.json")
+    await expect(`${JSON.stringify(transactionLineJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(published)
+    const accepts = new Ajv2020().compile(transactionLineJsonSchema())
+    expect(lines(1).map((line) => accepts(JSON.parse(line)))).toEqual([true, true])
+    const json = await touchstone("judge", file("t.jsonl", ...lines(2)), "--as", "transactions", "--json")
+    expect(JSON.parse(json.stdout)).toMatchObject({
+      as: "transactions",
+      verdict: "inconsistent",
+      anomalies: [{ name: "garbage read", lines: [2] }],
+    })
+  })
+
+  it("ends with 2 where a limit is reached", async () => {
+    const many = Array.from(
+      { length: 40 },
+      (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Enqueue", value: value % 20 } }),
+    )
+    const told = many.map((_, value) => event(`p${value}`, "Ok", { result: { _tag: "EnqueueOk" } }))
+    // What is enqueued at once, each of it twice, can be dequeued in any order; that something was there is seen only in the end.
+    const hard = file(
+      "hard.jsonl",
+      ...many,
+      ...told,
+      event("q", "Invoked", { operation: { _tag: "Dequeue" } }),
+      event("q", "Ok", { result: { _tag: "Empty" } }),
+    )
+    const { status, stdout } = await touchstone("judge", hard, "--as", "queue", "--max-seconds", "0.2")
+    expect(status).toBe(2)
+    expect(stdout).toContain("the limit of time was reached")
+  })
+
+  it.each([
+    [["{"], ["--as", "register"], "bad.jsonl:1:2: "],
+    [[...write, "", write[1] ?? ""], ["--as", "register"], "bad.jsonl:4:1: a gets the answer Ok and waits for none"],
+    [[], ["--as", "register"], "bad.jsonl:1:1: up to here there is no operation"],
+    [
+      write,
+      ["--as", "register", "--set", "inital=0"],
+      "--set for --as register: there is no setting inital; there is initial",
+    ],
+    [write, ["--as", "semaphore"], "--set for --as semaphore: Missing key at [\"permits\"]"],
+    [write, ["--as", "register", "--html", "/nowhere/at-all.html"], "its folder /nowhere does not exist"],
+  ])("ends with 2 where it cannot be done, and says why: %#", async (lines, args, message) => {
+    const bad = join(mkdtempSync(join(tmpdir(), "touchstone-")), "bad.jsonl")
+    writeFileSync(bad, lines.map((line) => `${line}\n`).join(""))
+    const { status, stderr, stdout } = await touchstone("judge", bad, ...args)
+    expect([status, stdout]).toEqual([2, ""])
+    expect(stderr).toContain(message)
+    expect(stderr).not.toContain("    at ")
+  })
+
+  it("ends with 2 where nobody was answered, unless that is meant", async () => {
+    const open = file("open.jsonl", write[0] as string)
+    const { status, stderr } = await touchstone("judge", open, "--as", "register")
+    expect([status, stderr]).toEqual([
+      2,
+      `touchstone: ${open}: what was recorded was not answered, which shows nothing; if that may be, give --allow-empty\n`,
+    ])
+    // It can be read all the same.
+    const both = await touchstone("judge", open, open, "--as", "register")
+    expect([both.status, both.stdout]).toEqual([
+      2,
+      expect.stringContaining("0 are linearizable as a register, 2 without an answer\n"),
+    ])
+    const json = await touchstone("judge", open, open, "--as", "register", "--json")
+    expect(json.stdout.trim().split("\n").map((line) => JSON.parse(line) as unknown)).toMatchObject([
+      { file: open, unanswered: expect.stringContaining("was not answered") as string },
+      { file: open },
+      { files: 2, unanswered: 2, unreadable: 0 },
+    ])
+    for (const meant of [open, file("empty.jsonl")]) {
+      expect((await touchstone("judge", meant, "--as", "register", "--allow-empty")).status).toBe(0)
+    }
+  })
+
+  it("ends with 2 where an answer names somebody whom nobody knows", async () => {
+    const chosen = file(
+      "chosen.jsonl",
+      event("a", "Invoked", { operation: { _tag: "Choose" } }),
+      event("a", "Ok", { result: { _tag: "ChooseOk", backend: "b2" } }),
+    )
+    const { status, stderr } = await touchstone("judge", chosen, "--as", "backend-pool", "--set", "healthy=[\"b1\"]")
+    expect([status, stderr]).toEqual([
+      2,
+      `touchstone: ${chosen}:1:1: b2 is none of b1: a slip in the recording, or a wrong answer\n`,
+    ])
+  })
+
+  it("ends with 2 for a file that is not there", async () => {
+    const { status, stderr } = await touchstone("judge", "nowhere.jsonl", "--as", "register")
+    expect([status, stderr]).toEqual([2, "touchstone: nowhere.jsonl: there is no such file\n"])
+  })
+})

@@ -1,0 +1,64 @@
+import { Effect } from "effect"
+import { mkdtempSync, truncateSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, it } from "vitest"
+import { readText } from "../../../../model-check/cli/judge/recorded-file.ts"
+import { HistoryReader } from "../../../../model-check/oracle/index.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
+const file = (content: string | Uint8Array): string => {
+  const path = join(folder, "recorded")
+  writeFileSync(path, content)
+  return path
+}
+
+const textOf = (path: string, isStrict?: boolean) => {
+  const pieces: Array<string> = []
+  const reader = { read: (piece: string) => void pieces.push(piece), end: () => pieces.join("") }
+  return Effect.runPromise(readText(path, reader, isStrict))
+}
+
+const text = "{\"é\": \"日本 🚀\"}\n{}\n"
+const swapped = (bytes: Buffer): Buffer => Buffer.from(bytes).swap16()
+
+describe("the text of a file", () => {
+  it.each<[string, Uint8Array]>([
+    ["UTF-8", Buffer.from(text)],
+    ["UTF-8 with a byte order mark", Buffer.from(`\uFEFF${text}`)],
+    ["UTF-16 as Windows writes it", Buffer.from(`\uFEFF${text}`, "utf16le")],
+    ["UTF-16 without a byte order mark", Buffer.from(text, "utf16le")],
+    ["UTF-16 with the greater byte first", swapped(Buffer.from(`\uFEFF${text}`, "utf16le"))],
+    ["UTF-16 with the greater byte first, and without a byte order mark", swapped(Buffer.from(text, "utf16le"))],
+    ["lines that end as on Windows", Buffer.from(text.replaceAll("\n", "\r\n"))],
+    ["lines that end as they once did on a Macintosh", Buffer.from(text.replaceAll("\n", "\r"))],
+  ])("is read from %s", async (_, bytes) => {
+    expect(await textOf(file(bytes))).toBe(text)
+  })
+
+  it("is the same wherever it is cut into pieces", async () => {
+    const line = "é日🚀\r\n".repeat(40_000)
+    for (const before of ["", "a", "ab", "abc"]) {
+      expect(await textOf(file(before + line))).toBe(before + line.replaceAll("\r", ""))
+    }
+  })
+
+  it("is refused in another encoding, with the line, unless most of it is skipped", async () => {
+    const path = file(Buffer.from("{}\n{}\n{\"a\": \"\xE9\"}\n{}", "latin1"))
+    await expect(textOf(path)).rejects.toThrow(`${path}:3:1: this is no UTF-8; save the file in that encoding`)
+    expect(await textOf(path, false)).toContain("\uFFFD")
+  })
+
+  it("is refused at once where it is too large, and where it has no end", async () => {
+    const path = file("")
+    truncateSync(path, 2 ** 31 + 1)
+    await expect(textOf(path)).rejects.toThrow("it has more than 2 GiB; give a part of it")
+    for (const format of ["json-lines", "jepsen", "jepsen-log"] as const) {
+      const reader = new HistoryReader("register", { format })
+      const endless = readText("/dev/zero", { read: (piece) => reader.readText(piece), end: () => reader.end() })
+      await expect(Effect.runPromise(endless)).rejects.toThrow(
+        "/dev/zero:1:1: what begins here has more than 16,777,216 characters; is it not closed?",
+      )
+    }
+  })
+})

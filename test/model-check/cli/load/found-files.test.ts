@@ -1,0 +1,72 @@
+import { Effect } from "effect"
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { filesIn, withFiles } from "../../../../model-check/cli/load/found-files.ts"
+import { suites } from "../../../../model-check/suites/index.ts"
+
+const model = `import {
+  variables,
+} from "touchstone"
+`
+
+/** A project, by path. */
+const project = {
+  "lease.ts": model,
+  "lease.test.ts": `import "touchstone/vitest"\n`,
+  "server.ts": "throw new Error('a server would start here')\n",
+  "types.d.ts": model,
+  "note.ts": "/**\n * import { check } from \"touchstone\"\n */\n",
+  "consensus/old.cjs": "const { variables } = require(\"touchstone\")\n",
+  "consensus/deep/paxos.mts": `import { TwoPhase } from "touchstone/spec/tla"\n`,
+  "dist/lease.js": model,
+  "node_modules/other/lease.js": model,
+  ".cache/lease.js": model,
+}
+
+describe("files of models are found", () => {
+  const before = process.cwd()
+  beforeAll(() => {
+    const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
+    for (const [path, text] of Object.entries(project)) {
+      mkdirSync(join(folder, dirname(path)), { recursive: true })
+      writeFileSync(join(folder, path), text)
+    }
+    process.chdir(folder)
+  })
+  afterAll(() => process.chdir(before))
+
+  const found = (...given: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
+    Effect.runPromise(Effect.map(withFiles(suites, given), ({ targets }) => targets))
+
+  it("in a folder: those that import Touchstone, apart from tests, packages and what was built", async () => {
+    expect(await found(".")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs", "./lease.ts"])
+    expect(await found("./consensus/")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs"])
+    expect(await found("dist")).toEqual(["dist/lease.js"])
+  })
+
+  it("by a pattern", async () => {
+    expect(await found("**/*.{ts,mts}")).toEqual(["consensus/deep/paxos.mts", "lease.ts"])
+  })
+
+  it("unless a suite has the name of the folder", async () => {
+    expect(await found("consensus")).toEqual(["consensus"])
+  })
+
+  it("and files that are named stay, but tests among others, as a shell names them", async () => {
+    expect(await found("lease.ts", "lease.test.ts", "server.ts")).toEqual(["lease.ts", "server.ts"])
+    expect(await found("lease.test.ts")).toEqual(["lease.test.ts"])
+    expect(await found("lease.ts/models[0]")).toEqual(["lease.ts/models[0]"])
+  })
+
+  it("unless a folder has so many files that it is no project", () => {
+    expect(() => filesIn(".", 5)).toThrow("there are more than 5 files and folders; name a smaller folder")
+  })
+
+  it("or it is said that there are none", async () => {
+    await expect(found("server*")).rejects.toThrow(
+      "server*: no file there imports Touchstone and exports a model or a suite; tests are passed over",
+    )
+  })
+})

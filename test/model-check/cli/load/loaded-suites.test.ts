@@ -1,0 +1,26 @@
+import { Effect } from "effect"
+import { describe, expect, it } from "vitest"
+import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
+import { suites } from "../../../../model-check/suites/index.ts"
+
+const namesFor = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
+  (await Effect.runPromise(suitesFor(targets))).map(({ name }) => name)
+
+describe("the suites that are loaded", () => {
+  it("are few, and the one that is asked for is among them, by whichever name", async () => {
+    for (const { aliases, configurations, name } of suites) {
+      for (const asked of [name, ...aliases]) {
+        expect(await namesFor(asked)).toContain(name)
+        expect(await namesFor(`${asked}/${configurations[0]?.name}`)).toContain(name)
+      }
+      expect((await namesFor(name)).length).toBeLessThanOrEqual(2)
+    }
+  })
+
+  it("are none for a file, and all where nothing is named, or nothing that there is", async () => {
+    const all = suites.map(({ name }) => name)
+    expect(await namesFor("./lease.ts", "models/lock.mts/lock")).toEqual([])
+    expect(await namesFor()).toEqual(all)
+    expect(await namesFor("two-phase", "two-phaze")).toEqual(all)
+  })
+})

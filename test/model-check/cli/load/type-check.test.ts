@@ -1,0 +1,87 @@
+import { Effect } from "effect"
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, it, vi } from "vitest"
+import { typeCheck } from "../../../../model-check/cli/load/type-check.ts"
+import { pathsOf } from "../../../../model-check/cli/load/type-settings.ts"
+
+const modules = new URL("../../../../node_modules", import.meta.url).pathname
+
+/** A folder with these files, and with a compiler if there is to be one. */
+const project = (files: { readonly [name: string]: string }, compiler?: string): string => {
+  const folder = mkdtempSync(join(tmpdir(), "touchstone-types-"))
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
+  if (compiler !== undefined) {
+    mkdirSync(join(folder, "node_modules"))
+    symlinkSync(join(modules, compiler), join(folder, "node_modules/typescript"))
+  }
+  return folder
+}
+
+/** What is said of files, and what the compiler says on standard error. */
+const said = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> => {
+  const error = vi.spyOn(console, "error").mockImplementation(() => {})
+  const message = await Effect.runPromise(
+    typeCheck(targets).pipe(Effect.as(""), Effect.catch(({ message }) => Effect.succeed(message))),
+  )
+  const shown = error.mock.calls.map(([text]) => String(text))
+  error.mockRestore()
+  return [...shown, message]
+}
+
+const config = JSON.stringify({ compilerOptions: { types: [], lib: ["es5"], strict: true }, files: ["model.ts"] })
+
+describe("--typecheck", () => {
+  it("says what the project's own compiler finds wrong", async () => {
+    const compiler = "@typescript/native"
+    const right = project({ "tsconfig.json": config, "model.ts": "export const n: number = 1\n" }, compiler)
+    expect(await said(join(right, "model.ts/model"))).toEqual([""])
+    const wrong = project({ "tsconfig.json": config, "model.ts": "export const n: number = '1'\n" }, compiler)
+    expect(await said(join(wrong, "model.ts"))).toEqual([
+      expect.stringMatching(/model\.ts\(1,14\): error TS2322: Type 'string' is not assignable to type 'number'\.$/),
+      expect.stringMatching(
+        /^nothing was checked, because TypeScript finds errors, with the settings of .*tsconfig\.json$/,
+      ),
+    ])
+  })
+
+  it("follows a tsconfig.json that only refers to others, and the paths in these", async () => {
+    const files = {
+      "tsconfig.json":
+        `{ "files": [], "references": [{ "path": "./tsconfig.node.json" }, { "path": "./tsconfig.app.json" }] }`,
+      // Whoever refers back is not followed for ever.
+      "tsconfig.node.json": `{ "files": ["other.ts"], "references": [{ "path": "." }] }`,
+      "tsconfig.app.json": JSON.stringify({
+        compilerOptions: { composite: true, types: [], lib: ["es5"], paths: { "@lib/*": ["./*"] } },
+        files: ["model.ts"],
+      }),
+      "model.ts": "export const n: number = '1'\n",
+      "other.ts": "",
+    }
+    const folder = project(files, "@typescript/native")
+    const file = join(folder, "model.ts")
+    expect(pathsOf("@lib/names", file)).toEqual([join(folder, "names")])
+    expect(await said(file)).toEqual([
+      expect.stringMatching(/model\.ts\(1,14\): error TS2322/),
+      expect.stringMatching(/with the settings of .*tsconfig\.app\.json$/),
+    ])
+  })
+
+  it("says what is missing", async () => {
+    const file = { "model.ts": "" }
+    expect(await said("two-phase")).toEqual([
+      "--typecheck: it checks the types of your own files; name one",
+    ])
+    expect(await said(join(project(file), "model.ts"))).toEqual([
+      expect.stringMatching(
+        /there is no TypeScript for .*model\.ts; install it with npm install --save-dev typescript$/,
+      ),
+    ])
+    expect(await said(join(project(file, "@typescript/native"), "model.ts"))).toEqual([
+      expect.stringMatching(
+        /no tsconfig\.json has .*model\.ts among its files; add it there, or let npx tsc --init write one$/,
+      ),
+    ])
+  })
+})

@@ -1,0 +1,57 @@
+import { mkdtempSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { start, touchstone } from "../../touchstone.ts"
+
+it("checks again when a file changes that a model imports, and says what became different", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
+  const [limit, file] = [join(folder, "limit.ts"), join(folder, "counter.ts")]
+  writeFileSync(limit, "export const limit: number = 5\n")
+  writeFileSync(
+    file,
+    [
+      `import { Schema } from "effect"`,
+      `import { range, variables } from "touchstone"`,
+      `import { limit } from "./limit.ts"`,
+      `const { action, always, model } = variables({ n: Schema.Literals(range(0, 5)) })`,
+      `const actions = { increment: action((s) => s.n < 4 && { n: s.n + 1 }) }`,
+      `export const counter = model({ name: "counter", initial: { n: 0 }, actions, properties: {`,
+      `  low: always((s) => s.n < limit),`,
+      `} })`,
+    ].join("\n"),
+  )
+  const { child, run } = start("check", file, "--watch")
+  let said = ""
+  const heard = (what: string): Promise<void> =>
+    new Promise((resolve) => {
+      const listen = (): void => {
+        if (said.includes(what)) resolve()
+        else setTimeout(listen, 50)
+      }
+      listen()
+    })
+  child.stderr?.on("data", (text) => said += String(text))
+  await heard("waiting for changes")
+  said = ""
+  writeFileSync(limit, "export const limit: number = 2\n")
+  await heard("waiting for changes")
+  expect(said).toContain("counter.ts/counter: holds → violated (low, 2 steps)\n")
+  said = ""
+  writeFileSync(limit, "export const limit: number =\n")
+  await heard("waiting for changes")
+  expect(said).toMatch(/limit.ts:1: Expression expected\n/)
+  expect(said).not.toContain("gone")
+  said = ""
+  writeFileSync(limit, "export const limit: number = 3\n")
+  await heard("waiting for changes")
+  expect(said).toContain("counter.ts/counter: violated (low, 2 steps) → violated (low, 3 steps)\n")
+  child.kill("SIGINT")
+  expect(await run).toMatchObject({ status: 1 })
+}, 300_000)
+
+it("refuses to wait where there is nothing of the user's own", async () => {
+  const { status, stderr } = await touchstone("check", "consensus", "--watch")
+  expect(status).toBe(2)
+  expect(stderr).toBe("touchstone: --watch waits until a file of your own changes; name one\n")
+})
