@@ -7,8 +7,46 @@ const only = (name, from, allowed, comment) => ({
   to: { path: "^(src|spec|model-check|test|docs)/", pathNot: allowed },
 })
 
+/** The layers of the engine, lowest first. Folders in one layer do not import each other; the loose files are below all. */
+const LAYERS = [["state"], ["ask"], ["step"], ["reduce"], ["check"], ["liveness", "kernel"], ["explore"], [
+  "walk",
+  "threads",
+], ["cluster"]]
+
+/** The one upward import: compiling a symmetric model attaches the equivariance check to its functions. */
+const UPWARD = { step: "reduce/equivariance" }
+
+const layerRules = LAYERS.flatMap((folders, layer) =>
+  folders.map((folder) => ({
+    name: `engine-layer-${folder}`,
+    comment: "no import in the engine points upwards",
+    severity: "error",
+    from: { path: `^model-check/engine/${folder}/` },
+    to: {
+      path: "^model-check/engine/[^/]+/",
+      pathNot: `^model-check/engine/(${
+        [folder, ...LAYERS.slice(0, layer).flat(), ...UPWARD[folder] ? [UPWARD[folder]] : []].join("|")
+      })[/.]`,
+    },
+  }))
+)
+
 module.exports = {
   forbidden: [
+    ...layerRules,
+    {
+      name: "engine-layer-base",
+      comment: "memory, slices, thresholds and reports are below every layer",
+      severity: "error",
+      from: { path: "^model-check/engine/[^/]+$" },
+      to: { path: "^model-check/engine/[^/]+/" },
+    },
+    only(
+      "checks-run-the-engine",
+      "^model-check/check/",
+      "^(src/model|model-check/(engine|check))/|^model-check/report/(exit-status|growth)\\.ts$",
+      "a check is the engine as an Effect",
+    ),
     only("model-imports-nothing-of-ours", "^src/model/", "^src/model/", "the language stands alone"),
     only(
       "histories-import-the-language",
@@ -47,7 +85,7 @@ module.exports = {
     only(
       "reports-import-results",
       "^model-check/report/",
-      "^(src/(model|history|system)|model-check/engine|model-check/report)/|^model-check/(constant|suite|check)\\.ts$",
+      "^(src/(model|history|system)|model-check/engine|model-check/report)/|^model-check/(check|suite-definition)/",
       "reports are functions of results",
     ),
     only(
@@ -65,13 +103,13 @@ module.exports = {
     only(
       "tests-drive-systems",
       "^model-check/testing/",
-      "^(src/(model|history|system)|model-check/(engine|report|oracle|testing))/|^model-check/(suite|check)\\.ts$",
+      "^(src/(model|history|system)|model-check/(engine|report|oracle|testing))/|^model-check/(check|suite-definition)/",
       "what is called from tests knows no protocol and no command",
     ),
     only(
       "the-explorer-shows-one-model",
       "^model-check/explorer/",
-      "^(src/(model|history|system)|model-check/(engine|report|explorer))/|^model-check/(check|constant|suite)\\.ts$",
+      "^(src/(model|history|system)|model-check/(engine|report|explorer))/|^model-check/(check|suite-definition)/",
       "which model that is, the command knows, or the page",
     ),
     {
@@ -91,7 +129,7 @@ module.exports = {
     only(
       "suites-import-specifications",
       "^model-check/suites/",
-      "^(src|spec|model-check/suites)/|^model-check/(constant|protocol-page|suite)\\.ts$",
+      "^(src|spec|model-check/suites)/|^model-check/suite-definition/",
       "a suite is configurations and verdicts",
     ),
     {

@@ -5,7 +5,7 @@
  */
 import * as fc from "fast-check"
 import { expect } from "vitest"
-import { Search } from "../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../model-check/engine/explore/search-options.ts"
 import type { PropertyResult, Report } from "../model-check/engine/report.ts"
 import { walks } from "../model-check/engine/walk/walk.ts"
@@ -41,7 +41,7 @@ export const choices: fc.Arbitrary<Choices> = fc.record({
 
 /** Explores in slices of so many milliseconds: where these are 0, it is interrupted before each call of a function. */
 const explored = (slice: number) => (model: Model<any>, options: SearchOptions): Report => {
-  const search = new Search(model, options)
+  const search = new ExplicitSearch(model, options)
   while (!search.run(slice));
   return search.report()
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { expect } from "vitest"
-import { Search } from "../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../model-check/engine/report.ts"
 import type { Transitions } from "../model-check/engine/step/transitions.ts"
 import { type Model, NotSymmetric } from "../src/index.ts"
@@ -30,7 +30,7 @@ const bruteForce = (model: Model<any>, processes: ReadonlyArray<string>) => {
     },
     step: (from: number) => void (steps[from] as number)++,
   })
-  const search = new Search(model, { keepGoing: true, maxStates: MOST, symmetry: false }, { observe })
+  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MOST, symmetry: false }, { observe })
   while (!search.run(60_000));
   const report = search.report()
   if (report.stopped !== undefined) return undefined
@@ -59,7 +59,7 @@ export const isRefused = (
 ): boolean | undefined => {
   const all = bruteForce(model, processes)
   if (all === undefined) return undefined
-  const reduced = new Search(model, { keepGoing: true, search })
+  const reduced = new ExplicitSearch(model, { keepGoing: true, search })
   try {
     while (!reduced.run(60_000));
   } catch (error) {

@@ -8,7 +8,7 @@
  */
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { Search } from "../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../model-check/engine/explore/explicit-search.ts"
 import {
   type Clock,
   connections,
@@ -366,7 +366,7 @@ export const beginningAgain = (description: SystemDescription) =>
 
 /** What the checker says of a model: its size, and each verdict with the length of its trace. */
 export const checked = (model: Model<any>, maxStates?: number) => {
-  const search = new Search(model, { keepGoing: true, ...(maxStates !== undefined && { maxStates }) })
+  const search = new ExplicitSearch(model, { keepGoing: true, ...(maxStates !== undefined && { maxStates }) })
   while (!search.run(60_000));
   const { depth, distinct, generated, properties, stuttering } = search.report()
   const results = properties.map(({ name, trace, verdict }) =>

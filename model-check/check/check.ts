@@ -9,15 +9,15 @@ import { InvalidDefinition, isModelError, type ModelError } from "../../src/mode
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
 import { show } from "../../src/model/show.ts"
 import { firstThrown, isThrownByUser } from "../../src/model/user-code.ts"
-import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
 import { GraphSearch, TooLarge } from "../engine/explore/graph.ts"
+import type { Search } from "../engine/explore/search.ts"
 import { LimitReached, Memory } from "../engine/memory.ts"
 import type { Report, StateGraph, Stopped } from "../engine/report.ts"
 import { CheckpointFailed } from "../engine/threads/checkpoint.ts"
 import { ExitStatus } from "../report/exit-status.ts"
 import { growingIn } from "../report/growth.ts"
-import { type AnySearch, type CheckOptions, OPTIONS, searchOf } from "./chosen-search.ts"
+import { type CheckOptions, OPTIONS, searchOf } from "./chosen-search.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
 
@@ -150,12 +150,11 @@ const failure = (model: Model<any>, error: unknown, report: () => Report): Effec
 }
 
 /** Lets a search work for a slice; says whether it is over. */
-const worked = (model: Model<any>, search: AnySearch, slice: number): Effect.Effect<boolean, CheckFailed> =>
-  search instanceof ClusterSearch
-    ? Effect.tryPromise(() => search.run(slice)).pipe(
-      Effect.catch(({ cause }) => failure(model, cause, () => search.report())),
-    )
-    : attempt(model, () => search.run(slice), () => search.report())
+const worked = (model: Model<any>, search: Search, slice: number): Effect.Effect<boolean, CheckFailed> =>
+  Effect.flatMap(attempt(model, () => search.run(slice), () => search.report()), (over) =>
+    typeof over === "boolean"
+      ? Effect.succeed(over)
+      : Effect.catch(Effect.tryPromise(() => over), ({ cause }) => failure(model, cause, () => search.report())))
 
 /** What ended a check that is not to be prolonged. */
 const HURRIED: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
@@ -170,7 +169,7 @@ const LIMITS: ReadonlySet<Stopped | undefined> = new Set([
 ])
 
 /** What a search has found; where a limit ended it, with what grows. */
-const withGrowth = (model: Model<any>, search: AnySearch): Report => {
+const withGrowth = (model: Model<any>, search: Search): Report => {
   const found = search.report()
   const growing = LIMITS.has(found.stopped) ? growingIn(model, search.samples()) : []
   return growing.length === 0 ? found : { ...found, growing }
@@ -213,18 +212,13 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
     if (usedMemory() > memory || isHeapFull(MOST)) search.stop("memory")
     const over = yield* worked(model, search, slice)
     if (!over) return yield* Effect.as(Effect.yieldNow, undefined)
-    const isShortest = "faults" in search && rest.search !== "dfs"
     const report = withGrowth(model, search)
-    if (!isFirst || !isShortest || HURRIED.has(search.stopped)) return report
+    if (!isFirst || HURRIED.has(report.stopped)) return report
     const { maxSeconds } = options
     const faults = (property: string) => search.faults(property)
     return yield* withFewestFaults(model, { report, faults, maxSeconds, again: exploredAgain(options) })
   })
-  /** Whatever ends the check, nobody goes on. */
-  const end = Effect.sync(() => {
-    if ("end" in search) search.end()
-  })
-  return { next, search, end }
+  return { next, search, end: Effect.sync(() => search.end()) }
 })
 
 /** Explores a model, and calls `onProgress`: see {@link check}. */

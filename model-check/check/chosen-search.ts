@@ -9,8 +9,9 @@ import { show } from "../../src/model/show.ts"
 import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
 import type { Runners } from "../engine/cluster/runners.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
-import { Search } from "../engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
+import type { Search } from "../engine/explore/search.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import { openFolder } from "../engine/threads/checkpoint-folder.ts"
 import { identityOf } from "../engine/threads/identity.ts"
@@ -118,9 +119,6 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
 const OF_WALKS = ["walks", "depth", "replay"] as const
 const NOT_OF_WALKS = ["maxDepth", "maxStates", "exact"] as const
 
-/** Any of the searches. */
-export type AnySearch = Search | ParallelSearch | ClusterSearch | DeepeningSearch | WalkSearch
-
 /** A search by several threads, or by several processes one after the other. */
 const parallelSearch = (
   model: Model<any>,
@@ -173,7 +171,7 @@ export const searchOf = (
     & {
       readonly memory: number
     },
-): AnySearch => {
+): Search => {
   const given: { readonly [option: string]: unknown } = { ...options, depth, replay, walks }
   const refused = (search === "walk" ? NOT_OF_WALKS : OF_WALKS).find((option) =>
     ![undefined, false].includes(given[option] as undefined)
@@ -209,7 +207,7 @@ export const searchOf = (
         ? threads
         : ALONE
       return together === ALONE && checkpoint === undefined
-        ? new Search(model, how)
+        ? new ExplicitSearch(model, how)
         : parallelSearch(model, how, together, checkpoint)
     }
   }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Search } from "../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { ChangRoberts, CoffeeCan, GameOfLife, ReadersWriters } from "./hard-models.ts"
 
 // Of the two in the middle TLC reports 501,500 / 2,000,002 / 1 for 1,000 beans, and 65,536 / 131,072 / 1 for a grid of 4 × 4.
@@ -9,7 +9,7 @@ it.each([
   { model: GameOfLife(3), counts: [2 ** 9, 2 ** 10, 1] },
   { model: ChangRoberts(3), counts: [137, 227, 10] },
 ])("$model.name has the states that TLC counts", ({ counts, model }) => {
-  const search = new Search(model)
+  const search = new ExplicitSearch(model)
   while (!search.run(Infinity));
   const { depth, distinct, generated, verdict } = search.report()
   expect([verdict, distinct, generated, depth]).toEqual(["holds", ...counts])

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { Search } from "../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { columns } from "../../model-check/report/text.ts"
 import { load, names } from "./thread-models.ts"
 
@@ -17,7 +17,7 @@ const MOST = 11_000_000
 
 const row = async (name: string): Promise<ReadonlyArray<string>> => {
   const model = await load(name)
-  const searches = [{ kernel: Infinity }, {}].map((parts) => new Search(model, { maxStates: MOST }, parts))
+  const searches = [{ kernel: Infinity }, {}].map((parts) => new ExplicitSearch(model, { maxStates: MOST }, parts))
   for (const open = new Set(searches); open.size > 0;) {
     const behind = [...open].reduce((one, other) => one.progress().distinct <= other.progress().distinct ? one : other)
     if (behind.run(TURN)) open.delete(behind)

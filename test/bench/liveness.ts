@@ -7,7 +7,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { Search } from "../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import { columns } from "../../model-check/report/text.ts"
 import { Paxos, Paxos2b, TwoPhase } from "../../spec/tla/index.ts"
@@ -126,7 +126,7 @@ const EWD840 = (nodes: number): Promised => {
 
 const measure = (model: Model<any>): { readonly report: Report; readonly seconds: number } => {
   // What must happen in the end has no kernel, whose heap would hide the bytes that it takes.
-  const search = new Search(model, {}, { kernel: Infinity })
+  const search = new ExplicitSearch(model, {}, { kernel: Infinity })
   const before = process.cpuUsage()
   while (!search.run(Infinity));
   const { system, user } = process.cpuUsage(before)

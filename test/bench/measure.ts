@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { Search } from "../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { naiveTwin } from "../naive-twin.ts"
 import { type Checked, measured, withProperties } from "./models.ts"
 
@@ -32,7 +32,7 @@ const explore = (): Pick<Measurement, "distinct" | "generated" | "userCalls" | "
   if (by === "nothing" || found === undefined) return { distinct: 0, generated: 0, userCalls: 0, engineBytes: 0 }
   const model = withProperties(found.model(), checked)
   if (by === "twin") return { ...naiveTwin(model), userCalls: 0, engineBytes: 0 }
-  const search = new Search(model)
+  const search = new ExplicitSearch(model)
   while (!search.run(Infinity));
   const { distinct, generated, peakMemoryBytes: engineBytes, userCalls } = search.report()
   return { distinct, generated, userCalls, engineBytes }

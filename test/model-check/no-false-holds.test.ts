@@ -131,9 +131,9 @@ describe("a limit", () => {
   })
 
   it("of memory that leaves no room for the first table is never taken for the end of the state space", async () => {
-    const { Search } = await import("../../model-check/engine/explore/explicit-search.ts")
+    const { ExplicitSearch } = await import("../../model-check/engine/explore/explicit-search.ts")
     for (const exact of [true, false]) {
-      const search = new Search(counter, { memory: 1, exact })
+      const search = new ExplicitSearch(counter, { memory: 1, exact })
       while (!search.run(1_000));
       expect(search.report()).toMatchObject({ verdict: "incomplete", stopped: "memory" })
     }

@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
-import { Search } from "../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import type { Model, Property, Trace } from "../../src/index.ts"
@@ -12,7 +12,7 @@ import { all, replay as replaying } from "../replay.ts"
 const MOST = all ? Infinity : 150
 
 const isFoundSoon = (model: Model<any>): boolean => {
-  const search = new Search(model, { maxStates: MOST })
+  const search = new ExplicitSearch(model, { maxStates: MOST })
   while (!search.run(1_000));
   return search.report().verdict === "violated"
 }

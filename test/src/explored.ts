@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { Search } from "../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { showAction } from "../../model-check/report/value.ts"
 import type { Model } from "../../src/index.ts"
 import { explore } from "../explore.ts"
 
 /** The number of reachable states. */
 export const distinct = (model: Model<any>): number => {
-  const search = new Search(model)
+  const search = new ExplicitSearch(model)
   while (!search.run(60_000));
   return search.report().distinct
 }

@@ -7,8 +7,8 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { Sought } from "../../../src/model/property.ts"
 import type { Question, Questions } from "../ask/question.ts"
-import type { Lasso } from "../liveness/escapes.ts"
 import { Renamed } from "../reduce/permuted-witness.ts"
+import type { KeptFairness } from "../report.ts"
 import { type Frontier, HEADER } from "../state/frontier.ts"
 import type { Labeller } from "../step/observer.ts"
 import type { Successors } from "../step/successors.ts"
@@ -24,6 +24,18 @@ export interface CheckOptions {
   readonly seed?: number
   /** Whether what is decided is asked again: for searches that are {@link Checks.forget | made to forget} it. */
   readonly repeats?: boolean
+}
+
+/** An infinite behaviour: the path to a state that the search found, the instances of `way`, then those of `cycle` repeatedly. */
+export interface Lasso {
+  readonly state: number
+  readonly way: ReadonlyArray<number>
+  /** Empty if the behaviour terminates. */
+  readonly cycle: ReadonlyArray<number>
+  /** The steps from an initial state to the end of the first cycle; termination counts as one. */
+  readonly length: number
+  /** Why the behaviour is fair. Steps are counted from the start of the cycle. */
+  readonly fairness: ReadonlyArray<KeptFairness>
 }
 
 /** What decides a property. */

@@ -11,6 +11,7 @@ import type { Model } from "../../../src/model/model.ts"
 import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
+import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
 import { placeIn, release, takeFolder } from "../threads/checkpoint-folder.ts"
@@ -49,7 +50,7 @@ const BETWEEN_RUNNERS: Wording = {
 class Left extends Error {}
 
 /** One search of a model, as one of its runners does it. */
-export class ClusterSearch {
+export class ClusterSearch implements Search {
   readonly #model: Model<any>
   readonly #options: SearchOptions
   readonly #cluster: Required<Pick<Cluster, "runners" | "sizes">> & Cluster

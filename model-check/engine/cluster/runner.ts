@@ -4,7 +4,7 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import { Search } from "../explore/explicit-search.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
@@ -61,7 +61,7 @@ class RunnerFrontier extends LevelFrontier {
 
 /** One of the searches of a cluster. */
 export class Runner implements KeptSearch {
-  readonly search: Search
+  readonly search: ExplicitSearch
   readonly set: PartitionedSet
   readonly traces: FarTraces
   #frontier: RunnerFrontier | undefined
@@ -76,7 +76,7 @@ export class Runner implements KeptSearch {
     const memory = new Memory()
     const traces = this.traces = new FarTraces(memory)
     const set = this.set = new PartitionedSet(memory, names.length, self)
-    this.search = new Search(model, options, {
+    this.search = new ExplicitSearch(model, options, {
       memory,
       batch,
       kernel,
@@ -90,7 +90,7 @@ export class Runner implements KeptSearch {
     })
   }
 
-  get exploration(): Search["exploration"] {
+  get exploration(): ExplicitSearch["exploration"] {
     return this.search.exploration
   }
 

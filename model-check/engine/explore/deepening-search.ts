@@ -9,19 +9,21 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
-import { Search } from "./explicit-search.ts"
+import { ExplicitSearch } from "./explicit-search.ts"
 import type { Sample } from "./levels.ts"
+import { type Faults, NONE } from "./minimal-faults.ts"
 import type { SearchOptions } from "./search-options.ts"
+import type { Search } from "./search.ts"
 
 /** How to search: in depth-first order. */
 export type DeepeningOptions = Omit<SearchOptions, "search">
 
 /** Depth-first searches of one model, one after the other. */
-export class DeepeningSearch {
+export class DeepeningSearch implements Search {
   readonly #model: Model<any>
   readonly #options: DeepeningOptions
   #bound = 1
-  #search: Search
+  #search: ExplicitSearch
   /** What was decided by a search to a smaller depth: by a trace that is a shortest one. */
   readonly #decided = new Map<string, PropertyResult>()
   #former = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
@@ -87,9 +89,9 @@ export class DeepeningSearch {
     return this.#search.samples()
   }
 
-  #deeper(): Search {
+  #deeper(): ExplicitSearch {
     const { maxSeconds = Infinity, ...options } = this.#options
-    return new Search(this.#model, {
+    return new ExplicitSearch(this.#model, {
       ...options,
       search: "dfs",
       maxDepth: this.#bound,
@@ -104,4 +106,11 @@ export class DeepeningSearch {
       if (property.trace !== undefined) this.#decided.set(property.name, property)
     }
   }
+
+  faults(): Faults {
+    return NONE
+  }
+
+  /** It holds only memory. */
+  end(): void {}
 }

@@ -16,9 +16,10 @@ import type { Sample } from "./levels.ts"
 import { type Faults, NONE } from "./minimal-faults.ts"
 import type { Parts } from "./parts.ts"
 import { type SearchOptions, validate } from "./search-options.ts"
+import type { Search } from "./search.ts"
 
 /** One search of a model. */
-export class Search {
+export class ExplicitSearch implements Search {
   readonly #model: Model<any>
   readonly #options: SearchOptions
   readonly #exploration: Exploration
@@ -159,6 +160,10 @@ export class Search {
   /** What goes wrong on the way to what has decided a property. */
   faults(property: string): Faults {
     const found = this.found.get(property)
-    return found === undefined || found.state < 0 ? NONE : this.#exploration.paths.faults(found.state, found.instance)
+    if (found === undefined || found.state < 0 || this.#options.search === "dfs") return NONE
+    return this.#exploration.paths.faults(found.state, found.instance)
   }
+
+  /** It holds only memory. */
+  end(): void {}
 }

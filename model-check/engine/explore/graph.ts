@@ -9,7 +9,7 @@ import { LimitReached, type Memory } from "../memory.ts"
 import type { StateGraph } from "../report.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
-import { Search } from "./explicit-search.ts"
+import { ExplicitSearch } from "./explicit-search.ts"
 
 /** The model has more states than the limit. */
 export class TooLarge extends Error {}
@@ -73,7 +73,7 @@ class Graph implements Observer {
 
 /** A listing of all reachable states and steps. */
 export class GraphSearch {
-  readonly #search: Search
+  readonly #search: ExplicitSearch
   #graph: Graph | undefined
 
   /**
@@ -83,7 +83,7 @@ export class GraphSearch {
   constructor(model: Model<any>, limit: number, memory: Memory) {
     const observe = (transitions: Transitions) => this.#graph = new Graph(transitions, limit)
     // What is claimed of the model is not asked here.
-    this.#search = new Search({ ...model, properties: {} }, { memory: memory.limit }, { memory, observe })
+    this.#search = new ExplicitSearch({ ...model, properties: {} }, { memory: memory.limit }, { memory, observe })
   }
 
   /**

@@ -63,7 +63,7 @@ export interface Parts {
   readonly kernel?: number | undefined
   readonly representative?: (layout: Layout) => Representative
   readonly selection?: (transitions: Transitions) => Selection
-  /** Which one step is taken out of each state. What is decided is asked again then: see {@link Search.restart}. */
+  /** Which one step is taken out of each state. What is decided is asked again then: see `restart` of the explicit search. */
   readonly choice?: (transitions: Transitions) => Choice
   /** Who follows the search. */
   readonly observe?: (transitions: Transitions) => Observer

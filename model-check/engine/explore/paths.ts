@@ -4,7 +4,7 @@
  * @module
  */
 import type { Trace } from "../../../src/model/trace.ts"
-import type { Lasso } from "../liveness/escapes.ts"
+import type { Lasso } from "../check/checks.ts"
 import type { TraceStore } from "../state/trace-store.ts"
 import type { Transitions } from "../step/transitions.ts"
 import type { InitialStates } from "./initial-states.ts"

@@ -6,25 +6,13 @@
 import type { Fairness } from "../../../src/model/action.ts"
 import type { LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { KeptFairness } from "../report.ts"
+import type { Lasso } from "../check/checks.ts"
 import type { Expander } from "../step/expander.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { FairComponents } from "./fair-components.ts"
 import { Cycles } from "./lasso.ts"
 import { Obligations } from "./obligations.ts"
 import { StepGraph } from "./step-graph.ts"
-
-/** A behaviour that goes on for ever: to a state that the search has found, further by these instances, and then round and round. */
-export interface Lasso {
-  readonly state: number
-  readonly way: ReadonlyArray<number>
-  /** None where the behaviour stops. */
-  readonly cycle: ReadonlyArray<number>
-  /** How many steps it has from an initial state until it is there again; to stop counts as one. */
-  readonly length: number
-  /** Why it is fair. Steps are counted from the beginning of the cycle. */
-  readonly fairness: ReadonlyArray<KeptFairness>
-}
 
 /** A behaviour that might be a lasso is cut off in a state: by the constraint of the model, or by another of its bounds. */
 export interface Cut {

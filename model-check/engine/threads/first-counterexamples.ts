@@ -3,24 +3,24 @@
  *
  * @module
  */
-import type { Search } from "../explore/explicit-search.ts"
+import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import type { Report, Stopped } from "../report.ts"
 
 /** Looks with one thread for what several have found. Whatever ends that takes nothing from what they have. */
 export class FirstCounterexamples {
   readonly #properties: ReadonlyArray<string>
-  readonly #search: Search | undefined
+  readonly #search: ExplicitSearch | undefined
   /** Whether it has them all. */
   #isDone = false
 
   /** @param search - of the same model, not begun yet; none where that would take too long. */
-  constructor(properties: ReadonlyArray<string>, search: Search | undefined) {
+  constructor(properties: ReadonlyArray<string>, search: ExplicitSearch | undefined) {
     this.#properties = properties
     this.#search = search
   }
 
-  /** As {@link Search.run}. */
+  /** As {@link ExplicitSearch.run}. */
   run(milliseconds: number): boolean {
     const search = this.#search
     if (search === undefined || this.#isDone) return true
@@ -32,7 +32,7 @@ export class FirstCounterexamples {
     return isOver || this.#isDone
   }
 
-  /** As {@link Search.stop}. */
+  /** As {@link ExplicitSearch.stop}. */
   stop(why: Stopped): void {
     this.#search?.stop(why)
   }
@@ -43,14 +43,14 @@ export class FirstCounterexamples {
       const remark = "several threads have found the counterexample, so another one as short may be shown next time"
       return { ...report, remarks: [...report.remarks ?? [], remark] }
     }
-    const { properties } = (this.#search as Search).report()
+    const { properties } = (this.#search as ExplicitSearch).report()
     return {
       ...report,
       properties: report.properties.map((one, at) => this.#properties.includes(one.name) ? properties[at] ?? one : one),
     }
   }
 
-  /** As {@link Search.faults}; nothing where the counterexample is none of these. */
+  /** As {@link ExplicitSearch.faults}; nothing where the counterexample is none of these. */
   faults(property: string): Faults | undefined {
     return this.#isDone && this.#properties.includes(property) ? this.#search?.faults(property) : undefined
   }

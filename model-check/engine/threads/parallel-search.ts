@@ -7,10 +7,11 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import { Search } from "../explore/explicit-search.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
+import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { type Kept, release } from "./checkpoint-folder.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
@@ -60,7 +61,7 @@ const SIZES: Sizes = {
 }
 
 /** One search of a model, by several threads. */
-export class ParallelSearch {
+export class ParallelSearch implements Search {
   readonly #model: Model<any>
   readonly #options: SearchOptions
   readonly #help: Help
@@ -71,7 +72,7 @@ export class ParallelSearch {
   /** What the others have found out, when all is over. */
   readonly #tallies = new Map<number, Tally | undefined>()
   /** Does everything again where a thread comes upon an error: alone, it comes upon the same one each time. */
-  #alone: Search | undefined
+  #alone: ExplicitSearch | undefined
   /** The counterexamples that one thread finds, where several have found others. */
   #first: FirstCounterexamples | undefined
   /** Why the search can no longer be kept. What it has found is entered first. */
@@ -169,7 +170,7 @@ export class ParallelSearch {
     const isLacking = barrier.ending === "error" || (isWhole && this.#others.length < this.#helpers.length)
     const found = isLacking ? undefined : this.#found()
     if (found === undefined) {
-      this.#alone = new Search(this.#model, this.#left)
+      this.#alone = new ExplicitSearch(this.#model, this.#left)
       return false
     }
     if (this.#isAsked && this.#helpers.length === 0) this.#refusal = this.#help.threads.result(1)?.reason
@@ -184,7 +185,10 @@ export class ParallelSearch {
     )
     if (byChance.length > 0) {
       const isWorthIt = isWhole && exploration.distinct <= this.#shared.sizes.again
-      this.#first = new FirstCounterexamples(byChance, isWorthIt ? new Search(this.#model, this.#left) : undefined)
+      this.#first = new FirstCounterexamples(
+        byChance,
+        isWorthIt ? new ExplicitSearch(this.#model, this.#left) : undefined,
+      )
     }
     return true
   }
@@ -236,7 +240,7 @@ export class ParallelSearch {
     void this.#help.threads.end()
   }
 
-  /** As {@link Search.stopped}. */
+  /** As {@link ExplicitSearch.stopped}. */
   get stopped(): Stopped | undefined {
     if (this.#alone !== undefined) return this.#alone.stopped
     const { barrier: { ending }, search: { stopped } } = this.#member

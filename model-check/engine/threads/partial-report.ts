@@ -4,7 +4,7 @@
  * @module
  */
 import type { Found } from "../check/checks.ts"
-import type { Search } from "../explore/explicit-search.ts"
+import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import type { FarTraces } from "./far-traces.ts"
@@ -85,7 +85,7 @@ export const enterFound = (exploration: Exploration, traces: FarTraces, found: R
 }
 
 /** What one search can say while others go on: what it has decided by a way that it knows whole. */
-export const interim = (search: Search, traces: FarTraces): Report => {
+export const interim = (search: ExplicitSearch, traces: FarTraces): Report => {
   const { reached: _, vacuous: __, ...report } = search.report()
   const isKnown = (name: string): boolean => {
     const found = search.found.get(name)

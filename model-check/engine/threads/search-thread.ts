@@ -4,7 +4,7 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import { Search } from "../explore/explicit-search.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
@@ -27,7 +27,7 @@ class AnotherModel extends Error {}
 
 /** One of the threads that search a model together. */
 export class Member {
-  readonly search: Search
+  readonly search: ExplicitSearch
   readonly barrier: LevelBarrier
   readonly traces: FarTraces
   readonly #shared: SharedMemory
@@ -71,7 +71,7 @@ export class Member {
     const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
     const keeper = this.#keeper = shared.place && new Keeper(shared.place, thread)
     this.#parts = parts
-    this.search = new Search(model, options, {
+    this.search = new ExplicitSearch(model, options, {
       memory,
       kernel: shared.sizes.kernel,
       stores: {

@@ -10,6 +10,8 @@ import { shortened } from "../../../src/model/shorten.ts"
 import { show } from "../../../src/model/show.ts"
 import { remarksOn } from "../explore/findings.ts"
 import type { Sample } from "../explore/levels.ts"
+import { type Faults, NONE } from "../explore/minimal-faults.ts"
+import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
@@ -74,7 +76,7 @@ interface Shortening {
 }
 
 /** One search of a model by walks. */
-export class WalkSearch {
+export class WalkSearch implements Search {
   readonly #model: Model<any>
   readonly #options: WalkOptions
   readonly #guided: GuidedWalker
@@ -225,6 +227,13 @@ export class WalkSearch {
       replay: [...walker.numbers(course), ...(about === "ends" ? [0] : [])],
     })
   }
+
+  faults(): Faults {
+    return NONE
+  }
+
+  /** It holds only memory. */
+  end(): void {}
 }
 
 /** Whether a walk decides a property: it violates it, or reaches what was to be reached. */

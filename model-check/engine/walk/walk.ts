@@ -20,7 +20,7 @@ import type { Asked } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import type { Found } from "../check/checks.ts"
-import { Search } from "../explore/explicit-search.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { InitialStates } from "../explore/initial-states.ts"
 import { inMemory, type Stores } from "../explore/parts.ts"
 import { LimitReached, type Memory } from "../memory.ts"
@@ -122,7 +122,7 @@ export const isDecidedByWalks = ({ about }: Property): boolean => about !== "gra
 
 /** What has been learned of one model, and the walk that is under way: a search that takes one step out of each state. */
 export class Walker {
-  readonly #search: Search
+  readonly #search: ExplicitSearch
   readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
   readonly #stutters: boolean
   /** Whether it matters which states are the last. */
@@ -169,7 +169,7 @@ export class Walker {
       }),
     }
     const options = { ...(most !== undefined && { memory: most }), ...(onCall !== undefined && { onCall }) }
-    this.#search = new Search({ ...model, properties: Object.fromEntries(this.#properties) }, options, {
+    this.#search = new ExplicitSearch({ ...model, properties: Object.fromEntries(this.#properties) }, options, {
       ...(memory !== undefined && { memory }),
       ...(observe !== undefined && { observe }),
       stores,

@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { Questions } from "../../../model-check/engine/ask/question.ts"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../model-check/engine/explore/search-options.ts"
 import { LimitReached, Memory } from "../../../model-check/engine/memory.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
@@ -79,7 +79,7 @@ const everything = (): Model<any> => {
 }
 
 const explored = (options: SearchOptions, memory = new Memory()): Report => {
-  const search = new Search(everything(), { maxStates: 4_000, keepGoing: true, ...options }, { memory })
+  const search = new ExplicitSearch(everything(), { maxStates: 4_000, keepGoing: true, ...options }, { memory })
   while (!search.run(1_000));
   return search.report()
 }
@@ -188,7 +188,7 @@ describe("a search that reaches a limit wherever that may be", () => {
       },
       properties: { small: always((s) => s.n < 50) },
     })
-    const search = new Search(catching, {}, { memory: new Memory(10) })
+    const search = new ExplicitSearch(catching, {}, { memory: new Memory(10) })
     while (!search.run(1_000));
     expect(search.report()).toMatchObject({ verdict: "incomplete", stopped: "memory", distinct: 10 })
   })
@@ -207,7 +207,7 @@ describe("a large set", () => {
       },
       properties: { few: always((s) => s.sent.size <= size) },
     })
-    const search = new Search(out, { memory: 400 * 2 ** 20 })
+    const search = new ExplicitSearch(out, { memory: 400 * 2 ** 20 })
     while (!search.run(Infinity));
     return search.report()
   }

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { Model } from "../../../src/index.ts"
 import { agree, choices } from "../../agreement.ts"
 import { constrained } from "../../random-constraint.ts"
@@ -52,7 +52,7 @@ it.each([
 
 it("reports one and the same trace, however often it is asked", () => {
   const traceOf = (model: Model<any>) => {
-    const search = new Search(model, { keepGoing: true, maxStates: 500 })
+    const search = new ExplicitSearch(model, { keepGoing: true, maxStates: 500 })
     while (!search.run(60_000));
     return search.report().properties.find(({ trace }) => trace)?.trace ?? { steps: [] }
   }

@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
 import { type Model, names, type Properties, range, record, variables } from "../../../src/index.ts"
@@ -15,7 +15,7 @@ const said = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakM
 /** What a report says; or what went wrong. */
 const outcome = (model: Model<any>, options: SearchOptions, milliseconds: number) => {
   try {
-    const search = new Search(model, options)
+    const search = new ExplicitSearch(model, options)
     try {
       // Whoever looks at it between two slices changes nothing.
       for (let slice = 0; !search.run(milliseconds); slice++) if (slice % 7 === 0) search.report()

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { Configuration } from "../../../model-check/suite-definition/suite.ts"
 import { suites } from "../../../model-check/suites/index.ts"
 import type { Model } from "../../../src/index.ts"
@@ -51,7 +51,7 @@ it("declares whose processes are alike", () => {
 it.each(declaring)("$name says the same when they count as alike", ({ small }) => {
   for (const { constants, model, name } of small) {
     const explored = (symmetry: boolean) => {
-      const search = new Search(model(constants), { symmetry })
+      const search = new ExplicitSearch(model(constants), { symmetry })
       while (!search.run(60_000));
       const { depth, distinct, properties, stopped, symmetric } = search.report()
       const said = properties.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length])

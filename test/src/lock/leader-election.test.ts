@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, InvalidBudget, InvalidDefinition, unordered } from "../../../src/index.ts"
 import {
@@ -115,7 +115,7 @@ describe("leader election by lease", () => {
         const lease = { ...times, duration, timeout: 9 }
         const system = leaderElection({ candidates: 2, lease, mayOverlap: true, updates: 1, network, clock })
         const { exclusive } = mutualExclusion(system)
-        const search = new Search(system.model({ exclusive }))
+        const search = new ExplicitSearch(system.model({ exclusive }))
         while (!search.run(1_000));
         return search.report().verdict
       }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, InvalidDefinition, unordered } from "../../../src/index.ts"
 import { LeaseTooShort, leastLease, longEnough, pessimisticLock } from "../../../src/lock/index.ts"
@@ -39,7 +39,7 @@ describe("the least lease", () => {
       clock,
     })
     const { exclusive } = mutualExclusion(system)
-    const search = new Search(system.model({ exclusive }))
+    const search = new ExplicitSearch(system.model({ exclusive }))
     while (!search.run(1_000));
     return search.report().verdict
   }

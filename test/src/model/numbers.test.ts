@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
 import {
@@ -105,7 +105,7 @@ describe("a view", () => {
           const { gaps, ...graph } = quotient(steps)
           fc.pre(graph.states <= 6)
           const model = view(counters(steps, holds), { difference: ["one", "other"] })
-          const search = new Search(model)
+          const search = new ExplicitSearch(model)
           while (!search.run(Infinity));
           const { distinct, properties } = search.report()
           expect(distinct).toBe(graph.states)

@@ -1,7 +1,7 @@
 /** Connections: in order until they break, and then all that is on its way is gone. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { sequenceDiagram } from "../../../model-check/report/sequence-diagram.ts"
 import {
   connections,
@@ -180,7 +180,7 @@ describe("an end that is left", () => {
       parameters: {},
       holds: (s: any) => s.state.a.got === "",
     }
-    const search = new Search({ ...model, properties: { never } })
+    const search = new ExplicitSearch({ ...model, properties: { never } })
     while (!search.run(60_000));
     const { trace } = search.report().properties[0] as any
     expect(sequenceDiagram(model, trace)).toContain("Note over p0: connection to b closed")
@@ -211,7 +211,9 @@ describe("a log that is sent entry by entry, and kept on a disk,", () => {
       network,
       faults: { crashRecovery: { total: 1, of: ["backup"] } },
     })
-    const search = new Search(model({ prefix: always((s) => s.log.backup.every((n, index) => n === index + 1)) }))
+    const search = new ExplicitSearch(
+      model({ prefix: always((s) => s.log.backup.every((n, index) => n === index + 1)) }),
+    )
     while (!search.run(60_000));
     const [prefix] = search.report().properties
     return [prefix?.verdict, prefix?.trace && prefix.trace.steps.length - 1]

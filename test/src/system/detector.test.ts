@@ -1,7 +1,7 @@
 /** Failure detectors: when a timer that is named after a process fires. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { atomicCommitment } from "../../../spec/commit/atomic-commitment.ts"
 import { threePhaseCommit } from "../../../src/commit/index.ts"
 import {
@@ -187,7 +187,7 @@ describe("three-phase commit", () => {
       ...(detector !== undefined && { detector }),
     })
     const { agreement } = atomicCommitment(commit) as any
-    const search = new Search(commit.model({ agreement }))
+    const search = new ExplicitSearch(commit.model({ agreement }))
     while (!search.run(60_000));
     const [result] = search.report().properties
     return result?.verdict === "holds" ? "holds" : (result?.trace?.steps.length ?? 0) - 1

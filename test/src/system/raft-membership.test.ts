@@ -11,7 +11,7 @@
  */
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { ignore, machine, named, names, system, unordered } from "../../../src/index.ts"
 
 const servers = names("s", 4)
@@ -151,7 +151,7 @@ const found = (waits: boolean) => {
     faults: { crashRecovery: { total: "unbounded", of: ["s1", "s2"], atOnce: 1 } },
   })
   const agreement = always((s) => isPrefix(s.committed.s1, s.committed.s2) || isPrefix(s.committed.s2, s.committed.s1))
-  const search = new Search(model({ agreement }))
+  const search = new ExplicitSearch(model({ agreement }))
   while (!search.run(60_000));
   const [result] = search.report().properties
   return [result?.verdict, result?.trace && result.trace.steps.length - 1]

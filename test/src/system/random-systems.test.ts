@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { TooLarge } from "../../../model-check/engine/explore/graph.ts"
 import {
   isLinearizable,
@@ -183,7 +183,7 @@ it("what may go wrong hides no deadlock: where nobody goes on without it, nobody
   const verdictOf = (description: SystemDescription, property: string, maxStates: number) => {
     const model = randomSystem(description)
     const { [property]: asked } = model.properties
-    const search = new Search(model.withProperties?.({ [property]: asked as Property }) ?? model, { maxStates })
+    const search = new ExplicitSearch(model.withProperties?.({ [property]: asked as Property }) ?? model, { maxStates })
     while (!search.run(60_000));
     return search.report().verdict
   }

@@ -1,7 +1,7 @@
 /** A process that is lost with its disk, and the new one in its place. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
 import {
   type Faults,
@@ -150,7 +150,7 @@ describe("an acceptor of Paxos", () => {
     })
   }
   const found = (faults: Faults) => {
-    const search = new Search(paxos(faults))
+    const search = new ExplicitSearch(paxos(faults))
     while (!search.run(60_000));
     const [agreement] = search.report().properties
     return agreement && [agreement.verdict, agreement.trace && agreement.trace.steps.length - 1]

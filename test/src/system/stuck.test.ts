@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import {
   type Clock,
   fault,
@@ -20,7 +20,7 @@ import {
 
 /** The verdict on a model, the actions that lead to what decides its first property, and what was never put to the test. */
 const said = (model: Model<any>) => {
-  const search = new Search(model)
+  const search = new ExplicitSearch(model)
   while (!search.run(1_000));
   const { properties: [first], vacuous = [], verdict } = search.report()
   const steps = first?.trace?.steps.map(({ action }) => action).slice(1)

@@ -8,7 +8,7 @@
  */
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import {
   connections,
   ignore,
@@ -218,7 +218,7 @@ const group = ({ crashes, failed, network }: Setting): Model<any> => {
 
 /** The first violation: the property, and the length of the shortest way to it. */
 const found = (setting: Setting): string => {
-  const search = new Search(group(setting))
+  const search = new ExplicitSearch(group(setting))
   while (!search.run(60_000));
   const { properties, verdict } = search.report()
   const violated = properties.filter((property) => property.verdict === "violated")

@@ -22,8 +22,8 @@ const write = (bound: number) =>
 /** Loads the file in a process of its own, as a thread does that knows these texts; says what it has loaded, or why not. */
 const loaded = (texts: unknown): { readonly name?: string; readonly texts?: unknown; readonly reason?: string } => {
   const program = `
-    import { loadedTexts } from "./model-check/cli/module-loader.ts"
-    import { load } from "./model-check/cli/thread-model.ts"
+    import { loadedTexts } from "./model-check/cli/load/module-loader.ts"
+    import { load } from "./model-check/cli/check/thread-model.ts"
     const position = { targets: [${JSON.stringify(file)}], set: {}, all: false, position: 0 }
     await load({ ...position, texts: new Map(${JSON.stringify(texts)}) })
       .then(({ name }) => ({ name, texts: [...loadedTexts] }), ({ message }) => ({ reason: message }))

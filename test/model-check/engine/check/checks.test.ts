@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { walks } from "../../../../model-check/engine/walk/walk.ts"
 import { names, range, set, variables } from "../../../../src/index.ts"
 
@@ -22,7 +22,7 @@ const sending = model({
 it.each([0, Infinity])(
   "names the first arguments for which a property is decided, in slices of %d ms",
   (milliseconds) => {
-    const search = new Search(sending, { keepGoing: true })
+    const search = new ExplicitSearch(sending, { keepGoing: true })
     while (!search.run(milliseconds));
     expect(search.report().properties.map(({ name, parameters, trace }) => [name, parameters, trace?.steps.length]))
       .toEqual([

@@ -1,11 +1,11 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { add, type Property, range, set, variables } from "../../../../src/index.ts"
 
 it("asks a property about an element that no function has looked for", () => {
   const { action, always, each, model } = variables({ n: Schema.Literals(range(0, 9)), sent: set(Schema.Int) })
-  const search = new Search(model({
+  const search = new ExplicitSearch(model({
     name: "sending",
     initial: { n: 0, sent: [] },
     actions: { send: action((s) => s.n < 9 && { n: s.n + 1, sent: add(s.n) }) },
@@ -18,7 +18,7 @@ it("asks a property about an element that no function has looked for", () => {
 
 it("asks a property about an element that turns up long after the others", () => {
   const { action, always, each, model } = variables({ n: range(0, 9), sent: set(Schema.Int) })
-  const search = new Search(model({
+  const search = new ExplicitSearch(model({
     name: "sending late",
     initial: { n: 0, sent: [] },
     actions: { count: action((s) => s.n < 9 && { n: s.n + 1, sent: s.n % 7 === 0 ? add(s.n) : {} }) },
@@ -31,7 +31,7 @@ it("asks a property about an element that turns up long after the others", () =>
 
 it("asks a property that comes to read more after another one was decided", () => {
   const { action, always, model } = variables({ x: range(0, 4), y: range(0, 9) })
-  const search = new Search(
+  const search = new ExplicitSearch(
     model({
       name: "counting",
       initial: { x: 0, y: 0 },
@@ -55,5 +55,7 @@ it("refuses a property that nobody can judge, as a model from another version ma
   const { model } = variables({ n: [0, 1] })
   const still = model({ name: "still", initial: { n: 0 }, actions: {} })
   const properties = { odd: { kind: "always", parameters: {}, holds: () => false } as unknown as Property }
-  expect(() => new Search({ ...still, properties })).toThrow("this version of Touchstone cannot judge the property odd")
+  expect(() => new ExplicitSearch({ ...still, properties })).toThrow(
+    "this version of Touchstone cannot judge the property odd",
+  )
 })

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type Model, range, record, variables } from "../../../../src/index.ts"
 
 it("knows all initial states of the abstract model, however many make its vectors grow", () => {
@@ -14,7 +14,7 @@ it("knows all initial states of the abstract model, however many make its vector
       actions,
       properties: { refined: refines(abstract, { n: (s) => s.n }) },
     })
-    const search = new Search(concrete)
+    const search = new ExplicitSearch(concrete)
     while (!search.run(Infinity));
     expect(search.report()).toMatchObject({ verdict: "holds", distinct: 61 - n })
   }
@@ -23,7 +23,7 @@ it("knows all initial states of the abstract model, however many make its vector
 describe("a step that was allowed before is not taken for allowed", () => {
   /** By how many steps the first one is reached that the abstract model does not allow. */
   const refutedAfter = (concrete: Model<any>): number | undefined => {
-    const search = new Search(concrete)
+    const search = new ExplicitSearch(concrete)
     while (!search.run(Infinity));
     return search.report().properties.find(({ name }) => name === "refined")?.trace?.steps.length
   }

@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vites
 import { movesFor } from "../../../../model-check/engine/cluster/balance.ts"
 import { inCommon } from "../../../../model-check/engine/cluster/common-checkpoint.ts"
 import type { Runners } from "../../../../model-check/engine/cluster/runners.ts"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { onlyAlone } from "../../../../model-check/engine/threads/parallel-search.ts"
@@ -47,7 +47,7 @@ it.each(everyKind({ graphs: 140, models: 20, "symmetric models": 25 }))(
       fc.asyncProperty(described, options, count, kills, fc.nat(3), async (described, options, count, kills, kept) => {
         const model: Model<any> = load({ kind, described })
         fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
-        const alone = new Search(model, { ...options, maxStates: MOST })
+        const alone = new ExplicitSearch(model, { ...options, maxStates: MOST })
         const one = outcome(alone)
         fc.pre(alone.stopped !== "max-states")
         forget()
@@ -73,7 +73,7 @@ it.each(everyKind({ graphs: 140, models: 20, "symmetric models": 25 }))(
 )
 
 const model = TwoPhase({ rms: 3 })
-const whole = said(ended(new Search(model)))
+const whole = said(ended(new ExplicitSearch(model)))
 
 /** Runners whose messages are looked at. */
 const overheard = (all: ReadonlyArray<Runners>, hear: (self: number, messages: ReadonlyArray<any>) => void) =>

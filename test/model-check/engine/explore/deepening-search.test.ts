@@ -2,7 +2,7 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { DeepeningSearch } from "../../../../model-check/engine/explore/deepening-search.ts"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { range, variables } from "../../../../src/index.ts"
@@ -11,7 +11,7 @@ import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { models, replay } from "../../../replay.ts"
 
-const finished = (search: Search | DeepeningSearch, slice = 1_000): Report => {
+const finished = (search: ExplicitSearch | DeepeningSearch, slice = 1_000): Report => {
   while (!search.run(slice));
   return search.report()
 }
@@ -31,7 +31,7 @@ describe("iterative deepening", () => {
     let traces = 0
     fc.assert(
       fc.property(random, (model) => {
-        const wide = finished(new Search(model, { ...most, keepGoing: true }))
+        const wide = finished(new ExplicitSearch(model, { ...most, keepGoing: true }))
         fc.pre(wide.stopped !== "max-states")
         const deep = finished(new DeepeningSearch(model, { ...most, keepGoing: true }))
         expect(lengths(deep)).toEqual(lengths(wide))
@@ -58,7 +58,7 @@ describe("iterative deepening", () => {
     fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
-        const wide = finished(new Search(model, { ...most, keepGoing: true }))
+        const wide = finished(new ExplicitSearch(model, { ...most, keepGoing: true }))
         fc.pre(wide.verdict === "violated" && wide.stopped === undefined)
         const violated = finished(new DeepeningSearch(model, most)).properties
           .filter(({ verdict }) => verdict === "violated")
@@ -114,16 +114,19 @@ describe("iterative deepening", () => {
         pass: action((s) => s.place === "goal" && { place: "beyond" }),
       },
     })
-    expect(finished(new Search(ways))).toMatchObject({ verdict: "holds", depth: 4 })
+    expect(finished(new ExplicitSearch(ways))).toMatchObject({ verdict: "holds", depth: 4 })
     expect(finished(new DeepeningSearch(ways))).toMatchObject({ verdict: "holds", depth: 4 })
-    expect(finished(new Search(ways, { search: "dfs", maxDepth: 9 }))).toMatchObject({ verdict: "holds", depth: 4 })
+    expect(finished(new ExplicitSearch(ways, { search: "dfs", maxDepth: 9 }))).toMatchObject({
+      verdict: "holds",
+      depth: 4,
+    })
   })
 
   it("says incomplete where a limit is reached, and does not depend on its slices", () => {
     expect(finished(new DeepeningSearch(TwoPhase({ rms: 3 }), { maxDepth: 5 }))).toMatchObject({
       verdict: "incomplete",
       stopped: "max-depth",
-      distinct: finished(new Search(TwoPhase({ rms: 3 }), { maxDepth: 5 })).distinct,
+      distinct: finished(new ExplicitSearch(TwoPhase({ rms: 3 }), { maxDepth: 5 })).distinct,
     })
     expect(finished(new DeepeningSearch(TwoPhase({ rms: 4 }), { maxSeconds: 0 })).stopped).toBe("max-seconds")
     const sliced = finished(new DeepeningSearch(TwoPhase({ rms: 4 })), 0)

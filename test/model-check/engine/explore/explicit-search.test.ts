@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { add, range, record, set, variables } from "../../../../src/index.ts"
 
 it("looks at steps to states that it has just seen, also for elements that turn up later", () => {
@@ -9,7 +9,7 @@ it("looks at steps to states that it has just seen, also for elements that turn 
     sent: set(Schema.String),
     time: Schema.Literals(range(0, 299)),
   })
-  const search = new Search(model({
+  const search = new ExplicitSearch(model({
     name: "stays on",
     initial: { on: false, sent: [], time: 0 },
     actions: {
@@ -34,7 +34,7 @@ it.each([
     flag: record(range(1, flags), Schema.Boolean),
     late: Schema.Boolean,
   })
-  const search = new Search(model({
+  const search = new ExplicitSearch(model({
     name: "time passes",
     initial: { time: 0, flag: () => false, late: false },
     actions: {

@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it, vi } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Parts, Representative, Selection, Stores } from "../../../../model-check/engine/explore/parts.ts"
 import { type Frontier, HEADER, type Page } from "../../../../model-check/engine/state/frontier.ts"
 import { type Interner, OutsideDomain, slotEncoder } from "../../../../model-check/engine/state/interner.ts"
@@ -25,8 +25,8 @@ vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
   BATCH: 3,
 }))
 
-const explored = (model: Model<any>, parts: Parts, options: ConstructorParameters<typeof Search>[1] = {}) => {
-  const search = new Search(model, { keepGoing: true, ...options }, parts)
+const explored = (model: Model<any>, parts: Parts, options: ConstructorParameters<typeof ExplicitSearch>[1] = {}) => {
+  const search = new ExplicitSearch(model, { keepGoing: true, ...options }, parts)
   while (!search.run(0));
   return search.report()
 }

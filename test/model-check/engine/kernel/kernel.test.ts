@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { afterAll, expect, it, vi } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
@@ -64,7 +64,7 @@ const options: fc.Arbitrary<SearchOptions> = fc.record({
 /** All that a search says, but for its time and its memory: the traces too, and how often it has called the model. */
 const said = (model: Model<any>, options: SearchOptions, kernel: number, slice = Infinity) => {
   try {
-    const search = new Search(model, options, { kernel })
+    const search = new ExplicitSearch(model, options, { kernel })
     while (!search.run(slice));
     const { memoryBytes: _, peakMemoryBytes: __, seconds: ___, ...report } = search.report()
     return report

@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { PropertyResult } from "../../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Fairness, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
@@ -126,7 +126,7 @@ describe("what must happen in the end", () => {
         const model = modelOf(graph)
         const { verdict } = promiseOf(model)
         expect(promiseOf(model, { search }).verdict).toBe(verdict)
-        const interrupted = new Search(model)
+        const interrupted = new ExplicitSearch(model)
         while (!interrupted.run(0));
         expect(interrupted.report().properties[0]?.verdict).toBe(verdict)
       }),

@@ -3,7 +3,7 @@
  */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type Action, fair, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
 import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
 import { naiveInitial } from "../../../naive-twin.ts"
@@ -72,7 +72,7 @@ const verdictsOf = (
   order: "bfs" | "dfs",
   partOf: (property: string) => Model<any> = () => model,
 ): { readonly [property: string]: string } => {
-  const search = new Search(model, { search: order, keepGoing: true })
+  const search = new ExplicitSearch(model, { search: order, keepGoing: true })
   while (!search.run(1_000));
   const { properties } = search.report()
   for (const result of properties) {

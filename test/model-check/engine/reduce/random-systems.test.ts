@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { isLinearizable, type Model, NotSymmetric, register, system } from "../../../../src/index.ts"
 import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../random-system.ts"
@@ -44,7 +44,7 @@ const alikeSystem = (description: SystemDescription): Model<any> => {
 }
 
 const explored = (model: Model<any>, options: SearchOptions) => {
-  const search = new Search(model, { keepGoing: true, maxStates: 1_500, ...options })
+  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: 1_500, ...options })
   while (!search.run(60_000));
   return search.report()
 }

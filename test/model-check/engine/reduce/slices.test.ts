@@ -1,12 +1,12 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { names, record, symmetric, variables } from "../../../../src/index.ts"
 
 it("gets on in the shortest slices where an example is found under other names", () => {
   const PROCESSES = symmetric(names("p", 2))
   const { action, always, model, reachable } = variables({ isUp: record(PROCESSES, Schema.Boolean) })
-  const search = new Search(model({
+  const search = new ExplicitSearch(model({
     name: "up",
     initial: { isUp: () => false },
     actions: { rise: action({ p: PROCESSES }, (s, { p }) => !s.isUp[p] && { isUp: { [p]: true } }) },

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Paxos, TwoPhase, Voting } from "../../../../spec/tla/index.ts"
 import { twoPhaseCommit } from "../../../../src/commit/index.ts"
@@ -21,7 +21,7 @@ import {
 import { machine } from "../../../../src/system/machine.ts"
 
 const explored = (model: Model<any>, options: SearchOptions = {}) => {
-  const search = new Search(model, { keepGoing: true, ...options })
+  const search = new ExplicitSearch(model, { keepGoing: true, ...options })
   while (!search.run(60_000));
   return search.report()
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { bag, range, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 
@@ -20,7 +20,7 @@ it("looks behind the gate of an element whose count has got a wider field long a
     },
     properties: {},
   })
-  const search = new Search(crowded)
+  const search = new ExplicitSearch(crowded)
   while (!search.run(Infinity));
   const { distinct, generated } = search.report()
   const twin = naiveTwin(crowded)

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it, vi } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type AnyState, type Follower, type Model, variables } from "../../../../src/index.ts"
 import { explore } from "../../../explore.ts"
 import { naiveInitial, naiveSteps, naiveTwin, text } from "../../../naive-twin.ts"
@@ -45,8 +45,8 @@ const naively = (model: Model<any>, isGoal: (state: AnyState) => boolean) => {
   return { steps: steps.toSorted(), lost: states.size - possible.size }
 }
 
-const search = (model: Model<any>, options: ConstructorParameters<typeof Search>[1]) => {
-  const search = new Search(model, options)
+const search = (model: Model<any>, options: ConstructorParameters<typeof ExplicitSearch>[1]) => {
+  const search = new ExplicitSearch(model, options)
   // In many slices: nobody may be told anything twice.
   while (!search.run(0));
   return search.report()

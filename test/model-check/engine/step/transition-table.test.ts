@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { range, record, set, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 
@@ -26,7 +26,7 @@ it("does not take a step for another when an action comes to write to what it ha
     },
     properties: {},
   })
-  const search = new Search(late)
+  const search = new ExplicitSearch(late)
   while (!search.run(Infinity));
   const { distinct, generated, stuttering } = search.report()
   const twin = naiveTwin(late)
@@ -58,7 +58,7 @@ it("does not know what an action does any more when that comes to read much more
     },
     properties: {},
   })
-  const search = new Search(late)
+  const search = new ExplicitSearch(late)
   while (!search.run(Infinity));
   const { distinct, generated } = search.report()
   const twin = naiveTwin(late)

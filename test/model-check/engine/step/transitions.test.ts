@@ -1,10 +1,10 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { bag, type Model, range, set, variables } from "../../../../src/index.ts"
 
 const callsOf = (model: Model<any>) => {
-  const search = new Search(model)
+  const search = new ExplicitSearch(model)
   while (!search.run(Infinity));
   const { distinct, userCalls } = search.report()
   return { distinct, userCalls }

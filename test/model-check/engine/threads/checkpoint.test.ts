@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type Kept, openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
@@ -111,7 +111,7 @@ const countedByTwin = (model: Model<any>, report: Report) => {
 
 /** What one thread says that is never interrupted; nothing where a model is too large, or cannot be kept. */
 const whole = (model: Model<any>, options: SearchOptions): unknown => {
-  const search = new Search(model, { ...options, maxStates: MOST })
+  const search = new ExplicitSearch(model, { ...options, maxStates: MOST })
   const one = outcome(search)
   return search.stopped === "max-states" || typeof one === "string" ? undefined : one
 }
@@ -362,7 +362,7 @@ it("knows which lists of names stand for sets, and whom an example is about, whe
     },
     properties: { lastIsServed: reachable((s) => s.served.p3 > 0) },
   })
-  const whole = said(ended(new Search(queue)))
+  const whole = said(ended(new ExplicitSearch(queue)))
   for (let depth = 2; depth < whole.depth; depth++) {
     const given = { folder: join(root, `queue-${depth}`) }
     ended(kept(queue, { maxDepth: depth }, given))
@@ -390,7 +390,7 @@ const moving = (point: typeof Point | typeof Schema.Any): Model<any> => {
 }
 
 it("makes instances again by the Schemas of their variables", async () => {
-  const whole = said(ended(new Search(moving(Point))))
+  const whole = said(ended(new ExplicitSearch(moving(Point))))
   const given = { folder: join(root, "instances") }
   ended(kept(moving(Point), { maxDepth: 5 }, given))
   expect(said(ended(kept(moving(Point), {}, given)))).toEqual(whole)

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { afterAll, expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type Help, onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
@@ -43,7 +43,7 @@ it.each(everyKind({ graphs: 150, models: 15, "symmetric models": 20 }))(
           const given = { kind, described }
           const model: Model<any> = load(given)
           fc.pre(onlyAlone(model, options) === undefined)
-          const alone = new Search(model, { ...options, maxStates: MOST })
+          const alone = new ExplicitSearch(model, { ...options, maxStates: MOST })
           const one = outcome(alone)
           fc.pre(alone.stopped !== "max-states")
           const threads = helpers[more] as Threads
@@ -70,7 +70,7 @@ it.each(everyKind({ graphs: 150, models: 15, "symmetric models": 20 }))(
 
           // A limit is no answer, whoever reaches it.
           const part = ended(new ParallelSearch(model, { ...options, maxStates }, help(threads, model, given)))
-          expect(part.distinct).toBe(ended(new Search(model, { ...options, maxStates })).distinct)
+          expect(part.distinct).toBe(ended(new ExplicitSearch(model, { ...options, maxStates })).distinct)
           expect(part.verdict === "holds" && part.distinct < one.distinct).toBe(false)
           const known = new Map(one.properties.map(([name, verdict]) => [name, verdict]))
           for (const { name, verdict } of part.properties) expect(["incomplete", known.get(name)]).toContain(verdict)

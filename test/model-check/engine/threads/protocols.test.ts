@@ -1,12 +1,12 @@
 import { expect, it } from "vitest"
-import { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Model } from "../../../../src/index.ts"
 import { type CheckpointMistake, checkpointProtocol } from "./checkpoint-protocol.ts"
 import { levelProtocol, type Mistake } from "./level-protocol.ts"
 import { type TableMistake, tableProtocol } from "./table-protocol.ts"
 
 const checked = (model: Model<any>) => {
-  const search = new Search(model, { maxStates: 200_000 })
+  const search = new ExplicitSearch(model, { maxStates: 200_000 })
   while (!search.run(Infinity));
   return search.report()
 }

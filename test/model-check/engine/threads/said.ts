@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Search } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import type { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
@@ -23,7 +23,7 @@ export const until = (isDone: () => boolean): void => {
 }
 
 /** Searches to the end. */
-export const ended = (search: Search | ParallelSearch): Report => {
+export const ended = (search: ExplicitSearch | ParallelSearch): Report => {
   until(() => search.run(Infinity))
   return search.report()
 }
@@ -43,7 +43,7 @@ export const said = (
 })
 
 /** What is said, or why the model is refused. */
-export const outcome = (search: Search | ParallelSearch) => {
+export const outcome = (search: ExplicitSearch | ParallelSearch) => {
   try {
     return said(ended(search))
   } catch (error) {
