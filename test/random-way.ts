@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { DISABLED } from "../model-check/engine/abi.ts"
 import type { Written } from "../model-check/engine/step/outcomes.ts"
-import { DISABLED, type Transitions } from "../model-check/engine/step/transitions.ts"
+import type { Transitions } from "../model-check/engine/step/transitions.ts"
 import type { Model } from "../src/index.ts"
 
 /** Makes room for the copies that an outcome adds to what a state has, once the layout settles. Who lists steps does so. */

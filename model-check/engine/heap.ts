@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { type Struct, type StructName, STRUCTS } from "./abi.ts"
 
 /** There is no room in a heap. What was moved there stays valid. */
 export class HeapFull extends Error {}
@@ -71,9 +72,9 @@ export class Heap {
     return address
   }
 
-  /** The fields of a class of the kernel, in their order. */
-  image(fields: { readonly [name: string]: number }): Address {
-    return this.copy(Object.values(fields))
+  /** A struct of `abi.ts`, with its fields in the order that the kernel expects. */
+  struct<Name extends StructName>(name: Name, fields: Struct<Name>): Address {
+    return this.copy(Object.keys(STRUCTS[name]).map((field) => fields[field as keyof Struct<Name>]))
   }
 
   /** The image of something that never changes. It is made once. */

@@ -20,7 +20,7 @@ export const kernelMutants = [
     "to > 0 && steps[to - 2] > node[at]",
     "false",
   ),
-  mutant("instances without trees are not enabled", SUCCESSORS, "    if (node[1] > 0) return UNKNOWN\n"),
+  mutant("instances without trees are not enabled", SUCCESSORS, "    if (node[JOINT_DIRECT] > 0) return UNKNOWN\n"),
   mutant("tables are about any number of copies", SUCCESSORS, "copies == 1 ?", "true ?"),
   mutant("gates without a table are closed", SUCCESSORS, "let open = tables.alwaysOpen[word]", "let open = 0"),
   mutant("copies need no key", SUCCESSORS, " || (keyLo[keys + after] | keyHi[keys + after]) == 0"),
@@ -36,7 +36,7 @@ export const kernelMutants = [
     "if (within != TRUE)",
     "if (within == 0)",
   ),
-  mutant("no state is too deep", SUCCESSORS, "[3] < tooDeep", "[3] <= tooDeep"),
+  mutant("no state is too deep", SUCCESSORS, "[DEPTH] < tooDeep", "[DEPTH] <= tooDeep"),
   mutant("the visits of clusters are not counted", SUCCESSORS, "VISITS] += 1", "VISITS] += 0"),
   mutant(
     "all steps are looked up as if they left the first state",

@@ -13,6 +13,7 @@
  * @module
  */
 import { Children } from "../../../src/model/children.ts"
+import { ARITY, CHILDREN, FIELD } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
@@ -22,8 +23,6 @@ import type { Recorder } from "./recorder.ts"
 /** Two runs of a function with the same reads went on differently: it is not pure. */
 export class Inconsistent extends Error {}
 
-/** Where a node has its children. */
-const CHILDREN = 2
 /** The numbers in a chunk: there is room for any node. */
 const LOG2 = 7
 const CHUNK = 1 << LOG2
@@ -149,7 +148,10 @@ export class DecisionTrees {
   /** As the kernel sees them. */
   image(heap: Heap): Address {
     this.#pool = heap.house(this.#pool)
-    return heap.image({ pool: this.#pool.byteOffset, others: heap.image(this.#others.moveTo(heap)) })
+    return heap.struct("Trees", {
+      pool: this.#pool.byteOffset,
+      others: heap.struct("Children", this.#others.moveTo(heap)),
+    })
   }
 
   /** The answer of a tree for a state, or -1 if it has not been learned. */
@@ -158,14 +160,14 @@ export class DecisionTrees {
     const pool = this.#pool
     let child = this.#roots[tree] as number
     while (child > 0) {
-      const field = pool[child] as number
+      const field = pool[child + FIELD] as number
       if (field < 0) {
         child = pool[child + CHILDREN] as number
         continue
       }
       const value = ((words[base + (word[field] as number)] as number) >>> (shift[field] as number)) &
         (mask[field] as number)
-      child = value < (pool[child + 1] as number)
+      child = value < (pool[child + ARITY] as number)
         ? pool[child + CHILDREN + value] as number
         : this.#others.get(child, value)
     }
@@ -177,7 +179,7 @@ export class DecisionTrees {
     const pool = this.#pool
     let child = this.#roots[tree] as number
     while (child > 0) {
-      const read = pool[child] as number
+      const read = pool[child + FIELD] as number
       if (read < 0) {
         child = pool[child + CHILDREN] as number
         continue
@@ -186,7 +188,7 @@ export class DecisionTrees {
       const value = (read & 1) === 0
         ? this.#layout.get(before, beforeBase, field)
         : this.#layout.get(after, afterBase, field)
-      child = value < (pool[child + 1] as number)
+      child = value < (pool[child + ARITY] as number)
         ? pool[child + CHILDREN + value] as number
         : this.#others.get(child, value)
     }
@@ -199,20 +201,20 @@ export class DecisionTrees {
    */
   next(tree: number, node: number, value: number): number {
     let child = this.#child(tree, node, value)
-    while (child > 0 && (this.#pool[child] as number) < 0) child = this.#pool[child + CHILDREN] as number
+    while (child > 0 && (this.#pool[child + FIELD] as number) < 0) child = this.#pool[child + CHILDREN] as number
     return child
   }
 
   /** The field that a node reads. */
   fieldAt(node: number): number {
-    return this.#pool[node] as number
+    return this.#pool[node + FIELD] as number
   }
 
   /** Walks a tree again, asking `reader` for what it reads: the answer, or -1 if it has not been learned. */
   retrace(tree: number, reader: Reader): number {
     let child = this.#roots[tree] as number
     while (child > 0) {
-      const field = this.#pool[child] as number
+      const field = this.#pool[child + FIELD] as number
       if (field < 0) {
         reader.mark((-1 - field) >> 1)
         child = this.#pool[child + CHILDREN] as number
@@ -250,7 +252,7 @@ export class DecisionTrees {
       for (;;) {
         const node = this.#child(tree, from, by)
         if (node <= 0) return node
-        const read = this.#pool[node] as number
+        const read = this.#pool[node + FIELD] as number
         if (read === wanted || read < 0) return node
         const value = before(at).get(read)
         if (value === undefined) return node
@@ -268,7 +270,7 @@ export class DecisionTrees {
         node = logged < 0 ? this.#addMark(tree, logged, steps) : this.#addNode(tree, logged, steps)
         this.#setChild(tree, from, by, node)
       }
-      if (this.#pool[node] !== read) throw new Inconsistent()
+      if (this.#pool[node + FIELD] !== read) throw new Inconsistent()
       known?.set(read, value)
       from = node
       by = value
@@ -332,14 +334,14 @@ export class DecisionTrees {
   /** The child of a node for a value; the child of node 0 is the root. */
   #child(tree: number, node: number, value: number): number {
     if (node === 0) return this.#roots[tree] as number
-    return value < (this.#pool[node + 1] as number)
+    return value < (this.#pool[node + ARITY] as number)
       ? this.#pool[node + CHILDREN + value] as number
       : this.#others.get(node, value)
   }
 
   #setChild(tree: number, node: number, value: number, child: number): void {
     if (node === 0) this.#roots[tree] = child
-    else if (value < (this.#pool[node + 1] as number)) this.#pool[node + CHILDREN + value] = child
+    else if (value < (this.#pool[node + ARITY] as number)) this.#pool[node + CHILDREN + value] = child
     else this.#takes(tree, this.#others.set(node, value, child))
   }
 
@@ -359,7 +361,7 @@ export class DecisionTrees {
     this.#reading(tree, read)
     const values = this.#layout.room(field)
     const node = this.#allocate(tree, this.#layout.sparse[field] === 0 ? values : Math.min(values, MOST_CHILDREN))
-    this.#pool[node] = steps ? read : field
+    this.#pool[node + FIELD] = steps ? read : field
     return node
   }
 
@@ -368,7 +370,7 @@ export class DecisionTrees {
     this.#takesObject(tree, MARK)
     const node = this.#allocate(tree, 2)
     const search = -1 - mark
-    this.#pool[node] = mark
+    this.#pool[node + FIELD] = mark
     ;(this.#marks[search >> 1] ??= []).push({ tree, side: search & 1, steps, node })
     return node
   }
@@ -379,7 +381,7 @@ export class DecisionTrees {
     const used = end & (CHUNK - 1)
     const node = used === 0 || used + length > CHUNK ? this.#chunk(tree) << LOG2 : end
     this.#ends[tree] = node + length
-    this.#pool[node + 1] = children
+    this.#pool[node + ARITY] = children
     return node
   }
 

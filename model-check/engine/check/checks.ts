@@ -6,10 +6,11 @@
 import { encode } from "../../../src/model/encoding.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { Sought } from "../../../src/model/property.ts"
+import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
 import type { Question, Questions } from "../ask/question.ts"
 import { Renamed } from "../reduce/permuted-witness.ts"
 import type { KeptFairness } from "../report.ts"
-import { type Frontier, HEADER } from "../state/frontier.ts"
+import type { Frontier } from "../state/frontier.ts"
 import type { Labeller } from "../step/observer.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -136,7 +137,7 @@ export class Checks {
     if (this.predicates.constraint === undefined) return true
     const { current, stride } = this.#frontier
     const at = record * stride
-    this.#questions.about(current.words[at + 2] as number, -1)
+    this.#questions.about(current.words[at + NUMBER] as number, -1)
     return this.predicates.isWithin(current.words, at + HEADER)
   }
 
@@ -249,13 +250,13 @@ export class Checks {
   end(record: number, kinds: number): boolean {
     const { current, stride } = this.#frontier
     const at = record * stride
-    const number = current.words[at + 2] as number
+    const number = current.words[at + NUMBER] as number
     this.#questions.about(number, -1)
     let decides = false
     for (const predicate of this.predicates.ends) {
       if ((kinds & predicate.waysOut) !== 0) continue
       // A deadlock is found when its state is expanded, one level later than what is wrong with a state.
-      const depth = (current.words[at + 3] as number) + 1
+      const depth = (current.words[at + DEPTH] as number) + 1
       if (this.#check(predicate, current.words, at + HEADER, number, depth)) decides = true
     }
     this.#conclude()
@@ -293,7 +294,7 @@ export class Checks {
       }
       const outcome = outcomes[index] as number
       const at = (parents[index] as number) * stride
-      const state = words[at + 2] as number
+      const state = words[at + NUMBER] as number
       if (this.#stepTable.knows(this.predicates.steps, outcome, words, at + HEADER, state)) continue
       this.#stepsDone = index
       this.#checkStep(index)
@@ -308,9 +309,9 @@ export class Checks {
     const { current: { words }, stride } = this.#frontier
     const at = (this.#successors.parents[index] as number) * stride
     // A walk may take a step that changes nothing, and of such a step nothing is claimed.
-    if (this.#successors.lo[index] === words[at] && this.#successors.hi[index] === words[at + 1]) return
-    const state = words[at + 2] as number
-    const depth = (words[at + 3] as number) + 1
+    if (this.#successors.lo[index] === words[at + LO] && this.#successors.hi[index] === words[at + HI]) return
+    const state = words[at + NUMBER] as number
+    const depth = (words[at + DEPTH] as number) + 1
     const after = this.#successors.vector(index)
     this.#questions.about(state, instance)
     let holds = true
@@ -333,8 +334,8 @@ export class Checks {
         refinement.firstUnknown(this.#successors, this.#stepsDone, this.#frontier)
       if (index === this.#successors.count) return
       const at = (this.#successors.parents[index] as number) * stride
-      const state = words[at + 2] as number
-      const depth = (words[at + 3] as number) + 1
+      const state = words[at + NUMBER] as number
+      const depth = (words[at + DEPTH] as number) + 1
       const instance = this.#successors.instances[index] as number
       this.#questions.about(state, instance)
       this.#stepsDone = index

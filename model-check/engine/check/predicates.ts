@@ -15,16 +15,16 @@ import {
   type StateProperty,
   type StepProperty,
 } from "../../../src/model/property.ts"
+import { CHANGE, STUTTER, TRUE } from "../abi.ts"
 import type { Question, Questions } from "../ask/question.ts"
 import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
 import { bind } from "../step/bindings.ts"
 import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
-import { CHANGE, faulty, STUTTER } from "../step/step-kind.ts"
+import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { GROUP_BITS } from "../thresholds.ts"
 
-const TRUE = 1
 /** What one group takes besides its table, in bytes. */
 const GROUP = 500
 const show = (answer: number): string => (answer === TRUE ? "true" : "false")
@@ -215,7 +215,7 @@ export class Predicates implements KnownByOutcome {
   imageOf(heap: Heap, outcome: number): Address {
     const { trees } = this.#questions
     const imageOf = ({ hold, predicates }: PredicateGroup) =>
-      heap.image({
+      heap.struct("PredicateGroup", {
         predicates: heap.list(predicates.flatMap(({ decisive, question }) => [trees.root(question.tree), decisive])),
         ...hold?.addresses(heap) ?? { runs: NONE, cells: NONE },
       })
@@ -226,7 +226,7 @@ export class Predicates implements KnownByOutcome {
   /** What is asked about a state when it is expanded, as the kernel sees it. */
   endsImage(heap: Heap): Address {
     const { trees } = this.#questions
-    return heap.image({
+    return heap.struct("Ends", {
       constraint: heap.list(this.constraint === undefined ? [] : [trees.root(this.constraint.tree)]),
       ends: heap.list(this.ends.flatMap(({ question, waysOut }) => [waysOut, trees.root(question.tree)])),
     })

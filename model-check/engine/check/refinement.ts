@@ -15,18 +15,19 @@ import { type Asked, ImpureFunction } from "../../../src/model/errors.ts"
 import type { Refines } from "../../../src/model/model.ts"
 import { show } from "../../../src/model/show.ts"
 import type { Slot } from "../../../src/model/slot.ts"
+import { ALLOWED, DISABLED, HEADER, UNSEEN } from "../abi.ts"
 import { DecisionTrees, Inconsistent, type Reader } from "../ask/decision-tree.ts"
 import type { Question, Questions } from "../ask/question.ts"
 import { NOTHING_WRITTEN } from "../ask/recorder.ts"
 import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
 import { Facts } from "../reduce/fact-permutation.ts"
 import { refuseSpecial } from "../reduce/symmetry.ts"
-import { type Frontier, HEADER } from "../state/frontier.ts"
+import type { Frontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { denseBits } from "../step/look-up-table.ts"
 import { after, ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
-import { compile, DISABLED, type Instance, type Transitions } from "../step/transitions.ts"
+import { compile, type Instance, type Transitions } from "../step/transitions.ts"
 import { REFINEMENT_BYTES, TABULATED_BITS, TABULATED_PATHS } from "../thresholds.ts"
 import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 
@@ -55,9 +56,6 @@ interface AbstractStep {
   shape: number
 }
 
-const ALLOWED = 0
-/** The image of steps that change nothing that the mapping reads. */
-const UNSEEN = 1
 /** More than there are fields. */
 const ALL_FIELDS = 2 ** 32
 
@@ -194,7 +192,7 @@ export class Refinement implements KnownByOutcome {
     if (step === null) return UNSEEN
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
     const { runs, cells } = step.allowed?.table.addresses(heap) ?? { runs: NONE, cells: NONE }
-    return heap.image({ root: this.#trees.root(step.tree), bit: step.allowed?.bit ?? 0, runs, cells })
+    return heap.struct("AbstractStep", { root: this.#trees.root(step.tree), bit: step.allowed?.bit ?? 0, runs, cells })
   }
 
   #part(layout: Layout, slot: Slot, index: number, mapping: Refines["mapping"]): Part {

@@ -120,7 +120,7 @@ export class StepTable implements KnownByOutcome {
   /** As the kernel sees it. */
   image(heap: Heap): Address {
     const groups = this.#groups.map(({ fields }) => heap.list(runsOf(this.#questions.layout, fields)))
-    return heap.image({ groups: heap.list(groups), places: heap.room(groups.length) })
+    return heap.struct("StepTable", { groups: heap.list(groups), places: heap.room(groups.length) })
   }
 
   /** Where the kernel finds the tables of an outcome. */

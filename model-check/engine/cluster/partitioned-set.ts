@@ -3,9 +3,10 @@
  *
  * @module
  */
+import { FRESH } from "../abi.ts"
 import type { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
-import { type Batch, FingerprintSet, FRESH, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { type Batch, FingerprintSet, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import type { Keeper } from "../threads/checkpoint-writer.ts"
 import { BATCH } from "../thresholds.ts"
 

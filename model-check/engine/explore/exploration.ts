@@ -10,6 +10,7 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
+import { CHANGE, DEPTH, FRESH, HEADER, HI, LO, NUMBER } from "../abi.ts"
 import type { Questions } from "../ask/question.ts"
 import { Checks, type Found } from "../check/checks.ts"
 import { Followers } from "../check/followers.ts"
@@ -20,14 +21,14 @@ import { Facts } from "../reduce/fact-permutation.ts"
 import { renamedTrace } from "../reduce/permuted-trace.ts"
 import { byOrbit, symmetricNamesOf } from "../reduce/symmetry.ts"
 import type { ActionCoverage, Progress, Stopped } from "../report.ts"
-import { type Frontier, HEADER, type Page } from "../state/frontier.ts"
+import type { Frontier, Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import type { TraceStore } from "../state/trace-store.ts"
-import { type Batch, FRESH, FULL, type VisitedSet } from "../state/visited-set.ts"
+import { type Batch, FULL, type VisitedSet } from "../state/visited-set.ts"
 import { Expander } from "../step/expander.ts"
 import { Recent } from "../step/recent.ts"
-import { CHANGE, faulty } from "../step/step-kind.ts"
+import { faulty } from "../step/step-kind.ts"
 import { Successors } from "../step/successors.ts"
 import { compile, type Transitions } from "../step/transitions.ts"
 import { BATCH, KERNEL_AFTER } from "../thresholds.ts"
@@ -299,10 +300,10 @@ export class Exploration {
     this.#depths?.found(number, 1)
     const page = this.#frontier.push()
     const base = (page.count - 1) * this.#frontier.stride
-    page.words[base] = lo
-    page.words[base + 1] = hi
-    page.words[base + 2] = number
-    page.words[base + 3] = 1
+    page.words[base + LO] = lo
+    page.words[base + HI] = hi
+    page.words[base + NUMBER] = number
+    page.words[base + DEPTH] = 1
     page.words.set(words, base + HEADER)
     this.#found = 1
   }
@@ -353,7 +354,7 @@ export class Exploration {
       if (this.#expandKnown()) continue
       const record = this.#record
       const at = record * this.#frontier.stride
-      const depth = current.words[at + 3] as number
+      const depth = current.words[at + DEPTH] as number
       // What is found wrong with a record does not keep it from being expanded to its end.
       if (depth >= this.checks.stopDepth && this.#enabled < 0) {
         this.stopped = "violation"
@@ -361,7 +362,7 @@ export class Exploration {
       }
       if (depth >= maxDepth) this.#cut = true
       else {
-        const number = current.words[at + 2] as number
+        const number = current.words[at + NUMBER] as number
         const weight = this.#depths?.weight(number, depth) ?? (this.#partial?.isAgain(number) === true ? 0 : 1)
         if (weight >= 0) {
           if (this.#enabled < 0 && !this.checks.isWithin(record)) this.outside += weight
@@ -403,7 +404,7 @@ export class Exploration {
       this.#partial?.select(record, before)
       this.generated += enabled * weight
       if (enabled > 0 && (this.#successors.kinds & (CHANGE | faulty(CHANGE))) === 0) this.stuttering += weight
-      const state = this.#frontier.current.words[record * this.#frontier.stride + 2] as number
+      const state = this.#frontier.current.words[record * this.#frontier.stride + NUMBER] as number
       if (this.#audience.hearsSteps) this.#audience.expanded(this.#successors, state)
       this.#liveness?.hasSteps(state, this.#successors.kinds)
       if (this.questions.states >= this.#crossCheckAt) this.#crossCheck(record)
@@ -452,7 +453,7 @@ export class Exploration {
   /** The number of the state whose successor is in the batch. */
   #parent(index: number): number {
     return this.#frontier.current
-      .words[(this.#successors.parents[index] as number) * this.#frontier.stride + 2] as number
+      .words[(this.#successors.parents[index] as number) * this.#frontier.stride + NUMBER] as number
   }
 
   /** Lets the kernel build new states, from a place of the batch on; says where it has ended. */
@@ -466,7 +467,7 @@ export class Exploration {
       const instance = steps[2 * at + 1] as number
       this.#store.push(parent, instance)
       this.covered.found(this.distinct++, parent, instance)
-      this.depth = Math.max(this.depth, records[at * stride + 3] as number)
+      this.depth = Math.max(this.depth, records[at * stride + DEPTH] as number)
     }
     this.#frontier.pushAll(records, count)
     this.#successor = end
@@ -484,7 +485,7 @@ export class Exploration {
       this.#store.push(parent, instance)
       const { count, words } = this.#push(index, number)
       const at = (count - 1) * this.#frontier.stride
-      this.#found = words[at + 3] as number
+      this.#found = words[at + DEPTH] as number
       this.#depths?.found(number, this.#found)
       this.#partial?.hasLed(this.#successors.parents[index] as number)
       this.covered.found(number, parent, instance)
@@ -510,9 +511,9 @@ export class Exploration {
   #reopen(index: number, number: number): void {
     const { current, stride } = this.#frontier
     const at = (this.#successors.parents[index] as number) * stride
-    if (this.#depths?.isLess(number, (current.words[at + 3] as number) + 1) !== true) return
+    if (this.#depths?.isLess(number, (current.words[at + DEPTH] as number) + 1) !== true) return
     this.findings.forgetTraces()
-    this.#store.set(number, current.words[at + 2] as number, this.#successors.instances[index] as number)
+    this.#store.set(number, current.words[at + NUMBER] as number, this.#successors.instances[index] as number)
     this.#push(index, number)
   }
 
@@ -522,14 +523,14 @@ export class Exploration {
     const { stride } = this.#frontier
     const from = this.#frontier.current.words
     const parentAt = (this.#successors.parents[index] as number) * stride
-    const depth = (from[parentAt + 3] as number) + 1
+    const depth = (from[parentAt + DEPTH] as number) + 1
     if (depth > this.depth) this.depth = depth
     const { words } = page
     const at = (page.count - 1) * stride
-    words[at] = this.#successors.lo[index] as number
-    words[at + 1] = this.#successors.hi[index] as number
-    words[at + 2] = number
-    words[at + 3] = depth
+    words[at + LO] = this.#successors.lo[index] as number
+    words[at + HI] = this.#successors.hi[index] as number
+    words[at + NUMBER] = number
+    words[at + DEPTH] = depth
     for (let word = HEADER; word < stride; word++) words[at + word] = from[parentAt + word] as number
     this.transitions.apply(this.#successors.outcomes[index] as number, words, at + HEADER)
     return page
@@ -542,7 +543,7 @@ export class Exploration {
     const questions = [...this.transitions.instances, ...this.checks.asked]
     const { question } = questions[this.#crossCheckNext++ % questions.length] ?? {}
     if (question === undefined) return
-    this.questions.about(current.words[at + 2] as number, -1)
+    this.questions.about(current.words[at + NUMBER] as number, -1)
     this.questions.crossCheck(question, current.words, at + HEADER)
   }
 }

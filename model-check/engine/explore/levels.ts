@@ -7,7 +7,8 @@
  * @module
  */
 import type { PlainState } from "../../../src/model/trace.ts"
-import { HEADER, type Page } from "../state/frontier.ts"
+import { DEPTH, HEADER } from "../abi.ts"
+import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 
 /** States that are kept of a page. */
@@ -58,7 +59,7 @@ export class Levels {
       const at = record * stride
       const kept = this.#layout.memory.words(stride - HEADER)
       kept.set(words.subarray(at + HEADER, at + stride))
-      this.#kept.push({ depth: words[at + 3] as number, words: kept })
+      this.#kept.push({ depth: words[at + DEPTH] as number, words: kept })
     }
   }
 

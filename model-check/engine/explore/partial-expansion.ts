@@ -5,7 +5,8 @@
  *
  * @module
  */
-import { type Frontier, HEADER } from "../state/frontier.ts"
+import { HEADER, NUMBER } from "../abi.ts"
+import type { Frontier } from "../state/frontier.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Selection } from "./parts.ts"
 
@@ -33,7 +34,7 @@ export class PartialExpansion {
   /** Keeps only some of the successors of a record: those in the batch from `before` on. */
   select(record: number, before: number): void {
     const { current: { words }, stride } = this.#frontier
-    if (this.#again.has(words[record * stride + 2] as number)) return
+    if (this.#again.has(words[record * stride + NUMBER] as number)) return
     const instances = this.#successors.instances.slice(before, this.#successors.count)
     const selected = this.#selection([...instances], words, record * stride + HEADER)
     if (instances.every((instance) => selected.has(instance))) return
@@ -51,7 +52,7 @@ export class PartialExpansion {
     const { current, stride } = this.#frontier
     for (const record of this.#records) {
       const at = record * stride
-      this.#again.add(current.words[at + 2] as number)
+      this.#again.add(current.words[at + NUMBER] as number)
       const page = this.#frontier.push()
       page.words.set(current.words.subarray(at, at + stride), (page.count - 1) * stride)
     }

@@ -3,9 +3,10 @@
  *
  * @module
  */
+import { DISABLED } from "../abi.ts"
 import { Writes, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
-import { DISABLED, type Transitions } from "../step/transitions.ts"
+import type { Transitions } from "../step/transitions.ts"
 
 /** Lets the successors in a batch lead to those that stand for them. What was checked of the steps themselves has been. The layout settles. */
 export const representSuccessors = (transitions: Transitions, batch: Successors): void => {

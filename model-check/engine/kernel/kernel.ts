@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { offsetsOf } from "../abi.ts"
 import type { Checks, Lookout } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
@@ -45,8 +46,8 @@ export interface Built {
   readonly steps: Int32Array
 }
 
-/** The places of `Said`. */
-const [WANTED, COUNT, GENERATED, STUTTERING, OUTSIDE, SAID] = [0, 1, 2, 3, 4, 5]
+const RESULTS = offsetsOf("Results")
+const RESULT_WORDS = Object.keys(RESULTS).length
 
 /** The largest number that the kernel has. */
 const DEEPEST = 2 ** 31 - 1
@@ -78,7 +79,7 @@ export class Kernel implements Lookout {
       this.#page = this.#atLeast(this.#page, frontier.current.words.length)
       this.#records = this.#atLeast(this.#records, BUILT * frontier.stride)
       this.#steps = this.#atLeast(this.#steps, 2 * BUILT)
-      return heap.image({
+      return heap.struct("Search", {
         layout: layout.image(heap),
         trees: questions.trees.image(heap),
         page: this.#page.byteOffset,
@@ -101,7 +102,7 @@ export class Kernel implements Lookout {
   list(from: number, to: number, enough: number, tooDeep: number): Listed {
     const { checks, successors, transitions } = this.#searching
     const { joint, loose, version } = successors.table
-    const said = this.#heap.words
+    const results = this.#heap.words
     const search = this.#current()
     const table = this.#table.at(version + transitions.layout.memory.released)
     const tables = [table, joint.root(loose), this.#ends.at(checks.predicates.version)]
@@ -109,12 +110,12 @@ export class Kernel implements Lookout {
     let end: number
     // An image is added only while nothing is listed: where the heap is full then, nothing has been counted.
     do {
-      said.fill(0, 0, SAID)[COUNT] = successors.count
+      results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, from, to, enough, Math.min(tooDeep, DEEPEST))
     } while (end === from && this.#added(outcomes))
-    const of = (place: number) => said[place] as number
-    successors.count = of(COUNT)
-    return { end, generated: of(GENERATED), stuttering: of(STUTTERING), outside: of(OUTSIDE) }
+    const of = (place: number) => results[place] as number
+    successors.count = of(RESULTS.count)
+    return { end, generated: of(RESULTS.generated), stuttering: of(RESULTS.stuttering), outside: of(RESULTS.outside) }
   }
 
   firstUnknownStep(table: StepTable, from: number): number {
@@ -138,13 +139,13 @@ export class Kernel implements Lookout {
    */
   build(from: number, first: number, most: number): Built {
     const { checks, successors, transitions } = this.#searching
-    const said = this.#heap.words.fill(0, 0, SAID)
+    const results = this.#heap.words.fill(0, 0, RESULT_WORDS)
     const search = this.#current()
     const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
     const [records, steps] = [this.#records, this.#steps]
     let end = from
     do {
-      said[WANTED] = 0
+      results[RESULTS.wanted] = 0
       end = this.#functions.build(
         search,
         outcomes.address,
@@ -157,7 +158,7 @@ export class Kernel implements Lookout {
         successors.count,
       )
     } while (this.#added(outcomes) && this.#added(affected))
-    return { end, count: said[COUNT] as number, records, steps }
+    return { end, count: results[RESULTS.count] as number, records, steps }
   }
 
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {
@@ -169,7 +170,7 @@ export class Kernel implements Lookout {
     const images = this.#imagesOf(source)
     let index = from
     do {
-      this.#heap.words[WANTED] = 0
+      this.#heap.words[RESULTS.wanted] = 0
       index = run(search, address, images.address, index, successors.count)
     } while (this.#added(images))
     return index
@@ -177,7 +178,7 @@ export class Kernel implements Lookout {
 
   /** Adds the image that the kernel has missed; false if it has missed none. */
   #added(images: OutcomeImages): boolean {
-    const wanted = this.#heap.words[WANTED] as number
+    const wanted = this.#heap.words[RESULTS.wanted] as number
     if (wanted > 0) images.add(wanted)
     return wanted > 0
   }

@@ -2,15 +2,13 @@
  * The frontier: states found and not yet expanded. Breadth-first takes the oldest, depth-first the youngest; either takes several at
  * once, since their successors are looked up faster together.
  *
- * A record is `[lo, hi, number, depth, word₀, word₁, …]`. Records lie in pages, which are recycled.
+ * A record is `[lo, hi, number, depth, word₀, word₁, …]`; `abi.ts` names the offsets. Records lie in pages, which are recycled.
  *
  * @module
  */
+import { HEADER } from "../abi.ts"
 import { FRONTIER_PAGE } from "../thresholds.ts"
 import type { Layout, Relocate } from "./layout.ts"
-
-/** The words of a record before the vector: the fingerprint's lanes, the state's number, its depth. */
-export const HEADER = 4
 
 /** Depth-first takes at most so many. More would be faster still, and less deep. */
 const YOUNGEST = 32

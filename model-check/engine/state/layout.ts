@@ -14,6 +14,7 @@
 import { encode } from "../../../src/model/encoding.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
+import { STRUCTS } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import { Memory } from "../memory.ts"
 import { COUNT_BITS, DENSE_BITS, INTERNED_BITS, WORD_BITS } from "../thresholds.ts"
@@ -272,7 +273,7 @@ export class Layout {
 
   /** As the kernel sees it. */
   image(heap: Heap): Address {
-    const names = ["word", "shift", "mask", "keyBase", "keyLo", "keyHi"] as const
+    const names = Object.keys(STRUCTS.Layout) as Array<keyof typeof STRUCTS.Layout>
     return heap.copy(names.map((name) => (this[name] = heap.house(this[name])).byteOffset))
   }
 

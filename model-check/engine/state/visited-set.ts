@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { FRESH } from "../abi.ts"
 import type { Memory } from "../memory.ts"
 import { EXACT_PAGE, VISITED_LOG2 } from "../thresholds.ts"
 import type { Layout } from "./layout.ts"
@@ -22,8 +23,6 @@ export interface Batch {
 
 /** What a set answers for a known state when it does not keep the numbers of states. */
 export const KNOWN = 0x7fff_ffff
-/** What a set answers for a new state. */
-export const FRESH = -1
 /** What a set answers when there is no room for a new state. */
 export const FULL = -2
 

@@ -11,12 +11,13 @@ import { InvalidDefinition, NoInitialState } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { underView } from "../../../src/model/numbers.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import { DISABLED } from "../abi.ts"
 import { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { Gates } from "./gates.ts"
 import { after, type Written } from "./outcomes.ts"
-import { compile, DISABLED, type Instance, type Transitions } from "./transitions.ts"
+import { compile, type Instance, type Transitions } from "./transitions.ts"
 
 /**
  * A state of a {@link CompiledModel}: the numbers of its fields, each in a place of its own that never moves. Behind the end

@@ -6,7 +6,8 @@
  *
  * @module
  */
-import { type Frontier, HEADER } from "../state/frontier.ts"
+import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
+import type { Frontier } from "../state/frontier.ts"
 import { BATCH } from "../thresholds.ts"
 import type { Successors } from "./successors.ts"
 import type { Transitions } from "./transitions.ts"
@@ -70,16 +71,16 @@ export class Expander {
     const { current, stride } = frontier
     for (let index = 0; index < successors.count; index++) {
       const parentAt = (successors.parents[index] as number) * stride
-      const from = current.words[parentAt + 2] as number
+      const from = current.words[parentAt + NUMBER] as number
       const outcome = successors.outcomes[index] as number
       const to = successors.found[index] as number
       if (!follow(from, successors.instances[index] as number, to, transitions.faults[outcome] as boolean)) continue
       const { count, words } = frontier.push()
       const at = (count - 1) * stride
-      words[at] = successors.lo[index] as number
-      words[at + 1] = successors.hi[index] as number
-      words[at + 2] = to
-      for (let word = 3; word < stride; word++) words[at + word] = current.words[parentAt + word] as number
+      words[at + LO] = successors.lo[index] as number
+      words[at + HI] = successors.hi[index] as number
+      words[at + NUMBER] = to
+      for (let word = DEPTH; word < stride; word++) words[at + word] = current.words[parentAt + word] as number
       transitions.apply(outcome, words, at + HEADER)
     }
     successors.count = 0

@@ -110,7 +110,7 @@ export class Gates {
   /** As the kernel sees them, until there are more of them or fields move. */
   image(heap: Heap): Address {
     if (this.#isStale) this.#index()
-    return heap.image({
+    return heap.struct("Gates", {
       masks: heap.list(this.#masks),
       fields: heap.copy(this.#fields),
       behind: heap.list(Array.from(this.#behind, (instances) => instances === undefined ? NONE : heap.list(instances))),

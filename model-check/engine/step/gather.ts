@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { RUN, RUN_MASK, RUN_POSITION, RUN_SHIFT, RUN_WORD } from "../abi.ts"
 import type { Layout } from "../state/layout.ts"
 import { WORTH_COMPILING } from "../thresholds.ts"
 
@@ -36,9 +37,9 @@ export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
 /** The number that these bits of the state at `words[base]` make together. */
 export const gathered = (runs: Runs, words: Int32Array, base: number): number => {
   let place = 0
-  for (let run = 0; run < runs.length; run += 4) {
-    place |= (((words[base + (runs[run] as number)] as number) >>> (runs[run + 1] as number)) &
-      (runs[run + 2] as number)) << (runs[run + 3] as number)
+  for (let run = 0; run < runs.length; run += RUN) {
+    place |= (((words[base + (runs[run + RUN_WORD] as number)] as number) >>> (runs[run + RUN_SHIFT] as number)) &
+      (runs[run + RUN_MASK] as number)) << (runs[run + RUN_POSITION] as number)
   }
   return place
 }
@@ -54,8 +55,8 @@ const compiled = (all: ReadonlyArray<Runs>): Gather | undefined => {
   const words = new Set<number>()
   const lines = all.map((runs, at) => {
     const parts = ["0"]
-    for (let run = 0; run < runs.length; run += 4) {
-      const [word, shift, mask, position] = runs.subarray(run, run + 4) as unknown as [number, number, number, number]
+    for (let run = 0; run < runs.length; run += RUN) {
+      const [word, shift, mask, position] = runs.subarray(run, run + RUN) as unknown as [number, number, number, number]
       words.add(word)
       parts.push(`(w${word} >>> ${shift} & ${mask}) << ${position}`)
     }

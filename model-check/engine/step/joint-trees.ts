@@ -11,10 +11,11 @@
  * @module
  */
 import { Children } from "../../../src/model/children.ts"
+import { DISABLED, JOINT_BRANCHES, JOINT_DIRECT, JOINT_HEADER, JOINT_STEPS, NOTHING } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { REST } from "../thresholds.ts"
-import { DISABLED, type Instance, type Transitions } from "./transitions.ts"
+import type { Instance, Transitions } from "./transitions.ts"
 
 /** Instances that go on by reading the same field. */
 interface Branch {
@@ -24,10 +25,6 @@ interface Branch {
   readonly nodes: Array<number>
 }
 
-/** Where a node has what follows. */
-const HEADER = 3
-/** The node where no instance is enabled. */
-const NOTHING = 1
 /** What a branch takes, and an instance in it, in bytes. */
 const BRANCH = 250
 const INSTANCE = 16
@@ -50,7 +47,7 @@ export class JointTrees {
   /** How often instances are still asked one by one: where trees keep changing, joint ones are not worth what it takes to make them. */
   #rest = 0
   #pool: Int32Array<ArrayBuffer>
-  #used = NOTHING + HEADER
+  #used = NOTHING + JOINT_HEADER
   readonly #branches: Array<Branch | undefined> = [undefined]
   /** Per branch: its field. */
   #fields: Int32Array<ArrayBuffer>
@@ -117,10 +114,10 @@ export class JointTrees {
     waiting[length++] = root
     while (length > 0) {
       const node = waiting[--length] as number
-      let at = node + HEADER
-      const asked = at + 2 * (this.#pool[node] as number)
-      const branches = asked + (this.#pool[node + 1] as number)
-      const end = branches + (this.#pool[node + 2] as number)
+      let at = node + JOINT_HEADER
+      const asked = at + 2 * (this.#pool[node + JOINT_STEPS] as number)
+      const branches = asked + (this.#pool[node + JOINT_DIRECT] as number)
+      const end = branches + (this.#pool[node + JOINT_BRANCHES] as number)
       for (; at < asked; at += 2) {
         instances[count] = this.#pool[at] as number
         outcomes[count++] = this.#pool[at + 1] as number
@@ -158,10 +155,10 @@ export class JointTrees {
 
   /** As the kernel sees them. */
   image(heap: Heap): Address {
-    return heap.image({
+    return heap.struct("JointTrees", {
       pool: (this.#pool = heap.house(this.#pool)).byteOffset,
       fields: (this.#fields = heap.house(this.#fields)).byteOffset,
-      children: heap.image(this.#children.moveTo(heap)),
+      children: heap.struct("Children", this.#children.moveTo(heap)),
       waiting: (this.#waiting = heap.house(this.#waiting)).byteOffset,
     })
   }
@@ -219,13 +216,13 @@ export class JointTrees {
     }
     if (enabled.length + asked.length + branches.size === 0) return NOTHING
     const node = this.#used
-    const length = HEADER + enabled.length + asked.length + branches.size
+    const length = JOINT_HEADER + enabled.length + asked.length + branches.size
     if (node + length > MOST) return 0
     const { memory } = this.#layout
     this.#pool = memory.grown(this.#pool, node + length)
     this.#used += length
     this.#pool.set([enabled.length / 2, asked.length, branches.size, ...enabled, ...asked], node)
-    let at = node + HEADER + enabled.length + asked.length
+    let at = node + JOINT_HEADER + enabled.length + asked.length
     for (const branch of branches.values()) {
       const bytes = BRANCH + INSTANCE * branch.instances.length
       memory.take(bytes)
@@ -242,10 +239,10 @@ export class JointTrees {
     this.#changes = this.#transitions.questions.trees.changes
     this.#roots.fill(0)
     // Nothing has been made since.
-    if (this.#used === NOTHING + HEADER) return
+    if (this.#used === NOTHING + JOINT_HEADER) return
     this.#layout.memory.give(this.#bytes)
     this.#bytes = 0
-    this.#used = NOTHING + HEADER
+    this.#used = NOTHING + JOINT_HEADER
     this.#rest = REST * (this.#branches.length - 1)
     this.#branches.length = 1
     this.#children.keep(() => false)

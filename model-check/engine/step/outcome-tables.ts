@@ -10,10 +10,11 @@
  * @module
  */
 import { Children } from "../../../src/model/children.ts"
+import { DISABLED } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import { OUTCOME_BITS } from "../thresholds.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "./gather.ts"
-import { DISABLED, type Instance, type Transitions } from "./transitions.ts"
+import type { Instance, Transitions } from "./transitions.ts"
 
 /** A field that one in so many instances of a table reads is worth a part of its bits. */
 const MANY = 4
@@ -190,9 +191,9 @@ export class OutcomeTables {
   image(heap: Heap): Address {
     const { instances, layout } = this.#transitions
     const perInstance = (numbers: ArrayLike<number>) => heap.copy(instances.map((_, at) => numbers[at] ?? 0))
-    return heap.image({
+    return heap.struct("OutcomeTables", {
       tables: heap.list(this.#tables.map(({ fields }) => heap.once(fields, () => heap.list(runsOf(layout, fields))))),
-      rows: heap.image(this.#rows.moveTo(heap)),
+      rows: heap.struct("Children", this.#rows.moveTo(heap)),
       cells: (this.#cells = heap.house(this.#cells)).byteOffset,
       stride: this.#stride,
       alwaysOpen: heap.copy(this.#alwaysOpen),

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { DEPTH, NUMBER } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Frontier } from "../state/frontier.ts"
@@ -42,8 +43,8 @@ export class Recent {
       const parent = parents[index] as number
       if (classOf !== undefined && parent !== record) {
         record = parent
-        saltLo = classOf(words[record * stride + 2] as number)
-        saltHi = words[record * stride + 3] as number
+        saltLo = classOf(words[record * stride + NUMBER] as number)
+        saltHi = words[record * stride + DEPTH] as number
       }
       const nextLo = lo[kept] = lo[index] as number
       const nextHi = hi[kept] = hi[index] as number

@@ -6,17 +6,13 @@
  *
  * @module
  */
-
-/** A step that changes nothing. */
-export const STUTTER = 1
-/** A step that changes something. */
-export const CHANGE = 2
+import { CHANGE, FAULTY, STUTTER } from "../abi.ts"
 
 /** A step that changes something, and that fairness owes at some time. */
 export const OWED = 16
 
 /** The same kinds of steps in which something goes wrong. */
-export const faulty = (kinds: number): number => kinds << 2
+export const faulty = (kinds: number): number => kinds << FAULTY
 
 /**
  * The kind of a step.

@@ -3,27 +3,34 @@
  *
  * @module
  */
+import {
+  CHANGING,
+  DISABLED,
+  EMPTY,
+  ENABLED,
+  FIRST,
+  HEADER,
+  HI,
+  KINDS,
+  LISTED,
+  LISTED_HI,
+  LISTED_INSTANCE,
+  LISTED_LO,
+  LISTED_OUTCOME,
+  LO,
+  NUMBER,
+  VISITS,
+} from "../abi.ts"
 import type { Questions } from "../ask/question.ts"
 import type { Address, Heap } from "../heap.ts"
-import { type Frontier, HEADER } from "../state/frontier.ts"
+import type { Frontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Batch } from "../state/visited-set.ts"
 import { BATCH, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
 import type { Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
-import {
-  CHANGING,
-  type Cluster,
-  EMPTY,
-  ENABLED,
-  FIRST,
-  IDLE,
-  KINDS,
-  LISTED,
-  TransitionTable,
-  VISITS,
-} from "./transition-table.ts"
-import { DISABLED, type Instance, type Transitions } from "./transitions.ts"
+import { type Cluster, IDLE, TransitionTable } from "./transition-table.ts"
+import type { Instance, Transitions } from "./transitions.ts"
 
 /** The step that is taken out of a state, where that is one and not all. */
 export interface Chosen {
@@ -117,8 +124,9 @@ export class Successors implements Batch {
   }
 
   /** Where the kernel finds the batch. */
-  addresses(heap: Heap): { readonly [name: string]: Address } {
-    return Object.fromEntries(BATCHED.map((name) => [name, (this[name] = heap.house(this[name])).byteOffset]))
+  addresses(heap: Heap): Record<typeof BATCHED[number], Address> {
+    const addresses = BATCHED.map((name) => [name, (this[name] = heap.house(this[name])).byteOffset])
+    return Object.fromEntries(addresses) as Record<typeof BATCHED[number], Address>
   }
 
   /** Per instance: how often it was enabled. */
@@ -181,8 +189,8 @@ export class Successors implements Batch {
   #listClusters(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { clusters, places } = this.table
     const { hi, instances, lo, outcomes, parents } = this
-    const parentLo = words[at] as number
-    const parentHi = words[at + 1] as number
+    const parentLo = words[at + LO] as number
+    const parentHi = words[at + HI] as number
     const notesStutters = this.#notesStutters
     let next = this.#next
     let enabled = 0
@@ -197,10 +205,10 @@ export class Successors implements Batch {
       const changing = lists[list + CHANGING] as number
       let entry = list + FIRST
       for (const end = next + changing; next < end; next++, entry += LISTED) {
-        instances[next] = lists[entry] as number
-        outcomes[next] = lists[entry + 1] as number
-        lo[next] = parentLo ^ (lists[entry + 2] as number)
-        hi[next] = parentHi ^ (lists[entry + 3] as number)
+        instances[next] = lists[entry + LISTED_INSTANCE] as number
+        outcomes[next] = lists[entry + LISTED_OUTCOME] as number
+        lo[next] = parentLo ^ (lists[entry + LISTED_LO] as number)
+        hi[next] = parentHi ^ (lists[entry + LISTED_HI] as number)
         parents[next] = record
       }
       if (!notesStutters) continue
@@ -252,7 +260,7 @@ export class Successors implements Batch {
     const at = record * this.#frontier.stride + HEADER
     const { gates } = this.table
     const open = gates.scan(words, at)
-    this.#questions.about(words[at - HEADER + 2] as number, -1)
+    this.#questions.about(words[at - HEADER + NUMBER] as number, -1)
     const { instance, kinds } = choice(gates.instances, open, words, at)
     this.#questions.states++
     if (instance >= 0) {
@@ -287,8 +295,8 @@ export class Successors implements Batch {
     const { keyBase, mask, shift, word } = layout
     let { keyHi, keyLo } = layout
     const writes = this.#transitions.outcomes[outcome] as Written
-    let lo = words[at] as number
-    let hi = words[at + 1] as number
+    let lo = words[at + LO] as number
+    let hi = words[at + HI] as number
     let changes = false
     for (let write = 0; write < writes.length; write += 2) {
       const field = writes[write] as number
@@ -325,7 +333,7 @@ export class Successors implements Batch {
     const { current, stride } = this.#frontier
     const at = record * stride
     const { question } = this.#transitions.instances[instance] as Instance
-    this.#questions.about(current.words[at + 2] as number, -1)
+    this.#questions.about(current.words[at + NUMBER] as number, -1)
     return this.#questions.answer(question, current.words, at + HEADER)
   }
 

@@ -9,6 +9,7 @@
  *
  * @module
  */
+import { CHANGING, EMPTY, ENABLED, FIRST, LISTED, VISITS } from "../abi.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import { CLUSTER_BITS, SMALL_BITS } from "../thresholds.ts"
 import { Gates } from "./gates.ts"
@@ -23,16 +24,6 @@ import { type Instance, type Transitions } from "./transitions.ts"
 /** Instances over the members of sets are clustered only if there are no more of them than this. */
 const FEW_GATED = 256
 
-/** Where an entry's list says how often it was looked up, how many instances are enabled, how many change something, of which kinds the steps are, and where the first is. */
-export const VISITS = 0
-export const ENABLED = 1
-export const CHANGING = 2
-export const KINDS = 3
-export const FIRST = 4
-/** The list of all entries where no instance is enabled. */
-export const EMPTY = 1
-/** The numbers per listed successor: instance, outcome, and the change of the fingerprint's two lanes. */
-export const LISTED = 4
 /** The numbers per instance that changes nothing, which come after the successors: instance and outcome. */
 export const IDLE = 2
 
@@ -232,9 +223,9 @@ export class TransitionTable {
     const { gates, joint, outcomes } = this
     const clusters = this.clusters.map((cluster) => {
       cluster.lists = heap.house(cluster.lists)
-      return heap.image({ ...cluster.table.addresses(heap), lists: cluster.lists.byteOffset, list: 0 })
+      return heap.struct("Cluster", { ...cluster.table.addresses(heap), lists: cluster.lists.byteOffset, list: 0 })
     })
-    return heap.image({
+    return heap.struct("TransitionTable", {
       clusters: heap.list(clusters),
       joint: gates.ungated > 0 ? joint.image(heap) : NONE,
       gates: gates.areAny ? gates.image(heap) : NONE,

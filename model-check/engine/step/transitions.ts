@@ -15,6 +15,7 @@ import { show } from "../../../src/model/show.ts"
 import { type Slot, slots } from "../../../src/model/slot.ts"
 import type { Trace, TraceStep } from "../../../src/model/trace.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/update.ts"
+import { DISABLED } from "../abi.ts"
 import { type Asker, type Question, Questions, type Says } from "../ask/question.ts"
 import type { Address, Heap, KnownByOutcome } from "../heap.ts"
 import { Memory } from "../memory.ts"
@@ -25,9 +26,6 @@ import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { type Admit, bind, type Bound } from "./bindings.ts"
 import { after, Outcomes, Writes, type Written } from "./outcomes.ts"
 import { Updates } from "./updates.ts"
-
-/** Not enabled. */
-export const DISABLED = 0
 
 /** An action with its arguments bound. */
 export interface Instance {
@@ -185,7 +183,9 @@ export class Transitions implements KnownByOutcome {
   /** An outcome as the kernel sees it. */
   imageOf(heap: Heap, outcome: number): Address {
     const writes = this.outcomes[outcome] as Written
-    return heap.copy([Number(this.faults[outcome]), writes.length, ...writes])
+    const address = heap.struct("Outcome", { isFault: Number(this.faults[outcome]), length: writes.length })
+    heap.copy(writes)
+    return address
   }
 
   /** The outcome of an instance in a state. */

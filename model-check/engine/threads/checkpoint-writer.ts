@@ -4,10 +4,11 @@
  * @module
  */
 import type { Slot } from "../../../src/model/slot.ts"
+import { FRESH } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
-import { type Batch, FRESH } from "../state/visited-set.ts"
-import { CheckpointFailed, Journal, type Place, RECORD, type Standing } from "./checkpoint.ts"
+import type { Batch } from "../state/visited-set.ts"
+import { CheckpointFailed, Journal, type Place, RECORD, type Standing, Stored } from "./checkpoint.ts"
 import type { FarTraces } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
 import type { Counts } from "./partial-report.ts"
@@ -91,9 +92,9 @@ export class Keeper {
     const records = new Int32Array(RECORD * this.#noted)
     for (let index = 0; index < this.#noted; index++) {
       const at = RECORD * index
-      records[at] = this.#lanes[2 * index] as number
-      records[at + 1] = this.#lanes[2 * index + 1] as number
-      ;[records[at + 2], records[at + 3]] = traces.step(this.#written + index)
+      records[at + Stored.lo] = this.#lanes[2 * index] as number
+      records[at + Stored.hi] = this.#lanes[2 * index + 1] as number
+      ;[records[at + Stored.parent], records[at + Stored.instance]] = traces.step(this.#written + index)
     }
     this.#journal.add(records)
     this.#written += this.#noted

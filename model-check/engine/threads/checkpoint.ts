@@ -13,6 +13,8 @@ import type { Parcel } from "./state-transfer.ts"
 
 /** What is written of a state: the lanes of its fingerprint, the state from which it was reached, and the instance. */
 export const RECORD = 4
+/** The offsets of these four. They are part of the file format. */
+export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 
 /** Something keeps a search from writing checkpoints, or from going on from one. */
 export class CheckpointFailed extends Error {

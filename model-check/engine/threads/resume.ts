@@ -7,13 +7,14 @@
  * @module
  */
 import type { Slot } from "../../../src/model/slot.ts"
+import { FRESH } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import { LimitReached } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
-import { type Batch, FRESH, FULL } from "../state/visited-set.ts"
+import { type Batch, FULL } from "../state/visited-set.ts"
 import type { Keeper, KeptSearch } from "./checkpoint-writer.ts"
-import { CheckpointFailed, type Part, RECORD } from "./checkpoint.ts"
+import { CheckpointFailed, type Part, RECORD, Stored } from "./checkpoint.ts"
 import { FAR } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
 import { enter } from "./partial-report.ts"
@@ -114,14 +115,14 @@ class Resumption {
       for (let from = 0; from < records.length; from += RECORD * BATCH) {
         batch.count = Math.min(BATCH, (records.length - from) / RECORD)
         for (let index = 0; index < batch.count; index++) {
-          batch.lo[index] = records[from + RECORD * index] as number
-          batch.hi[index] = records[from + RECORD * index + 1] as number
+          batch.lo[index] = records[from + RECORD * index + Stored.lo] as number
+          batch.hi[index] = records[from + RECORD * index + Stored.hi] as number
         }
         yield batch
         this.#keeper.note(batch)
         for (let index = 0; index < batch.count; index++, state++) {
           if (batch.found[index] === FULL) throw new LimitReached()
-          const parent = records[from + RECORD * index + 2] as number
+          const parent = records[from + RECORD * index + Stored.parent] as number
           const isInitial = state < initial
           if ((batch.found[index] === FRESH) === isInitial || parent < 0 !== isInitial) {
             this.#refuse("the initial states are not what they were")
@@ -129,7 +130,7 @@ class Resumption {
           if (isInitial) continue
           traces.push(
             this.#numbered(part.thread, parent),
-            instances[records[from + RECORD * index + 3] as number] as number,
+            instances[records[from + RECORD * index + Stored.instance] as number] as number,
           )
         }
         this.#keeper.add(traces)

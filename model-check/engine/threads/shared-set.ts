@@ -6,7 +6,8 @@
  *
  * @module
  */
-import { AMPLE, type Batch, BELIEVED, FRESH, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { FRESH } from "../abi.ts"
+import { AMPLE, type Batch, BELIEVED, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import type { LevelBarrier } from "./level-barrier.ts"
 import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
 

@@ -6,7 +6,8 @@
  * @module
  */
 import type { Slot } from "../../../src/model/slot.ts"
-import { type Frontier, HEADER, type Page } from "../state/frontier.ts"
+import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
+import type { Frontier, Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { portable, revived } from "./portable.ts"
 
@@ -104,6 +105,9 @@ export type See = (words: Int32Array, base: number, state: number) => void
 /** Says by which number a state is known here that another search has known by its own. */
 export type Numbered = (thread: number, state: number) => number
 
+/** Offsets in an entry of `moves`, and its size. */
+const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_TURN, MOVE] = [0, 1, 2, 3, 4]
+
 /** How the vectors of a parcel become vectors of a layout. */
 interface Translation {
   /** Bits that mean the same here, and move together: the word that they are in, their mask, the word that they go to, and how far they turn to the left. */
@@ -156,15 +160,16 @@ export const unpack = (layout: Layout, parcel: Parcel, frontier: Frontier, numbe
     const record = (count - 1) * own
     const source = at + HEADER
     const base = record + HEADER
-    words[record] = records[at] as number
-    words[record + 1] = records[at + 1] as number
-    const state = words[record + 2] = numbered(from, records[at + 2] as number)
-    words[record + 3] = records[at + 3] as number
+    words[record + LO] = records[at + LO] as number
+    words[record + HI] = records[at + HI] as number
+    const state = words[record + NUMBER] = numbered(from, records[at + NUMBER] as number)
+    words[record + DEPTH] = records[at + DEPTH] as number
     for (let word = base; word < record + own; word++) words[word] = 0
-    for (let move = 0; move < moves.length; move += 4) {
-      const bits = (records[source + (moves[move] as number)] as number) & (moves[move + 1] as number)
-      const turn = moves[move + 3] as number
-      ;(words[base + (moves[move + 2] as number)] as number) |= (bits << turn) | (bits >>> (32 - turn))
+    for (let move = 0; move < moves.length; move += MOVE) {
+      const bits = (records[source + (moves[move + MOVE_FROM] as number)] as number) &
+        (moves[move + MOVE_MASK] as number)
+      const turn = moves[move + MOVE_TURN] as number
+      ;(words[base + (moves[move + MOVE_TO] as number)] as number) |= (bits << turn) | (bits >>> (32 - turn))
     }
     for (const { bits, mask, shift, to, word } of others) {
       ;(words[base + to] as number) |= bits[((records[source + word] as number) >>> shift) & mask] as number

@@ -12,10 +12,11 @@
  *
  * @module
  */
+import { DISABLED } from "../../engine/abi.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Written } from "../../engine/step/outcomes.ts"
-import { DISABLED, type Instance } from "../../engine/step/transitions.ts"
+import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"
 import { StepKinds } from "./step-kinds.ts"
 

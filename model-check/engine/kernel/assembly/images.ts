@@ -1,13 +1,27 @@
 /**
- * Images: the tables of the engine, as the kernel sees them. Who owns a table writes its image, with these fields in this order.
+ * Images: the tables of the engine, as the kernel sees them. The owner of a table writes its image; the fields are in
+ * `abi.ts`, and the methods here.
  *
  * This folder is AssemblyScript, which `npm run build:kernel` compiles into `../binary.ts`. Nothing here checks a bound.
  *
  * @module
  */
-
-/** The words of a record before its vector, as in `frontier.ts`. */
-export const HEADER = 4
+import {
+  ARITY,
+  CHILDREN,
+  ChildrenFields,
+  FIELD,
+  LayoutFields,
+  OutcomeFields,
+  Results,
+  RUN,
+  RUN_MASK,
+  RUN_POSITION,
+  RUN_SHIFT,
+  RUN_WORD,
+  SearchFields,
+  TreesFields,
+} from "./abi"
 
 /** What stands for no address. */
 export const NONE: usize = 0
@@ -53,8 +67,9 @@ export class Runs extends List<i32> {
   @inline
   gathered(vector: Words): i32 {
     let place = 0
-    for (let run = 0, end = this.length; run < end; run += 4) {
-      place |= ((vector[this.get(run)] >>> this.get(run + 1)) & this.get(run + 2)) << this.get(run + 3)
+    for (let run = 0, end = this.length; run < end; run += RUN) {
+      place |= ((vector[this.get(run + RUN_WORD)] >>> this.get(run + RUN_SHIFT)) & this.get(run + RUN_MASK)) <<
+        this.get(run + RUN_POSITION)
     }
     return place
   }
@@ -62,14 +77,7 @@ export class Runs extends List<i32> {
 
 /** `layout.ts`. */
 @unmanaged
-export class Layout {
-  word: Words
-  shift: Words
-  mask: Words
-  keyBase: Words
-  keyLo: Words
-  keyHi: Words
-
+export class Layout extends LayoutFields {
   @inline
   get(vector: Words, field: i32): i32 {
     return (vector[this.word[field]] >>> this.shift[field]) & this.mask[field]
@@ -78,10 +86,7 @@ export class Layout {
 
 /** `children.ts` of the language. */
 @unmanaged
-export class Children {
-  entries: Words
-  mask: i32
-
+export class Children extends ChildrenFields {
   /** 0 where there is none. */
   @inline
   get(node: i32, value: i32): i32 {
@@ -98,18 +103,15 @@ export class Children {
 
 /** `decision-tree.ts`. */
 @unmanaged
-export class Trees {
-  pool: Words
-  others: Children
-
+export class Trees extends TreesFields {
   /** The answer of the tree that begins there, or -1 if it has not been learned. */
   walk(root: i32, layout: Layout, vector: Words): i32 {
     let child = root
     while (child > 0) {
       const node = this.pool.from(child)
-      const field = node[0]
+      const field = node[FIELD]
       const value = field < 0 ? 0 : layout.get(vector, field)
-      child = value < node[1] ? node[2 + value] : this.others.get(child, value)
+      child = value < node[ARITY] ? node[CHILDREN + value] : this.others.get(child, value)
     }
     return -1 - child
   }
@@ -117,13 +119,10 @@ export class Trees {
 
 /** `outcomes.ts`: whether something goes wrong in a step, and what it writes. */
 @unmanaged
-export class Outcome {
-  isFault: i32
-  length: i32
-
+export class Outcome extends OutcomeFields {
   @inline
   get writes(): Words {
-    return changetype<Words>(this).from(2)
+    return changetype<Words>(changetype<usize>(this) + offsetof<OutcomeFields>())
   }
 }
 
@@ -145,37 +144,12 @@ export class ByOutcome<Image> {
 
 /** What all parts of the kernel need. `kernel.ts` writes it. */
 @unmanaged
-export class Search {
-  layout: Layout
-  trees: Trees
-  /** The records that are being expanded, and the words of each. */
-  page: Words
-  stride: i32
-  /** The batch of `successors.ts`. */
-  instances: Words
-  outcomes: Words
-  lo: Words
-  hi: Words
-  parents: Words
-  found: Words
-
+export class Search extends SearchFields {
   @inline
   record(number: i32): Words {
     return this.page.from(number * this.stride)
   }
 }
 
-/** What a call has come to, besides what it returns. It is at the beginning of the memory. */
-@unmanaged
-export class Said {
-  /** The outcome before which it has ended, since that has no image yet; else 0. */
-  wanted: i32
-  /** The successors in the batch, or the states that were built. */
-  count: i32
-  /** Of the records that were listed: the steps, and how many of them were stuttering, and outside of the constraint. */
-  generated: i32
-  stuttering: i32
-  outside: i32
-}
-
-export const said = changetype<Said>(0)
+/** The results of the current call. */
+export const results = changetype<Results>(0)

@@ -3,23 +3,10 @@
  *
  * @module
  */
-import { ByOutcome, HEADER, List, NONE, Outcome, Runs, said, Search, Words } from "./images"
-
-/** As in `visited-set.ts`. */
-const FRESH = -1
-
-/** Of `predicates.ts`: state predicates that are asked together. */
-@unmanaged
-class PredicateGroup {
-  /** Per predicate: where its tree begins, followed by the answer that decides its property. */
-  predicates: List<i32>
-  /** The table in which it is noted that none of them is decisive, if there is one. */
-  runs: Runs
-  cells: usize
-}
+import { DEPTH, FRESH, HEADER, HI, LO, NUMBER, PredicateGroup } from "./abi"
+import { ByOutcome, List, NONE, Outcome, results, Search, Words } from "./images"
 
 /** Whether it is known that none of the predicates is decisive. */
-
 function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool {
   for (let index = 0; index < groups.length; index++) {
     const group = groups[index]
@@ -35,7 +22,6 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
 }
 
 /** Makes a step, in place; false where there is no room for what it writes. */
-
 function apply(search: Search, outcome: Outcome, vector: Words): bool {
   const layout = search.layout
   for (let at = 0; at < outcome.length; at += 2) {
@@ -74,24 +60,24 @@ export function build(
   const stride = search.stride
   for (let index = from; index < count; index++) {
     if (found[index] >= 0) continue
-    if (found[index] != FRESH || said.count == most) return index
+    if (found[index] != FRESH || results.count == most) return index
     const outcome = search.outcomes[index]
     if (!outcomes.has(outcome) || !affected.has(outcome)) {
-      said.wanted = outcome
+      results.wanted = outcome
       return index
     }
     const parent = search.record(search.parents[index])
-    const record = built.from(said.count * stride)
-    record[0] = search.lo[index]
-    record[1] = search.hi[index]
-    record[2] = first + said.count
-    record[3] = parent[3] + 1
+    const record = built.from(results.count * stride)
+    record[LO] = search.lo[index]
+    record[HI] = search.hi[index]
+    record[NUMBER] = first + results.count
+    record[DEPTH] = parent[DEPTH] + 1
     for (let word = HEADER; word < stride; word++) record[word] = parent[word]
     const vector = record.from(HEADER)
     if (!apply(search, outcomes.get(outcome), vector) || !hold(search, affected.get(outcome), vector)) return index
-    steps[2 * said.count] = parent[2]
-    steps[2 * said.count + 1] = search.instances[index]
-    said.count++
+    steps[2 * results.count] = parent[NUMBER]
+    steps[2 * results.count + 1] = search.instances[index]
+    results.count++
   }
   return count
 }

@@ -3,14 +3,8 @@
  *
  * @module
  */
-import { ByOutcome, HEADER, List, Runs, said, Search, Trees, Words } from "./images"
-
-/** `step-table.ts`. */
-@unmanaged
-class StepTable {
-  groups: List<Runs>
-  places: Words
-}
+import { AbstractStep, ALLOWED, HEADER, StepTable, UNSEEN } from "./abi"
+import { ByOutcome, List, results, Search, Trees, Words } from "./images"
 
 /** The first step, from a place on, of which it is not known that it satisfies the predicates of steps. Per outcome there is a table for each group. */
 export function firstUnknownStep(
@@ -26,7 +20,7 @@ export function firstUnknownStep(
   for (let index = from; index < count; index++) {
     const outcome = search.outcomes[index]
     if (!tables.has(outcome)) {
-      said.wanted = outcome
+      results.wanted = outcome
       return index
     }
     if (search.parents[index] != record) {
@@ -40,20 +34,6 @@ export function firstUnknownStep(
   }
   return count
 }
-
-/** Of `refinement.ts`: all steps that write the same to what the mapping reads. */
-@unmanaged
-class AbstractStep {
-  root: i32
-  /** Its bit in the cells of a table; 0 if it has none. */
-  bit: i32
-  runs: Runs
-  cells: i32
-}
-
-/** What stands for steps that change nothing that the mapping reads. */
-const UNSEEN: usize = 1
-const ALLOWED = 0
 
 /** The first step, from a place on, of which it is not known that the abstract model allows it. */
 export function firstUnknownRefined(
@@ -70,11 +50,11 @@ export function firstUnknownRefined(
   for (let index = from; index < count; index++) {
     const outcome = search.outcomes[index]
     if (!steps.has(outcome)) {
-      said.wanted = outcome
+      results.wanted = outcome
       return index
     }
     const step = steps.get(outcome)
-    if (changetype<usize>(step) == UNSEEN) continue
+    if (changetype<usize>(step) == usize(UNSEEN)) continue
     const vector = search.record(search.parents[index]).from(HEADER)
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {

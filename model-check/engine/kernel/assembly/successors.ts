@@ -3,91 +3,40 @@
  *
  * @module
  */
-import { ByOutcome, Children, HEADER, List, NONE, Outcome, Runs, said, Search, Words } from "./images"
+import {
+  CHANGE,
+  CHANGING,
+  Cluster,
+  DEPTH,
+  DISABLED,
+  EMPTY,
+  ENABLED,
+  Ends,
+  FAULTY,
+  FIRST,
+  HEADER,
+  HI,
+  JOINT_BRANCHES,
+  JOINT_DIRECT,
+  JOINT_HEADER,
+  JOINT_STEPS,
+  KINDS,
+  LISTED,
+  LISTED_HI,
+  LISTED_INSTANCE,
+  LISTED_LO,
+  LISTED_OUTCOME,
+  LO,
+  NOTHING,
+  STUTTER,
+  TransitionTable,
+  TRUE,
+  VISITS,
+} from "./abi"
+import { ByOutcome, List, NONE, Outcome, results, Search, Words } from "./images"
 
-/** As in `transition-table.ts`. */
-const VISITS = 0
-const ENABLED = 1
-const CHANGING = 2
-const KINDS = 3
-const FIRST = 4
-const EMPTY = 1
-const LISTED = 4
-/** As in `joint-trees.ts`. */
-const NOTHING = 1
-/** As in `step-kind.ts`. */
-const STUTTER = 1
-const CHANGE = 2
-const FAULTY = 2
-
-const DISABLED = 0
-const TRUE = 1
 /** What is returned in place of a count where something is not known. */
 const UNKNOWN = -1
-
-@unmanaged
-class Cluster {
-  runs: Runs
-  cells: Words
-  lists: Words
-  /** The list of the state that is being listed. */
-  list: i32
-}
-
-/** `joint-trees.ts`. */
-@unmanaged
-class JointTrees {
-  pool: Words
-  fields: Words
-  children: Children
-  waiting: Words
-}
-
-/** `gates.ts`. */
-@unmanaged
-class Gates {
-  masks: List<i32>
-  fields: Words
-  behind: List<List<i32>>
-}
-
-/** `outcome-tables.ts`. */
-@unmanaged
-class OutcomeTables {
-  tables: List<Runs>
-  rows: Children
-  cells: Words
-  stride: i32
-  alwaysOpen: Words
-  tableOf: Words
-  columnOf: Words
-  isWhole: Words
-  entered: Words
-}
-
-/** `transition-table.ts`. */
-@unmanaged
-class TransitionTable {
-  clusters: List<Cluster>
-  /** Each is absent where no instance needs it. */
-  joint: JointTrees
-  gates: Gates
-  outcomes: OutcomeTables
-  /** Per instance: where its tree begins, and how often it was enabled. */
-  roots: Words
-  enabled: Words
-  /** The steps of loose instances out of the state that is being listed: each instance, followed by its outcome. */
-  steps: Words
-}
-
-/** `predicates.ts`: what is asked about a state when it is expanded. */
-@unmanaged
-class Ends {
-  /** Where the tree of the constraint begins, if there is one. */
-  constraint: List<i32>
-  /** Per predicate of the last states: the kinds of steps by which a behaviour goes on, followed by where its tree begins. */
-  ends: List<i32>
-}
 
 /** Notes the steps of the instances without a gate, in their order; says how many numbers that takes. */
 function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
@@ -100,9 +49,9 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
   while (length > 0) {
     const node = joint.pool.from(joint.waiting[--length])
     // These have no trees.
-    if (node[1] > 0) return UNKNOWN
-    let at = 3
-    for (let left = node[0]; left > 0; left--, at += 2, count += 2) {
+    if (node[JOINT_DIRECT] > 0) return UNKNOWN
+    let at = JOINT_HEADER
+    for (let left = node[JOINT_STEPS]; left > 0; left--, at += 2, count += 2) {
       let to = count
       for (; to > 0 && steps[to - 2] > node[at]; to -= 2) {
         steps[to] = steps[to - 2]
@@ -111,7 +60,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
       steps[to] = node[at]
       steps[to + 1] = node[at + 1]
     }
-    for (let left = node[2]; left > 0; left--, at++) {
+    for (let left = node[JOINT_BRANCHES]; left > 0; left--, at++) {
       const child = joint.children.get(node[at], search.layout.get(vector, joint.fields[node[at]]))
       if (child == 0) return UNKNOWN
       if (child != NOTHING) joint.waiting[length++] = child
@@ -121,7 +70,6 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
 }
 
 /** The outcome of an instance behind a gate. It is unknown too where a table has yet to learn it from the tree. */
-
 function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
   const tables = table.outcomes
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
@@ -172,17 +120,16 @@ let enabled = 0
 let kinds = 0
 
 /** Lists what the clusters say; false if one of them does not know. */
-
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
   const record = search.record(number)
-  const parentLo = record[0]
-  const parentHi = record[1]
+  const parentLo = record[LO]
+  const parentHi = record[HI]
   const instances = search.instances
   const outcomes = search.outcomes
   const parents = search.parents
   const lo = search.lo
   const hi = search.hi
-  let to = said.count
+  let to = results.count
   let sum = 0
   let all = 0
   for (let index = 0; index < clusters.length; index++) {
@@ -194,10 +141,10 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
     sum += list[ENABLED]
     all |= list[KINDS]
     for (let entry = list.from(FIRST), end = to + list[CHANGING]; to < end; to++, entry = entry.from(LISTED)) {
-      instances[to] = entry[0]
-      outcomes[to] = entry[1]
-      lo[to] = parentLo ^ entry[2]
-      hi[to] = parentHi ^ entry[3]
+      instances[to] = entry[LISTED_INSTANCE]
+      outcomes[to] = entry[LISTED_OUTCOME]
+      lo[to] = parentLo ^ entry[LISTED_LO]
+      hi[to] = parentHi ^ entry[LISTED_HI]
       parents[to] = number
     }
   }
@@ -215,12 +162,12 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
   const keyHi = layout.keyHi
   for (let step = 0; step < count; step += 2) {
     if (!outcomes.has(steps[step + 1])) {
-      said.wanted = steps[step + 1]
+      results.wanted = steps[step + 1]
       return false
     }
     const outcome = outcomes.get(steps[step + 1])
-    let lo = record[0]
-    let hi = record[1]
+    let lo = record[LO]
+    let hi = record[HI]
     let changed = 0
     for (let at = 0; at < outcome.length; at += 2) {
       const field = outcome.writes[at]
@@ -257,7 +204,6 @@ function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
 }
 
 /** Lists the successors of a record; false if that cannot be done here. Nothing is counted before everything is known. */
-
 function listRecord(
   search: Search,
   table: TransitionTable,
@@ -269,7 +215,7 @@ function listRecord(
   const vector = search.record(number).from(HEADER)
   if (ends.constraint.length > 0) {
     const within = search.trees.walk(ends.constraint[0], search.layout, vector)
-    if (within == 0) said.outside++
+    if (within == 0) results.outside++
     if (within != TRUE) return within == 0
   }
   if (!listClusters(search, table.clusters, number)) return false
@@ -283,9 +229,9 @@ function listRecord(
     cluster.lists[cluster.list + VISITS] += 1
   }
   for (let step = 0; step < count; step += 2) table.enabled[table.steps[step]] += 1
-  said.count = next
-  said.generated += enabled
-  if (enabled > 0 && (kinds & (CHANGE | (CHANGE << FAULTY))) == 0) said.stuttering++
+  results.count = next
+  results.generated += enabled
+  if (enabled > 0 && (kinds & (CHANGE | (CHANGE << FAULTY))) == 0) results.stuttering++
   return true
 }
 
@@ -308,7 +254,7 @@ export function list(
 ): i32 {
   let number = from
   while (
-    number < to && said.count < enough && search.record(number)[3] < tooDeep &&
+    number < to && results.count < enough && search.record(number)[DEPTH] < tooDeep &&
     listRecord(search, table, root, ends, outcomes, number)
   ) number++
   return number

@@ -1,7 +1,11 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { BINARY, kernelModule } from "../../../../model-check/engine/kernel/build.ts"
+import { ABI, abiModule, BINARY, kernelModule } from "../../../../model-check/engine/kernel/build.ts"
 import { ROOT } from "../../../mutation/root.ts"
+
+it("has the constants and structs that the engine has", () => {
+  expect(readFileSync(ROOT + ABI, "utf8")).toBe(abiModule())
+})
 
 it("is what `npm run build:kernel` makes of the sources", () => {
   expect(readFileSync(ROOT + BINARY, "utf8")).toBe(kernelModule())

@@ -1,13 +1,13 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { FRESH } from "../../../../model-check/engine/abi.ts"
 import { Memory } from "../../../../model-check/engine/memory.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import {
   type Batch,
   ExactSet,
   FingerprintSet,
-  FRESH,
   FULL,
   KNOWN,
   type VisitedSet,

@@ -1,5 +1,6 @@
 import { afterAll, expect, it, vi } from "vitest"
-import { FRESH, KNOWN } from "../../../../model-check/engine/state/visited-set.ts"
+import { FRESH } from "../../../../model-check/engine/abi.ts"
+import { KNOWN } from "../../../../model-check/engine/state/visited-set.ts"
 import { identityOf } from "../../../../model-check/engine/threads/identity.ts"
 import { LevelBarrier } from "../../../../model-check/engine/threads/level-barrier.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"

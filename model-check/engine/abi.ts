@@ -1,0 +1,173 @@
+/**
+ * The binary interface between the engine and its WebAssembly kernel: the constants and struct layouts that both use.
+ *
+ * TypeScript imports them from here. `npm run build:kernel` generates `kernel/assembly/abi.ts` from every numeric export
+ * and from `STRUCTS`, so the two sides cannot disagree.
+ *
+ * @module
+ */
+
+/** Offsets in a frontier record: the two lanes of the fingerprint, the state's number, and its depth. */
+export const LO = 0
+export const HI = 1
+export const NUMBER = 2
+export const DEPTH = 3
+/** The offset of the state vector in a frontier record. */
+export const HEADER = 4
+
+/** The visited set's answer for a new state. */
+export const FRESH = -1
+
+/** Answers of decision trees: a disabled action, a true predicate, a step that the abstract model allows. */
+export const DISABLED = 0
+export const TRUE = 1
+export const ALLOWED = 0
+/** Stands in for the address of an `AbstractStep` if a step changes nothing that the refinement mapping reads. */
+export const UNSEEN = 1
+
+/** Kinds of steps, one bit each: a step that changes nothing, and one that changes something. */
+export const STUTTER = 1
+export const CHANGE = 2
+/** How far a kind is shifted left if the step is a fault. */
+export const FAULTY = 2
+
+/** Offsets in a decision tree's node: the field that it reads, its number of inline children, and the first child. */
+export const FIELD = 0
+export const ARITY = 1
+export const CHILDREN = 2
+
+/**
+ * Offsets in a joint tree's node: its numbers of known steps, of instances without a tree, and of branches. These three
+ * lists follow from `JOINT_HEADER`.
+ */
+export const JOINT_STEPS = 0
+export const JOINT_DIRECT = 1
+export const JOINT_BRANCHES = 2
+export const JOINT_HEADER = 3
+/** The joint tree's node in which no instance is enabled. */
+export const NOTHING = 1
+
+/**
+ * Offsets in a transition table's successor list: how often it was looked up, how many instances are enabled, how many
+ * change something, the kinds of their steps, and the first successor.
+ */
+export const VISITS = 0
+export const ENABLED = 1
+export const CHANGING = 2
+export const KINDS = 3
+export const FIRST = 4
+/** The list shared by all table entries in which no instance is enabled. */
+export const EMPTY = 1
+/** Offsets in a listed successor: the instance, the outcome, and the XOR deltas of the fingerprint's lanes. */
+export const LISTED_INSTANCE = 0
+export const LISTED_OUTCOME = 1
+export const LISTED_LO = 2
+export const LISTED_HI = 3
+/** The words per listed successor. */
+export const LISTED = 4
+
+/** Offsets in a run of adjacent bits: its word, shift and mask in the vector, and its position once gathered. */
+export const RUN_WORD = 0
+export const RUN_SHIFT = 1
+export const RUN_MASK = 2
+export const RUN_POSITION = 3
+/** The words per run. */
+export const RUN = 4
+
+/** The structs in the kernel's heap: their fields in memory order, each one 32-bit word, with AssemblyScript types. */
+export const STRUCTS = {
+  /** What every function of the kernel needs. */
+  Search: {
+    layout: "Layout",
+    trees: "Trees",
+    /** The frontier records that are being expanded, and the words per record. */
+    page: "Words",
+    stride: "i32",
+    /** The batch of `step/successors.ts`. */
+    instances: "Words",
+    outcomes: "Words",
+    lo: "Words",
+    hi: "Words",
+    parents: "Words",
+    found: "Words",
+  },
+  /** The results of a call, besides its return value. It lies at address 0. */
+  Results: {
+    /** The outcome whose missing image ended the call; else 0. */
+    wanted: "i32",
+    /** The successors in the batch, or the states that were built. */
+    count: "i32",
+    /** Of the listed records: their steps, those that only stutter, and those outside the constraint. */
+    generated: "i32",
+    stuttering: "i32",
+    outside: "i32",
+  },
+  /** `state/layout.ts`. */
+  Layout: { word: "Words", shift: "Words", mask: "Words", keyBase: "Words", keyLo: "Words", keyHi: "Words" },
+  /** `src/model/children.ts`. */
+  Children: { entries: "Words", mask: "i32" },
+  /** `ask/decision-tree.ts`. */
+  Trees: { pool: "Words", others: "Children" },
+  /** `step/outcomes.ts`. The writes follow it. */
+  Outcome: { isFault: "i32", length: "i32" },
+  /** `step/transition-table.ts`. */
+  TransitionTable: {
+    clusters: "List<Cluster>",
+    /** Each of these three is absent if no instance needs it. */
+    joint: "JointTrees",
+    gates: "Gates",
+    outcomes: "OutcomeTables",
+    /** Per instance: the root of its tree, and how often it was enabled. */
+    roots: "Words",
+    enabled: "Words",
+    /** Scratch space for the steps of unclustered instances: pairs of instance and outcome. */
+    steps: "Words",
+  },
+  /** One cluster of that table. `list` is scratch space for the successor list of the current state. */
+  Cluster: { runs: "Runs", cells: "Words", lists: "Words", list: "i32" },
+  /** `step/joint-trees.ts`. */
+  JointTrees: { pool: "Words", fields: "Words", children: "Children", waiting: "Words" },
+  /** `step/gates.ts`. */
+  Gates: { masks: "List<i32>", fields: "Words", behind: "List<List<i32>>" },
+  /** `step/outcome-tables.ts`. */
+  OutcomeTables: {
+    tables: "List<Runs>",
+    rows: "Children",
+    cells: "Words",
+    stride: "i32",
+    alwaysOpen: "Words",
+    tableOf: "Words",
+    columnOf: "Words",
+    isWhole: "Words",
+    entered: "Words",
+  },
+  /** `check/predicates.ts`: what is evaluated when a state is expanded. */
+  Ends: {
+    /** The root of the constraint's tree, if there is one. */
+    constraint: "List<i32>",
+    /** Per predicate of terminal states: the kinds of steps that leave a state, then the root of its tree. */
+    ends: "List<i32>",
+  },
+  /** `check/predicates.ts`: state predicates that are evaluated together. */
+  PredicateGroup: {
+    /** Per predicate: the root of its tree, then the answer that decides its property. */
+    predicates: "List<i32>",
+    /** The table that caches that none of them is decisive, if there is one. */
+    runs: "Runs",
+    cells: "usize",
+  },
+  /** `check/step-table.ts`. */
+  StepTable: { groups: "List<Runs>", places: "Words" },
+  /** `check/refinement.ts`: all steps with the same writes to what the mapping reads. `bit` is 0 without a table. */
+  AbstractStep: { root: "i32", bit: "i32", runs: "Runs", cells: "i32" },
+} as const
+
+/** The name of a struct. */
+export type StructName = keyof typeof STRUCTS
+
+/** The values of a struct's fields: numbers and addresses. */
+export type Struct<Name extends StructName> = { readonly [field in keyof typeof STRUCTS[Name]]: number }
+
+/** The word offset of each field of a struct. */
+export const offsetsOf = <Name extends StructName>(name: Name): Struct<Name> =>
+  Object.fromEntries(Object.keys(STRUCTS[name]).map((field, offset) => [field, offset])) as Struct<Name>
