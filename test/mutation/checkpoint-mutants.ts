@@ -63,8 +63,8 @@ export const checkpointMutants = [
   {
     name: "checkpoints: the initial states count twice",
     file: RESUME,
-    from: "exploration.distinct = exploration.generated = 0",
-    to: "exploration.distinct = 0",
+    from: "exploration.counts.distinct = exploration.counts.generated = 0",
+    to: "exploration.counts.distinct = 0",
   },
   {
     name: "checkpoints: what was decided is forgotten",
@@ -87,7 +87,7 @@ export const checkpointMutants = [
   {
     name: "checkpoints: the depth is that of states found since",
     file: PARTIAL_REPORT,
-    from: "  exploration.depth = Math.max(exploration.depth, depth)\n",
+    from: "  exploration.counts.depth = Math.max(exploration.counts.depth, depth)\n",
     to: "",
   },
 ]

@@ -33,7 +33,7 @@ export const clusterMutants = [
   mutant(
     "the initial states count once for each runner",
     SESSION,
-    "if (this.#runners.self > 0) this.#runner.exploration.generated = 0",
+    "if (this.#runners.self > 0) this.#runner.exploration.counts.generated = 0",
   ),
   mutant(
     "a level is over while another runner still asks",

@@ -79,7 +79,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "search: does not settle",
     file: "explore/exploration.ts",
-    from: "      if (!this.#successors.isPaused) this.#layout.settle()\n",
+    from: "      if (!successors.isPaused) transitions.layout.settle()\n",
     to: "",
   },
   {
@@ -222,13 +222,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "search: a better path does not reopen",
-    file: "explore/exploration.ts",
+    file: "explore/discovery.ts",
     from: "    this.#push(index, number)\n  }\n\n  /** Puts",
     to: "  }\n\n  /** Puts",
   },
   {
     name: "search: a paused state is discovered twice",
-    file: "explore/exploration.ts",
+    file: "explore/discovery.ts",
     from: "    if (this.#found === 0) {\n      const instance",
     to: "    if (this.#found >= 0) {\n      const instance",
   },
@@ -265,8 +265,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "search: settles while a listing is paused",
     file: "explore/exploration.ts",
-    from: "if (!this.#successors.isPaused) this.#layout.settle()",
-    to: "this.#layout.settle()",
+    from: "if (!successors.isPaused) transitions.layout.settle()",
+    to: "transitions.layout.settle()",
   },
   {
     name: "gathering: neighbours are merged across a gap",
@@ -459,8 +459,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "search: what was listed lately is left out on walks",
-    file: "explore/exploration.ts",
-    from: "hearsSteps || selection !== undefined || choice !== undefined",
+    file: "explore/components.ts",
+    from: "hearsSteps || selection !== undefined || isWalk",
     to: "hearsSteps || selection !== undefined",
   },
   {

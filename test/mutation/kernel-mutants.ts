@@ -52,8 +52,13 @@ export const kernelMutants = [
   ),
   mutant("a step is allowed where another one is", STEPS, "(load<u16>(cell) & step.bit) != 0", "load<u16>(cell) != 0"),
   mutant("what is not known holds", STATES, "answer < 0 || answer ==", "answer =="),
-  mutant("there is no limit of states", EXPLORATION, "Math.max(0, maxStates - this.distinct)", "Infinity"),
-  mutant("the model is not asked again", EXPLORATION, "this.#crossCheckAt - questions.states - 1", "Infinity"),
+  mutant(
+    "there is no limit of states",
+    "explore/kernel-driver.ts",
+    "Math.max(0, maxStates - counts.distinct)",
+    "Infinity",
+  ),
+  mutant("the model is not asked again", EXPLORATION, "this.#crossCheck.remaining - 1", "Infinity"),
   mutant("it goes on with the last page", KERNEL, "    this.#copied = -1\n  }", "  }"),
   mutant("its page does not move with the layout", KERNEL, "this.#copied !== settled", "this.#copied < 0"),
   mutant(

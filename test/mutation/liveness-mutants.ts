@@ -214,13 +214,13 @@ export const livenessMutants = [
   {
     name: "liveness: steps out of states of another class count as listed",
     file: "step/recent.ts",
-    from: "saltLo = classOf(words[record * stride + 2] as number)",
+    from: "saltLo = classOf(words[record * stride + NUMBER] as number)",
     to: "saltLo = 0",
   },
   {
     name: "liveness: steps out of states of another depth count as listed",
     file: "step/recent.ts",
-    from: "        saltHi = words[record * stride + 3] as number\n",
+    from: "        saltHi = words[record * stride + DEPTH] as number\n",
     to: "",
   },
   {

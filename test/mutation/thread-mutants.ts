@@ -101,8 +101,8 @@ export const threadMutants = [
   {
     name: "threads: the states of others do not count",
     file: PARTIAL_REPORT,
-    from: "exploration[count] += counts[count]",
-    to: "exploration[count] += 0",
+    from: "exploration.counts[count] += counts[count]",
+    to: "exploration.counts[count] += 0",
   },
   {
     name: "threads: what others have put to the test is not known",

@@ -91,7 +91,7 @@ export class Session {
   async begin(): Promise<void> {
     await this.#explore()
     this.#runner.set.isBeginning = false
-    if (this.#runners.self > 0) this.#runner.exploration.generated = 0
+    if (this.#runners.self > 0) this.#runner.exploration.counts.generated = 0
   }
 
   /** Takes what is in a checkpoint in the place of the initial states. The owners are told once more of all states that this runner has found. */
@@ -128,7 +128,7 @@ export class Session {
     const { keeper } = set
     for (;;) {
       await this.#explore()
-      if (exploration.distinct > MOST_STATES) search.stop("memory")
+      if (exploration.counts.distinct > MOST_STATES) search.stop("memory")
       if (search.stopped === undefined) this.locally(() => keeper?.look(traces))
       const hasAsked = await this.#round(set.asked)
       if (this.#stopped !== undefined) return this.#stopped

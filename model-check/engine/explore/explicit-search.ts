@@ -95,7 +95,7 @@ export class ExplicitSearch implements Search {
 
   /** Ends the search where it stands. */
   stop(why: Stopped): void {
-    this.#exploration.stopped ??= why
+    this.#exploration.counts.stopped ??= why
     this.#over = true
   }
 
@@ -117,7 +117,7 @@ export class ExplicitSearch implements Search {
 
   /** Why the search ended before everything was explored, if it did. */
   get stopped(): Stopped | undefined {
-    return this.#exploration.stopped
+    return this.#exploration.counts.stopped
   }
 
   /** Where the search stands. */
@@ -127,7 +127,7 @@ export class ExplicitSearch implements Search {
 
   /** What has been found so far. */
   report(): Report {
-    const { distinct, findings, memory, names, outside, stopped, stuttering, transitions: { milestones } } =
+    const { counts: { distinct, outside, stopped, stuttering }, findings, memory, names, transitions: { milestones } } =
       this.#exploration
     const complete = this.#over && stopped === undefined
     const { limit } = memory

@@ -184,7 +184,7 @@ export class ParallelSearch implements Search {
       !decidedAlone.has(name)
     )
     if (byChance.length > 0) {
-      const isWorthIt = isWhole && exploration.distinct <= this.#shared.sizes.again
+      const isWorthIt = isWhole && exploration.counts.distinct <= this.#shared.sizes.again
       this.#first = new FirstCounterexamples(
         byChance,
         isWorthIt ? new ExplicitSearch(this.#model, this.#left) : undefined,

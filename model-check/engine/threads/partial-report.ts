@@ -15,7 +15,7 @@ import { knownIn, type portable } from "./portable.ts"
 export interface Counts
   extends
     Pick<Progress, "distinct" | "generated" | "depth" | "userCalls" | "seconds">,
-    Pick<Exploration, "outside" | "stuttering">
+    Pick<Exploration["counts"], "outside" | "stuttering">
 {
   readonly coverage: ReadonlyArray<ActionCoverage>
   readonly milestones: ReadonlySet<string>
@@ -40,7 +40,8 @@ export interface Tally extends Counts {
 
 /** What a search has counted. */
 export const countsOf = (exploration: Exploration, progress: Progress): Counts => {
-  const { checks: { predicates: { premises, tested } }, outside, stuttering, transitions: { milestones } } = exploration
+  const { checks: { predicates: { premises, tested } }, counts: { outside, stuttering }, transitions: { milestones } } =
+    exploration
   return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises }
 }
 
@@ -48,7 +49,7 @@ export const countsOf = (exploration: Exploration, progress: Progress): Counts =
 export const tallyOf = (exploration: Exploration, traces: FarTraces, progress: Progress): Tally => ({
   ...countsOf(exploration, progress),
   peakMemoryBytes: exploration.memory.peak,
-  stopped: exploration.stopped,
+  stopped: exploration.counts.stopped,
   found: Array.from(exploration.checks.found, ([property, { instance, state, ...deciding }]) => ({
     ...deciding,
     property,
@@ -103,8 +104,10 @@ export const enter = (
   exploration: Exploration,
   { coverage, depth, milestones, premises, tested, ...counts }: Counts,
 ): void => {
-  for (const count of ["distinct", "generated", "outside", "stuttering"] as const) exploration[count] += counts[count]
-  exploration.depth = Math.max(exploration.depth, depth)
+  for (const count of ["distinct", "generated", "outside", "stuttering"] as const) {
+    exploration.counts[count] += counts[count]
+  }
+  exploration.counts.depth = Math.max(exploration.counts.depth, depth)
   exploration.covered.enter(coverage)
   const { checks: { predicates }, transitions } = exploration
   for (const milestone of milestones) transitions.milestones.add(milestone)

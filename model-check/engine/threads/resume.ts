@@ -79,7 +79,7 @@ class Resumption {
     for (const [at, part] of this.#parts.entries()) yield* this.#enterStates(part, instances[at] as Int32Array)
     frontier.clear()
     for (const part of this.#parts) for (const parcel of part.waiting()) frontier.refill(parcel, this.#numbered)
-    exploration.distinct = exploration.generated = 0
+    exploration.counts.distinct = exploration.counts.generated = 0
     found.clear()
     this.#parts.forEach(({ standing, thread }, at) => {
       enter(exploration, standing.counts)

@@ -122,7 +122,7 @@ export class Member {
 
   /** Tells the others where it stands, and sees how much memory they have left. */
   #look(): void {
-    const { distinct, memory } = this.search.exploration
+    const { counts: { distinct }, memory } = this.search.exploration
     if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
     this.#hasBegun = true
     if (this.#keeper !== undefined) this.#keep(this.#keeper)

@@ -1,0 +1,193 @@
+/**
+ * The components of an exploration, and which of them a model and its options need.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import { Checks, type Found } from "../check/checks.ts"
+import { Followers } from "../check/followers.ts"
+import { Accelerator } from "../kernel/accelerator.ts"
+import { LivenessChecker } from "../liveness/liveness.ts"
+import { Memory } from "../memory.ts"
+import { Facts } from "../reduce/fact-permutation.ts"
+import { renamedTrace } from "../reduce/permuted-trace.ts"
+import { byOrbit, symmetricNamesOf } from "../reduce/symmetry.ts"
+import type { Frontier } from "../state/frontier.ts"
+import type { SymmetricNames } from "../state/symmetric-names.ts"
+import type { TraceStore } from "../state/trace-store.ts"
+import type { VisitedSet } from "../state/visited-set.ts"
+import { Expander } from "../step/expander.ts"
+import { Recent } from "../step/recent.ts"
+import { Successors } from "../step/successors.ts"
+import { compile, type Transitions } from "../step/transitions.ts"
+import { BATCH, KERNEL_AFTER } from "../thresholds.ts"
+import { Audience } from "./audience.ts"
+import { Counts } from "./counts.ts"
+import { Coverage } from "./coverage.ts"
+import { Depths } from "./depths.ts"
+import { Findings } from "./findings.ts"
+import { InitialStates } from "./initial-states.ts"
+import { Levels } from "./levels.ts"
+import { PartialExpansion } from "./partial-expansion.ts"
+import { inMemory, type Parts } from "./parts.ts"
+import { Paths } from "./paths.ts"
+import { representSuccessors } from "./representatives.ts"
+import { represented } from "./represented-set.ts"
+import type { SearchOptions } from "./search-options.ts"
+
+/** The data structures that the phases of an exploration share. */
+export interface Components {
+  readonly counts: Counts
+  readonly memory: Memory
+  readonly transitions: Transitions
+  readonly initial: InitialStates
+  readonly visited: VisitedSet
+  readonly frontier: Frontier
+  readonly store: TraceStore
+  readonly paths: Paths
+  readonly successors: Successors
+  /** How many successors are listed before they are looked up. */
+  readonly batch: number
+  readonly checks: Checks
+  readonly findings: Findings
+  readonly covered: Coverage
+  readonly levels: Levels
+  readonly audience: Audience
+  /** The symmetric names, and the facts that mention them. Absent without symmetry reduction. */
+  readonly names: SymmetricNames | undefined
+  readonly facts: Facts | undefined
+  /** Absent unless a selection restricts the steps. */
+  readonly partial: PartialExpansion | undefined
+  /** Absent if every successor must reach the visited set. */
+  readonly recent: Recent | undefined
+  /** The WebAssembly fast path. Absent if an observer (liveness, state graph) needs every state. */
+  readonly accelerator: Accelerator | undefined
+  /** Absent without liveness properties. */
+  readonly liveness: LivenessChecker | undefined
+  /** Present in a depth-bounded depth-first search, where a shorter path reopens a state. */
+  readonly depths: Depths | undefined
+  /** Whether one step is taken out of each state, instead of all. */
+  readonly isWalk: boolean
+}
+
+/**
+ * Compiles a model and builds the components to explore it.
+ *
+ * @throws a ModelError.
+ */
+export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts): Components => {
+  const { exact = false, maxDepth, search = "bfs", seed = 0 } = options
+  const { batch = BATCH, choice, memory = new Memory(), observe, representative, selection, stores = inMemory } = parts
+  const isWalk = choice !== undefined
+  const reopens = search === "dfs" && maxDepth !== undefined
+  const { names, remarks } = symmetricNamesOf(model, {
+    symmetry: isWalk ? false : options.symmetry,
+    isByState: exact || reopens || [observe, representative, selection].some((part) => part !== undefined),
+  })
+  const counts = new Counts()
+  const store = stores.traces(memory)
+  const transitions: Transitions = compile(model, {
+    symmetric: names,
+    interner: stores.interner,
+    memory,
+    onCall: options.onCall,
+    seed,
+    trace: (state, instance) => paths.to(state, instance),
+  })
+  const { layout } = transitions
+  const initial = new InitialStates(model, transitions)
+  const paths: Paths = new Paths(transitions, initial, store)
+  const depths = reopens ? new Depths(memory) : undefined
+  const covered = new Coverage(transitions)
+
+  const followers = new Followers(model, transitions)
+  const liveness: LivenessChecker = new LivenessChecker(model, transitions, search, {
+    get steps() {
+      return counts.generated
+    },
+    expander: () => expanderOf(components),
+  })
+  const isLive = !liveness.isEmpty
+  const judges = [followers, liveness].filter(({ isEmpty }) => !isEmpty)
+  const audience = new Audience(observe === undefined ? judges : [...judges, observe(transitions)], transitions)
+  const { hearsSteps } = audience
+
+  const states = stores.visited(layout, exact, reopens || hearsSteps || isLive, options.expectedStates)
+  const frontier = stores.frontier(layout, search)
+  const levels = new Levels(layout)
+  const facts = names && new Facts(layout, names)
+  const visited = facts !== undefined
+    ? byOrbit(states, facts)
+    : representative === undefined
+    ? states
+    : represented(states, layout, representative(layout))
+
+  const successors = new Successors(transitions, frontier, {
+    batch,
+    choice: choice?.(transitions),
+    stutters: hearsSteps,
+  })
+  const needsAll = exact || reopens || hearsSteps || selection !== undefined || isWalk || (isLive && search === "dfs")
+  const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
+  const partial = selection && new PartialExpansion(selection(transitions), frontier, successors)
+  const checks = new Checks(model, transitions, frontier, successors, judges, { ...options, repeats: isWalk })
+  const isFollowed = audience.isThere || reopens || selection !== undefined || isWalk
+  const accelerator = isFollowed
+    ? undefined
+    : new Accelerator({ transitions, frontier, successors, checks }, parts.kernel ?? KERNEL_AFTER)
+  const findings = new Findings(model, checks, followers, liveness, (found) => traceOf(model, components, found), {
+    names,
+    remarks,
+  })
+
+  const components: Components = {
+    counts,
+    memory,
+    transitions,
+    initial,
+    visited,
+    frontier,
+    store,
+    paths,
+    successors,
+    batch,
+    checks,
+    findings,
+    covered,
+    levels,
+    audience,
+    names,
+    facts,
+    partial,
+    recent,
+    accelerator,
+    liveness: isLive ? liveness : undefined,
+    depths,
+    isWalk,
+  }
+  return components
+}
+
+/** Lists the steps out of states again, once everything is explored. */
+const expanderOf = ({ frontier, paths, successors, transitions, visited }: Components): Expander =>
+  new Expander({
+    transitions,
+    frontier,
+    successors,
+    vector: (state) => paths.vector(state),
+    lookUp: (batch) => {
+      representSuccessors(transitions, batch)
+      visited.insert(batch, (index) => batch.vector(index))
+    },
+  })
+
+/** The behaviour that decides a property. */
+const traceOf = (model: Model<any>, { names, paths, store }: Components, found: Found): Trace => {
+  const { instance, lasso, renaming, state } = found
+  if (lasso !== undefined) return paths.endless(lasso)
+  const trace = paths.to(state, instance)
+  return renaming === undefined || names === undefined
+    ? trace
+    : renamedTrace(model, names, Int32Array.from(renaming), store.path(state).initial, trace)
+}

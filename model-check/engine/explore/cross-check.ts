@@ -1,0 +1,39 @@
+/**
+ * The sampled purity check: at growing intervals, a function of the model is called again and compared with its cached
+ * answer.
+ *
+ * @module
+ */
+import { HEADER, NUMBER } from "../abi.ts"
+import type { Components } from "./components.ts"
+
+/** By this factor the interval between two cross-checks grows. */
+const FACTOR = 1.25
+
+/** Decides when to cross-check, and which function; functions take turns. */
+export class CrossCheck {
+  readonly #components: Components
+  #at = 1
+  #turn = 0
+
+  constructor(components: Components) {
+    this.#components = components
+  }
+
+  /** How many more states are expanded until a cross-check is due. */
+  get remaining(): number {
+    return this.#at - this.#components.transitions.questions.states
+  }
+
+  /** Cross-checks the next function on a record of the current page. */
+  run(record: number): void {
+    const { checks, frontier: { current, stride }, transitions: { instances, questions } } = this.#components
+    this.#at = Math.ceil(this.#at * FACTOR) + 1
+    const at = record * stride
+    const all = [...instances, ...checks.asked]
+    const { question } = all[this.#turn++ % all.length] ?? {}
+    if (question === undefined) return
+    questions.about(current.words[at + NUMBER] as number, -1)
+    questions.crossCheck(question, current.words, at + HEADER)
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * Discovery: looks up initial states and successors in the visited set, checks the new ones, and puts them on the frontier.
+ *
+ * Checking a state may throw `Paused`. The cursors here let the next call continue without counting the state twice.
+ *
+ * @module
+ */
+import { DEPTH, FRESH, HEADER, HI, LO, NUMBER } from "../abi.ts"
+import type { Page } from "../state/frontier.ts"
+import { type Batch, FULL } from "../state/visited-set.ts"
+import type { Components } from "./components.ts"
+import type { KernelDriver } from "./kernel-driver.ts"
+import { representSuccessors } from "./representatives.ts"
+import type { SearchOptions } from "./search-options.ts"
+
+/** Turns initial states and batches of successors into numbered states. */
+export class Discovery {
+  readonly #components: Components
+  readonly #options: SearchOptions
+  readonly #kernel: KernelDriver | undefined
+  /** The next initial state, and the end of the range to look at. */
+  #initial = 0
+  #end: number
+  /** The next successor in the batch, or -1 if the batch has not been looked up. */
+  #successor = -1
+  /** The depth of the latest state while its checks are unfinished; else 0. */
+  #found = 0
+
+  /** @param initial - the number of initial states. */
+  constructor(components: Components, options: SearchOptions, kernel: KernelDriver | undefined, initial: number) {
+    this.#components = components
+    this.#options = options
+    this.#kernel = kernel
+    this.#end = initial
+  }
+
+  /** Whether a batch was interrupted, and must be flushed before anything is added to it. */
+  get isPaused(): boolean {
+    return this.#successor >= 0
+  }
+
+  /** Makes one initial state the only one that `seed` looks at next. */
+  restart(index: number): void {
+    this.#initial = index
+    this.#end = index + 1
+    this.#found = 0
+  }
+
+  /** Forgets the position in an interrupted batch. */
+  rewind(): void {
+    this.#successor = -1
+  }
+
+  /** Discovers the initial states that have not been looked at. */
+  seed(): void {
+    const { checks, counts, facts, initial, transitions: { questions } } = this.#components
+    initial.pack(checks)
+    if (counts.distinct === 0 && facts !== undefined) initial.refuseSpecial(facts)
+    while (this.#initial < this.#end) {
+      const index = this.#initial
+      const words = initial.vector(index)
+      questions.about(-1, index)
+      if (this.#found === 0) this.#discoverInitial(index, words)
+      if (this.#found > 0) checks.initial(words, counts.distinct - 1)
+      this.#found = 0
+      this.#initial++
+      if (this.#initial === this.#end) this.#limitMemory()
+      questions.slice.done(checks.work)
+    }
+  }
+
+  /** Looks up the batch of successors, and puts the new states on the frontier. */
+  flush(): void {
+    const {
+      accelerator,
+      audience,
+      checks,
+      counts,
+      depths,
+      frontier,
+      partial,
+      recent,
+      successors: batch,
+      transitions,
+      visited,
+    } = this.#components
+    const kernel = this.#kernel?.isOn === true ? this.#kernel : undefined
+    if (this.#successor < 0) {
+      checks.steps(kernel && accelerator)
+      if (recent !== undefined) batch.count = kernel?.drop(recent) ?? recent.drop(batch, frontier)
+      representSuccessors(transitions, batch)
+      // If the set pauses, the batch has its answers when this method is called again.
+      this.#successor = 0
+      visited.insert(batch, (index) => batch.vector(index))
+    }
+    const { count, found } = batch
+    const { maxStates = Infinity } = this.#options
+    for (let index = this.#successor; index < count; index++) {
+      if (kernel !== undefined && this.#found === 0) {
+        const before = counts.distinct
+        index = this.#successor = kernel.discover(index, maxStates)
+        if (counts.distinct > before) transitions.questions.slice.done((counts.distinct - before) * checks.work)
+        if (index === count) break
+      }
+      const known = found[index] as number
+      if (known === FRESH) {
+        if (counts.distinct < maxStates || this.#found > 0) this.#discover(index)
+        else counts.stopped ??= "max-states"
+      } else if (known === FULL) counts.stopped ??= "memory"
+      else if (audience.isThere || depths !== undefined) this.#meet(index, known)
+    }
+    partial?.putBack()
+    batch.count = 0
+    this.#successor = -1
+  }
+
+  #limitMemory(): void {
+    const { counts, memory } = this.#components
+    memory.limit = this.#options.memory ?? Infinity
+    if (!memory.fits(0)) counts.stopped ??= "memory"
+  }
+
+  #discoverInitial(index: number, words: Int32Array): void {
+    const { audience, counts, depths, frontier, store, transitions: { layout }, visited } = this.#components
+    const fingerprint = new Int32Array(2)
+    layout.fingerprint(words, 0, fingerprint)
+    const lo = fingerprint[LO] as number
+    const hi = fingerprint[HI] as number
+    const batch: Batch = { count: 1, lo: Int32Array.of(lo), hi: Int32Array.of(hi), found: new Int32Array(1) }
+    counts.generated++
+    visited.insert(batch, () => words)
+    if (batch.found[0] === FULL) counts.stopped = "memory"
+    if (batch.found[0] !== FRESH) return
+    const number = counts.distinct++
+    store.push(-1, index)
+    audience.found(number, -1, index, words, 0)
+    counts.depth = 1
+    depths?.found(number, 1)
+    const page = frontier.push()
+    const base = (page.count - 1) * frontier.stride
+    page.words[base + LO] = lo
+    page.words[base + HI] = hi
+    page.words[base + NUMBER] = number
+    page.words[base + DEPTH] = 1
+    page.words.set(words, base + HEADER)
+    this.#found = 1
+  }
+
+  /** The number of the state whose successor is in the batch. */
+  #parent(index: number): number {
+    const { frontier: { current, stride }, successors } = this.#components
+    return current.words[(successors.parents[index] as number) * stride + NUMBER] as number
+  }
+
+  /** Handles a successor that is a new state. */
+  #discover(index: number): void {
+    const { audience, checks, counts, covered, depths, frontier, partial, store, successors, transitions } =
+      this.#components
+    this.#successor = index
+    const outcome = successors.outcomes[index] as number
+    if (this.#found === 0) {
+      const instance = successors.instances[index] as number
+      const parent = this.#parent(index)
+      const number = counts.distinct++
+      store.push(parent, instance)
+      const { count, words } = this.#push(index, number)
+      const at = (count - 1) * frontier.stride
+      this.#found = words[at + DEPTH] as number
+      depths?.found(number, this.#found)
+      partial?.hasLed(successors.parents[index] as number)
+      covered.found(number, parent, instance)
+      if (audience.isThere) audience.found(number, parent, instance, words, at + HEADER)
+      checks.state(outcome, words, at + HEADER, number, this.#found)
+    } else checks.state(outcome, successors.vector(index), 0, counts.distinct - 1, this.#found)
+    if (audience.hearsSteps) audience.step(successors, index, this.#parent(index), counts.distinct - 1)
+    this.#found = 0
+    this.#successor = index + 1
+    transitions.questions.slice.done(checks.work)
+  }
+
+  /** Handles a successor that is a known state. */
+  #meet(index: number, known: number): void {
+    const { audience, liveness, successors } = this.#components
+    if (audience.hearsSteps) audience.step(successors, index, this.#parent(index), known)
+    liveness?.leads(this.#parent(index), known)
+    this.#reopen(index, known)
+  }
+
+  /** Expands a state again if this path to it is shorter: its successors may now be within the depth bound. */
+  #reopen(index: number, number: number): void {
+    const { depths, findings, frontier: { current, stride }, store, successors } = this.#components
+    const at = (successors.parents[index] as number) * stride
+    if (depths?.isLess(number, (current.words[at + DEPTH] as number) + 1) !== true) return
+    findings.forgetTraces()
+    store.set(number, current.words[at + NUMBER] as number, successors.instances[index] as number)
+    this.#push(index, number)
+  }
+
+  /** Puts a successor on the frontier, and returns the page of which it is the last record. */
+  #push(index: number, number: number): Page {
+    const { counts, frontier, successors, transitions } = this.#components
+    const page = frontier.push()
+    const { stride } = frontier
+    const from = frontier.current.words
+    const parentAt = (successors.parents[index] as number) * stride
+    const depth = (from[parentAt + DEPTH] as number) + 1
+    if (depth > counts.depth) counts.depth = depth
+    const { words } = page
+    const at = (page.count - 1) * stride
+    words[at + LO] = successors.lo[index] as number
+    words[at + HI] = successors.hi[index] as number
+    words[at + NUMBER] = number
+    words[at + DEPTH] = depth
+    for (let word = HEADER; word < stride; word++) words[at + word] = from[parentAt + word] as number
+    transitions.apply(successors.outcomes[index] as number, words, at + HEADER)
+    return page
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Runs the WebAssembly kernel for an exploration, and does the bookkeeping that the JavaScript loops do per state.
+ *
+ * Each method returns the position at which the kernel stopped. The caller handles that record or successor itself.
+ *
+ * @module
+ */
+import { DEPTH } from "../abi.ts"
+import type { Accelerator } from "../kernel/accelerator.ts"
+import type { Recent } from "../step/recent.ts"
+import type { Components } from "./components.ts"
+
+/** The kernel's counterparts of expansion and discovery. */
+export class KernelDriver {
+  readonly #components: Components
+  readonly #accelerator: Accelerator
+
+  constructor(components: Components, accelerator: Accelerator) {
+    this.#components = components
+    this.#accelerator = accelerator
+  }
+
+  /** Whether the kernel is running. It starts after some states, and pauses when its heap is full. */
+  get isOn(): boolean {
+    return this.#accelerator.isOn
+  }
+
+  /** Lists the successors of at most `limit` records of the current page, starting at `from`. */
+  expand(from: number, limit: number, maxDepth: number): number {
+    const { batch, checks, counts, frontier, successors, transitions: { questions } } = this.#components
+    const most = Math.min(successors.steady, limit)
+    if (most <= 0) return from
+    const to = Math.min(frontier.current.count, from + most)
+    const tooDeep = Math.min(checks.stopDepth, maxDepth)
+    const listed = this.#accelerator.run((kernel) => kernel.list(from, to, batch, tooDeep))
+    if (listed === undefined) return from
+    counts.generated += listed.generated
+    counts.stuttering += listed.stuttering
+    counts.outside += listed.outside
+    questions.states += listed.end - from - listed.outside
+    return listed.end
+  }
+
+  /** Drops the successors that were listed recently. Returns how many are left, or nothing if the heap is full. */
+  drop(recent: Recent): number | undefined {
+    return this.#accelerator.run((kernel) => kernel.drop(recent))
+  }
+
+  /** Builds the new states of the batch, starting at `from`, and puts them on the frontier. */
+  discover(from: number, maxStates: number): number {
+    const { counts, covered, frontier, store } = this.#components
+    const most = Math.max(0, maxStates - counts.distinct)
+    const built = this.#accelerator.run((kernel) => kernel.build(from, counts.distinct, most))
+    if (built === undefined) return from
+    const { count, end, records, steps } = built
+    const { stride } = frontier
+    for (let at = 0; at < count; at++) {
+      const parent = steps[2 * at] as number
+      const instance = steps[2 * at + 1] as number
+      store.push(parent, instance)
+      covered.found(counts.distinct++, parent, instance)
+      counts.depth = Math.max(counts.depth, records[at * stride + DEPTH] as number)
+    }
+    frontier.pushAll(records, count)
+    return end
+  }
+}
