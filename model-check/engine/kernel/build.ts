@@ -26,7 +26,7 @@ export const [ASSEMBLY, BINARY] = ["model-check/engine/kernel/assembly/", "model
 export const ABI = `${ASSEMBLY}abi.ts`
 
 /** Structs to which `assembly/images.ts` adds methods, in a subclass. Their generated class is named `…Fields`. */
-const EXTENDED = ["Children", "Layout", "Outcome", "Search", "Trees"]
+const EXTENDED = new Set(["Children", "Layout", "Outcome", "Search", "Trees"])
 
 /** The text of the generated AssemblyScript module: the constants and structs of `../abi.ts`. */
 export const abiModule = (): string =>
@@ -44,7 +44,7 @@ export const abiModule = (): string =>
     ...Object.entries(abi.STRUCTS).flatMap(([name, fields]) => [
       "",
       "@unmanaged",
-      `export class ${name}${EXTENDED.includes(name) ? "Fields" : ""} {`,
+      `export class ${name}${EXTENDED.has(name) ? "Fields" : ""} {`,
       ...Object.entries(fields).map(([field, type]) => `  ${field}: ${type}`),
       "}",
     ]),

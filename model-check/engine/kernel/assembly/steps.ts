@@ -4,7 +4,7 @@
  * @module
  */
 import { AbstractStep, ALLOWED, HEADER, StepTable, UNSEEN } from "./abi"
-import { ByOutcome, List, results, Search, Trees, Words } from "./images"
+import { ByOutcome, results, Search, Trees, Words } from "./images"
 
 /** The first step, from a place on, of which it is not known that it satisfies the predicates of steps. Per outcome there is a table for each group. */
 export function firstUnknownStep(
