@@ -129,7 +129,7 @@ const parallelSearch = (
   new ParallelSearch(model, options, {
     threads: new Threads(count - 1),
     source: { module: String(module), model: model.name, given },
-    ...(checkpoint && { kept: openFolder(checkpoint.folder, identityOf(model, options, checkpoint.given)) }),
+    ...(checkpoint && { folder: openFolder(checkpoint.folder, identityOf(model, options, checkpoint.given)) }),
   })
 
 /** One thread searches alone. */

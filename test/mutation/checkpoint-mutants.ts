@@ -21,7 +21,7 @@ export const checkpointMutants = [
   {
     name: "checkpoints: the last states are not written before a checkpoint is",
     file: WRITER,
-    from: "    this.add(search.traces)\n",
+    from: "    this.flush(search.traces)\n",
     to: "",
   },
   {

@@ -28,7 +28,7 @@ export const clusterMutants = [
   mutant(
     "what was found is not noted for a checkpoint",
     SET,
-    "if (this.asked !== undefined) this.keeper?.note(this.asked)",
+    "if (this.asked !== undefined) this.writer?.note(this.asked)",
   ),
   mutant(
     "the initial states count once for each runner",
@@ -62,7 +62,7 @@ export const clusterMutants = [
   mutant(
     "a checkpoint forgets from whom states were given",
     SESSION,
-    "for (const origin of part.standing.far) traces.origins.push(origin)",
+    "for (const origin of part.header.far) traces.origins.push(origin)",
   ),
   mutant(
     "a way is put together in the wrong order",

@@ -59,7 +59,7 @@ export const threadMutants = [
   {
     name: "threads: of the fields that move together, only the last one does",
     file: TRANSFER,
-    from: "(moves.get(way)?.[1] ?? 0) | (mask << shift)",
+    from: "(moves.get(path)?.[1] ?? 0) | (mask << shift)",
     to: "mask << shift",
   },
   {
@@ -113,8 +113,8 @@ export const threadMutants = [
   {
     name: "threads: what others have found is not entered",
     file: SEARCH,
-    from: "[this.#member.tally(), ...this.#others].flatMap",
-    to: "[this.#member.tally()].flatMap",
+    from: "[this.#main.partialReport(), ...this.#others].flatMap",
+    to: "[this.#main.partialReport()].flatMap",
   },
   {
     name: "threads: the longest way is entered, not the shortest",

@@ -15,11 +15,18 @@ import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
 import { placeIn, release, takeFolder } from "../threads/checkpoint-folder.ts"
-import { Keeper } from "../threads/checkpoint-writer.ts"
+import { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import type { Part } from "../threads/checkpoint.ts"
 import { difference, identityOf, type Searched, type Wording } from "../threads/identity.ts"
-import { enter, enterFound, interim, type Tally, tallyOf, withArguments } from "../threads/partial-report.ts"
-import { retrace, wayTo } from "../threads/portable-trace.ts"
+import {
+  enter,
+  enterFound,
+  interim,
+  type PartialReport,
+  partialReportOf,
+  withArguments,
+} from "../threads/partial-report.ts"
+import { portableTraceTo, retrace } from "../threads/portable-trace.ts"
 import { portable, revived } from "../threads/portable.ts"
 import { checkpointsIn, inCommon } from "./common-checkpoint.ts"
 import { type ClusterSizes, Runner } from "./runner.ts"
@@ -64,7 +71,7 @@ export class ClusterSearch implements Search {
   /** Ends the wait of who has asked whether it is. */
   #wake = (): void => {}
   /** What the others have found out, once that is entered. */
-  #others: ReadonlyArray<Tally> | undefined
+  #others: ReadonlyArray<PartialReport> | undefined
   readonly #began = performance.now()
 
   /** @throws a ModelError; CheckpointFailed. */
@@ -145,14 +152,14 @@ export class ClusterSearch implements Search {
     const parts = checkpoint === undefined ? [] : checkpointsIn(checkpoint.folder)
     try {
       const { name, part } = await this.#greet(parts)
-      set.keeper = checkpoint && session.locally(() => new Keeper(placeIn(checkpoint.folder, part), 0))
-      for (const [key, areSets] of part?.standing.areSets ?? []) exploration.names?.areSets.set(key, areSets)
+      set.writer = checkpoint && session.locally(() => new CheckpointWriter(placeIn(checkpoint.folder, part), 0))
+      for (const [key, areSets] of part?.header.areSets ?? []) exploration.names?.areSets.set(key, areSets)
       await session.begin()
-      if (part !== undefined) await session.goOn(part)
+      if (part !== undefined) await session.resume(part)
       await this.#conclude(await session.explore(name, this.#options.maxStates ?? Infinity))
     } finally {
       for (const part of parts) part.close()
-      set.keeper?.close()
+      set.writer?.close()
     }
   }
 
@@ -166,7 +173,7 @@ export class ClusterSearch implements Search {
       "the limit of states": String(maxStates),
       "a folder for checkpoints": checkpoint === undefined ? "not given" : "given",
     })
-    const checkpoints = parts.map(({ standing: { number, session } }) => ({ number, session }))
+    const checkpoints = parts.map(({ header: { number, session } }) => ({ number, session }))
     const own = { searched, checkpoints, name: crypto.randomUUID() }
     const all = await exchange(names.map(() => own))
     for (const [runner, other] of all.entries()) {
@@ -186,29 +193,29 @@ export class ClusterSearch implements Search {
     if (ending !== undefined) search.stop(ending)
     session.locally(() => search.run(Infinity))
     exploration.memory.lift()
-    const tally = session.locally(() =>
-      withArguments(exploration, tallyOf(exploration, traces, search.progress()), portable)
+    const partial = session.locally(() =>
+      withArguments(exploration, partialReportOf(exploration, traces, search.progress()), portable)
     )
     const { failure } = session
     const reason = failure && (failure.error instanceof Error ? failure.error.message : String(failure.error))
-    const all = await exchange(names.map(() => ({ tally, reason })))
-    const found = all.flatMap(({ tally }) =>
-      tally === undefined ? [] : withArguments(exploration, tally, revived).found
+    const all = await exchange(names.map(() => ({ partial, reason })))
+    const found = all.flatMap(({ partial }) =>
+      partial === undefined ? [] : withArguments(exploration, partial, revived).found
     )
     const [state = -1, instance = -1] = isModelError(failure?.error) ? failure?.subject ?? [] : []
-    const ways = await session.whole([
-      ...found.map(({ way }) => way),
-      ...state < 0 ? [] : [wayTo(exploration, traces, state)],
+    const paths = await session.whole([
+      ...found.map(({ path }) => path),
+      ...state < 0 ? [] : [portableTraceTo(exploration, traces, state)],
     ])
-    enterFound(exploration, traces, found.map((one, at) => ({ ...one, way: ways[at] ?? one.way })))
-    this.#others = all.flatMap(({ tally }, runner) => runner === self ? [] : tally ?? [])
+    enterFound(exploration, traces, found.map((one, at) => ({ ...one, path: paths[at] ?? one.path })))
+    this.#others = all.flatMap(({ partial }, runner) => runner === self ? [] : partial ?? [])
     for (const other of this.#others) {
       enter(exploration, other)
       if (other.stopped !== undefined) search.stop(other.stopped)
     }
-    const wrong = ways[found.length]
+    const wrong = paths[found.length]
     if (wrong !== undefined && "initial" in wrong.start) {
-      // Until now, only the end of the way to the error was known here.
+      // Until now, only the end of the path to the error was known here.
       const { initial } = wrong.start
       const whole = traces.enter(initial, retrace(exploration, initial, wrong.steps))
       Object.assign(failure?.error as object, { trace: exploration.paths.to(whole, instance) })
@@ -257,7 +264,7 @@ export class ClusterSearch implements Search {
     }
   }
 
-  /** What has been found so far. While others search too, it says nothing of what is decided by a way that they know. */
+  /** What has been found so far. While others search too, it says nothing of what is decided by a path that they know. */
   report(): Report {
     const { search, traces } = this.#runner
     const report = this.#others === undefined ? interim(search, traces) : search.report()
@@ -275,7 +282,7 @@ export class ClusterSearch implements Search {
     return this.#runner.search.samples()
   }
 
-  /** What goes wrong on the way to what has decided a property. */
+  /** What goes wrong on the path to what has decided a property. */
   faults(property: string): Faults {
     return this.#runner.search.faults(property)
   }

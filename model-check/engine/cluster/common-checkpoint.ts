@@ -21,7 +21,7 @@ export const checkpointsIn = (folder: string): ReadonlyArray<Part> =>
     () =>
       runsIn(folder).flatMap((run) =>
         [0, 1].flatMap((parity) => Part.read({ folder, run }, 0, parity) ?? [])
-          .toSorted((one, other) => other.standing.number - one.standing.number)
+          .toSorted((one, other) => other.header.number - one.header.number)
       ),
   )
 

@@ -7,7 +7,7 @@ import { FRESH } from "../abi.ts"
 import type { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
 import { type Batch, FingerprintSet, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
-import type { Keeper } from "../threads/checkpoint-writer.ts"
+import type { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import { BATCH } from "../thresholds.ts"
 
 /** Fingerprints for one owner: their first lanes, and then their second ones. */
@@ -23,7 +23,7 @@ export class PartitionedSet implements VisitedSet {
   /** The batch for which the search waits. */
   asked: Batch | undefined
   /** Notes what this runner has found, if the search is kept. */
-  keeper: Keeper | undefined
+  writer: CheckpointWriter | undefined
   readonly #own: FingerprintSet
   readonly #runners: number
   readonly #self: number
@@ -47,12 +47,12 @@ export class PartitionedSet implements VisitedSet {
     }
     if (this.#ownerOf(batch.lo[0] as number) === this.#self) this.#own.insert(batch)
     else batch.found[0] = KNOWN
-    this.keeper?.note(batch)
+    this.writer?.note(batch)
   }
 
   /** The batch for which the search waits has its answers. */
   answered(): void {
-    if (this.asked !== undefined) this.keeper?.note(this.asked)
+    if (this.asked !== undefined) this.writer?.note(this.asked)
     this.asked = undefined
   }
 

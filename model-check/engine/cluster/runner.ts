@@ -9,11 +9,11 @@ import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
-import type { KeptSearch } from "../threads/checkpoint-writer.ts"
+import type { CheckpointedSearch } from "../threads/checkpoint-writer.ts"
 import { FarTraces } from "../threads/far-traces.ts"
 import { LevelFrontier } from "../threads/level-frontier.ts"
 import { type Counts, countsOf } from "../threads/partial-report.ts"
-import { pack, type Parcel } from "../threads/state-transfer.ts"
+import { pack, type StateTransfer } from "../threads/state-transfer.ts"
 import { PartitionedSet } from "./partitioned-set.ts"
 import type { Runners } from "./runners.ts"
 
@@ -54,13 +54,13 @@ class RunnerFrontier extends LevelFrontier {
    *
    * @throws NotPortable
    */
-  give(states: number, from: number): Parcel {
+  give(states: number, from: number): StateTransfer {
     return pack(this.layout, this.next.pop(states), from)
   }
 }
 
 /** One of the searches of a cluster. */
-export class Runner implements KeptSearch {
+export class Runner implements CheckpointedSearch {
   readonly search: ExplicitSearch
   readonly set: PartitionedSet
   readonly traces: FarTraces

@@ -10,13 +10,13 @@
 import { LimitReached } from "../memory.ts"
 import type { Progress, Stopped } from "../report.ts"
 import type { Batch } from "../state/visited-set.ts"
-import type { Keeper } from "../threads/checkpoint-writer.ts"
+import type { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import type { Part } from "../threads/checkpoint.ts"
 import { FAR } from "../threads/far-traces.ts"
-import { type NamedWay, NoSuchStep, retrace, wayTo } from "../threads/portable-trace.ts"
+import { NoSuchStep, type PortableTrace, portableTraceTo, retrace } from "../threads/portable-trace.ts"
 import { NotPortable } from "../threads/portable.ts"
-import { goOn, refuseOther, samplesOf } from "../threads/resume.ts"
-import type { Parcel } from "../threads/state-transfer.ts"
+import { resume, samplesOf, verifyPath } from "../threads/resume.ts"
+import type { StateTransfer } from "../threads/state-transfer.ts"
 import { movesFor } from "./balance.ts"
 import type { Fresh, Lanes } from "./partitioned-set.ts"
 import type { ClusterSizes, Runner } from "./runner.ts"
@@ -95,22 +95,22 @@ export class Session {
   }
 
   /** Takes what is in a checkpoint in the place of the initial states. The owners are told once more of all states that this runner has found. */
-  async goOn(part: Part): Promise<void> {
+  async resume(part: Part): Promise<void> {
     const { exploration, frontier, search, set, traces } = this.#runner
-    const keeper = set.keeper as Keeper
-    for (const origin of part.standing.far) traces.origins.push(origin)
-    const batches = goOn([part], this.#runner, keeper, (_, state) => state)
+    const writer = set.writer as CheckpointWriter
+    for (const origin of part.header.far) traces.origins.push(origin)
+    const batches = resume([part], this.#runner, writer, (_, state) => state)
     const next = () => search.stopped === undefined ? this.locally(() => batches.next().value) : undefined
     while (await this.#round(next()));
     const samples = this.#stopped === undefined ? samplesOf(frontier) : []
-    const ways = await this.whole(samples.map(({ state }) => wayTo(exploration, traces, state)))
-    this.locally(() => samples.forEach((one, at) => refuseOther(exploration, keeper, one, this.#retraced(ways[at]))))
+    const paths = await this.whole(samples.map(({ state }) => portableTraceTo(exploration, traces, state)))
+    this.locally(() => samples.forEach((one, at) => verifyPath(exploration, writer, one, this.#retraced(paths[at]))))
   }
 
-  #retraced(way: NamedWay | undefined): Parameters<typeof refuseOther>[3] {
-    if (way === undefined || !("initial" in way.start)) return undefined
+  #retraced(path: PortableTrace | undefined): Parameters<typeof verifyPath>[3] {
+    if (path === undefined || !("initial" in path.start)) return undefined
     try {
-      return { ...way.start, instances: retrace(this.#runner.exploration, way.start.initial, way.steps) }
+      return { ...path.start, instances: retrace(this.#runner.exploration, path.start.initial, path.steps) }
     } catch (error) {
       if (error instanceof NoSuchStep) return undefined
       throw error
@@ -125,11 +125,11 @@ export class Session {
    */
   async explore(name: string, maxStates: number): Promise<Stopped | undefined> {
     const { exploration, frontier, search, set, traces } = this.#runner
-    const { keeper } = set
+    const { writer } = set
     for (;;) {
       await this.#explore()
       if (exploration.counts.distinct > MOST_STATES) search.stop("memory")
-      if (search.stopped === undefined) this.locally(() => keeper?.look(traces))
+      if (search.stopped === undefined) this.locally(() => writer?.flushIfFull(traces))
       const hasAsked = await this.#round(set.asked)
       if (this.#stopped !== undefined) return this.#stopped
       set.answered()
@@ -139,7 +139,7 @@ export class Session {
       if (this.told.some(({ isViolated }) => isViolated)) return "violation"
       await this.#balance()
       frontier.turn()
-      if (keeper !== undefined && this.told.every(({ isDue }) => isDue)) this.#keep(keeper, name)
+      if (writer !== undefined && this.told.every(({ isDue }) => isDue)) this.#writeCheckpoint(writer, name)
     }
   }
 
@@ -193,40 +193,47 @@ export class Session {
     const { names, self } = this.#runners
     const sizes = this.told.map(({ queue }) => queue)
     for (let moves = movesFor(sizes, this.#sizes.gift); moves.length > 0; moves = movesFor(sizes, this.#sizes.gift)) {
-      const parcels = names.map((): Parcel | undefined => undefined)
+      const transfers = names.map((): StateTransfer | undefined => undefined)
       for (const { from, states, to } of moves) {
-        if (from === self && search.stopped === undefined) parcels[to] = this.locally(() => frontier.give(states, self))
+        if (from === self && search.stopped === undefined) {
+          transfers[to] = this.locally(() => frontier.give(states, self))
+        }
         ;(sizes[from] as number) -= states
         ;(sizes[to] as number) += states
       }
-      for (const parcel of await this.#runners.exchange(parcels)) {
-        if (parcel !== undefined) this.locally(() => frontier.refill(parcel, (from, state) => traces.far(from, state)))
+      for (const transfer of await this.#runners.exchange(transfers)) {
+        if (transfer !== undefined) {
+          this.locally(() => frontier.refill(transfer, (from, state) => traces.far(from, state)))
+        }
       }
     }
   }
 
-  #keep(keeper: Keeper, session: string): void {
+  #writeCheckpoint(writer: CheckpointWriter, session: string): void {
     // One that has failed may have lost states. Without its checkpoint, those of the others count for nothing.
     if (this.#runner.search.stopped !== undefined) return
     const began = performance.now()
-    this.locally(() => keeper.keep(this.#runner, { number: ++this.#checkpoints, helpers: 0, session }))
+    this.locally(() => writer.checkpoint(this.#runner, { number: ++this.#checkpoints, helpers: 0, session }))
     this.#due = performance.now() + this.#sizes.rest * (1_000 + performance.now() - began)
   }
 
   /** Ways from an initial state on: each runner is asked for the parts that it knows. */
-  async whole(ways: ReadonlyArray<NamedWay>): Promise<ReadonlyArray<NamedWay>> {
+  async whole(paths: ReadonlyArray<PortableTrace>): Promise<ReadonlyArray<PortableTrace>> {
     const { exploration, traces } = this.#runner
     const { exchange, names } = this.#runners
-    for (let known = ways;;) {
+    for (let known = paths;;) {
       const far = known.flatMap(({ start }) => "initial" in start ? [] : [start])
       const asked = await exchange(names.map((_, runner) => far.filter(({ thread }) => thread === runner)))
       const isOpen = asked.some(({ length }) => length > 0)
       const parts = await exchange(
-        asked.map((starts) => ({ isOpen, ways: starts.map(({ state }) => wayTo(exploration, traces, state)) })),
+        asked.map((starts) => ({
+          isOpen,
+          paths: starts.map(({ state }) => portableTraceTo(exploration, traces, state)),
+        })),
       )
       if (!parts.some(({ isOpen }) => isOpen)) return known
       known = known.map(({ start, steps }) => {
-        const before = "initial" in start ? undefined : parts[start.thread]?.ways.shift()
+        const before = "initial" in start ? undefined : parts[start.thread]?.paths.shift()
         return before === undefined ? { start, steps } : { start: before.start, steps: [...before.steps, ...steps] }
       })
     }

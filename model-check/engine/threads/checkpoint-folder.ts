@@ -1,6 +1,6 @@
 /**
- * The folder in which a search is kept. It has `search.json`, which says what is searched; `lock`, while a process searches; and a folder of checkpoints for each process
- * that has searched.
+ * The checkpoint folder: `search.json` identifies the search, `lock` names the process that is using the folder, and
+ * each `run-N` holds the checkpoints of one process.
  *
  * @module
  */
@@ -10,8 +10,8 @@ import { difference, type Searched } from "./identity.ts"
 /** It changes whenever older files can no longer be read, or trusted: in format 1, the part of a thread may lack states that were waiting. */
 const FORMAT = 2
 
-/** A folder in which a search is kept: where this process writes, and the checkpoint from which it goes on, if there is one. */
-export interface Kept {
+/** A locked folder: where this process writes, and the checkpoint from which it resumes, if there is one. */
+export interface OpenFolder {
   readonly place: Place
   readonly parts: ReadonlyArray<Part> | undefined
 }
@@ -114,7 +114,7 @@ export const placeIn = (folder: string, from: Part | undefined): Place =>
   })
 
 /** Takes a folder, to go on from its last checkpoint: see {@link takeFolder}. */
-export const openFolder = (folder: string, search: Searched): Kept => {
+export const openFolder = (folder: string, search: Searched): OpenFolder => {
   takeFolder(folder, search)
   const parts = working({ folder }, () => runsIn(folder).values().map((run) => lastOf({ folder, run })).find(Boolean))
   return { place: placeIn(folder, parts?.[0]), parts }

@@ -1,5 +1,6 @@
 /**
- * The keeper of a thread, or of a runner: writes down what its search finds, so that another process can go on.
+ * The checkpoint writer of one thread or runner: journals the states that it finds, and writes its part of each
+ * checkpoint.
  *
  * @module
  */
@@ -8,13 +9,13 @@ import { FRESH } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { Batch } from "../state/visited-set.ts"
-import { CheckpointFailed, Journal, type Place, RECORD, type Standing, Stored } from "./checkpoint.ts"
+import { CheckpointFailed, Journal, type PartHeader, type Place, RECORD, Stored } from "./checkpoint.ts"
 import type { FarTraces } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
 import type { Counts } from "./partial-report.ts"
 import { nameOf } from "./portable-trace.ts"
 import { knownIn, NotPortable, portable } from "./portable.ts"
-import { pack, type Parcel } from "./state-transfer.ts"
+import { pack, type StateTransfer } from "./state-transfer.ts"
 
 /** The states that are written at once, and the pages of those that wait. */
 const [MANY, PAGES] = [2 ** 14, 2 ** 7]
@@ -22,8 +23,8 @@ const [MANY, PAGES] = [2 ** 14, 2 ** 7]
 /** Said where a class cannot be written: nothing but itself says how to make its instances. */
 const WITHOUT_SCHEMA = "cannot hold instances of classes that no Schema of the model's variables describes"
 
-/** The search that is kept. */
-export interface KeptSearch {
+/** The search whose checkpoints are written. */
+export interface CheckpointedSearch {
   readonly exploration: Exploration
   readonly frontier: LevelFrontier
   readonly traces: FarTraces
@@ -31,10 +32,10 @@ export interface KeptSearch {
 }
 
 /** Which checkpoint it is. */
-export type Heading = Pick<Standing, "helpers" | "number" | "session">
+export type CheckpointId = Pick<PartHeader, "helpers" | "number" | "session">
 
-/** Notes what is new, until that is written. */
-export class Keeper {
+/** Buffers new states, and writes them to the journal. */
+export class CheckpointWriter {
   readonly #thread: number
   readonly folder: string
   readonly #journal: Journal
@@ -65,12 +66,12 @@ export class Keeper {
   }
 
   /**
-   * Called when all is entered that was noted: writes it if it is much.
+   * Writes the noted states if there are many. The trace store must have all of them.
    *
    * @throws CheckpointFailed
    */
-  look(traces: FarTraces): void {
-    if (this.#noted >= MANY) this.add(traces)
+  flushIfFull(traces: FarTraces): void {
+    if (this.#noted >= MANY) this.flush(traces)
   }
 
   /**
@@ -78,17 +79,17 @@ export class Keeper {
    *
    * @throws CheckpointFailed
    */
-  keep(search: KeptSearch, heading: Heading): void {
-    this.add(search.traces)
+  checkpoint(search: CheckpointedSearch, id: CheckpointId): void {
+    this.flush(search.traces)
     try {
-      this.#keep(search, heading)
+      this.#writeCheckpoint(search, id)
     } catch (error) {
       throw error instanceof NotPortable ? new CheckpointFailed(this.folder, WITHOUT_SCHEMA) : error
     }
   }
 
   /** Writes the states that were noted. */
-  add(traces: FarTraces): void {
+  flush(traces: FarTraces): void {
     const records = new Int32Array(RECORD * this.#noted)
     for (let index = 0; index < this.#noted; index++) {
       const at = RECORD * index
@@ -105,7 +106,7 @@ export class Keeper {
     })
   }
 
-  #keep({ counts, exploration, frontier, traces }: KeptSearch, heading: Heading): void {
+  #writeCheckpoint({ counts, exploration, frontier, traces }: CheckpointedSearch, id: CheckpointId): void {
     const { checks: { found }, names, transitions: { actions, instances, layout } } = exploration
     const known = knownIn(layout.slots)
     const { elementFields } = layout
@@ -113,12 +114,12 @@ export class Keeper {
       fields.map((field) => [slot, portable(layout.elementOf(field), layout.slots[slot] as Slot)] as const)
     )
     const thread = this.#thread
-    function* waiting(): Generator<Parcel> {
+    function* waiting(): Generator<StateTransfer> {
       const pages = frontier.waiting
       for (let at = 0; at < pages.length; at += PAGES) yield pack(layout, pages.slice(at, at + PAGES), thread)
     }
-    this.#journal.keep({
-      ...heading,
+    this.#journal.checkpoint({
+      ...id,
       states: this.#written,
       counts: counts(),
       found: new Map(

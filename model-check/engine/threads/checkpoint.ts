@@ -1,15 +1,15 @@
 /**
- * Checkpoints: the files from which a search goes on when its process has ended.
+ * The files of a checkpoint.
  *
- * Each process that searches has a folder of its own. There each thread keeps `N.states`, a file that only grows by
- * the states that it finds. At the end of a level it writes all else, in turn into `N.0` and `N.1`; so whoever is killed meanwhile leaves the one before whole. What all
- * threads have written at the end of the same level is a checkpoint.
+ * Each process writes into a folder of its own, `run-N`. There thread T appends the states that it finds to
+ * `T.states`. At the end of a level it writes everything else, alternately to `T.0` and `T.1`, so a crash leaves the
+ * previous part intact. A checkpoint consists of the parts that all threads wrote at the end of the same level.
  *
  * @module
  */
 import type { Found } from "../check/checks.ts"
 import type { Counts } from "./partial-report.ts"
-import type { Parcel } from "./state-transfer.ts"
+import type { StateTransfer } from "./state-transfer.ts"
 
 /** What is written of a state: the lanes of its fingerprint, the state from which it was reached, and the instance. */
 export const RECORD = 4
@@ -30,8 +30,8 @@ export class CheckpointFailed extends Error {
   }
 }
 
-/** What a thread knows at the end of a level, besides its states and those that wait. */
-export interface Standing {
+/** What a thread knows at the end of a level, besides its states and its frontier. The field names are stored. */
+export interface PartHeader {
   /** The number of the checkpoint. */
   readonly number: number
   /** The threads that have joined the first one, a bit for each; it is the first one that says so. */
@@ -152,25 +152,25 @@ export class Journal {
   }
 
   /** Writes where the thread stands, and the states that wait. */
-  keep(standing: Standing, waiting: Iterable<Parcel>): void {
+  checkpoint(header: PartHeader, waiting: Iterable<StateTransfer>): void {
     this.add(new Int32Array(0))
     working(this.#place, () => {
       this.#states?.sync()
       const unfinished = pathOf(this.#place, this.#thread, "unfinished")
       const file = new Written(unfinished)
       try {
-        file.value(standing)
+        file.value(header)
         file.value(this.#states?.sum)
-        for (const parcel of waiting) file.value(parcel)
+        for (const transfer of waiting) file.value(transfer)
         file.write(new Uint8Array(Uint32Array.of(file.sum).buffer))
         file.sync()
       } finally {
         file.close()
       }
-      node().fs.renameSync(unfinished, pathOf(this.#place, this.#thread, standing.number % 2))
+      node().fs.renameSync(unfinished, pathOf(this.#place, this.#thread, header.number % 2))
     })
     // All threads have written the one before.
-    if (this.#thread === 0 && standing.number === 2) removeOthers(this.#place.folder, this.#place.run)
+    if (this.#thread === 0 && header.number === 2) removeOthers(this.#place.folder, this.#place.run)
   }
 
   close(): void {
@@ -226,7 +226,7 @@ class Opened {
 /** What one thread has written at the end of a level. */
 export class Part {
   readonly thread: number
-  readonly standing: Standing
+  readonly header: PartHeader
   readonly place: Place
   readonly #rest: Opened
   readonly #states: Opened
@@ -236,8 +236,8 @@ export class Part {
     this.thread = thread
     this.#rest = rest
     this.#states = new Opened(pathOf(place, thread, "states"))
-    const [standing] = rest.values()
-    this.standing = standing as Standing
+    const [header] = rest.values()
+    this.header = header as PartHeader
   }
 
   /** What is in a file; nothing where it is not there, or not whole. */
@@ -262,7 +262,7 @@ export class Part {
   *states(): Generator<Int32Array> {
     const [, sum] = this.#rest.values()
     let read = 0
-    for (const bytes of this.#states.bytes(4 * RECORD * this.standing.states)) {
+    for (const bytes of this.#states.bytes(4 * RECORD * this.header.states)) {
       read = node().crc32(bytes, read)
       yield new Int32Array(bytes.buffer, 0, bytes.length >> 2)
     }
@@ -270,11 +270,11 @@ export class Part {
   }
 
   /** The states that waited. */
-  *waiting(): Generator<Parcel> {
+  *waiting(): Generator<StateTransfer> {
     const values = this.#rest.values()
     values.next()
     values.next()
-    yield* values as Generator<Parcel>
+    yield* values as Generator<StateTransfer>
   }
 
   close(): void {
@@ -286,12 +286,12 @@ export class Part {
 /** The last checkpoint of a process that all its threads have written; nothing where there is none. */
 export const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
   const firsts = [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
-    .toSorted((one, other) => other.standing.number - one.standing.number)
+    .toSorted((one, other) => other.header.number - one.header.number)
   const whole = firsts.map((first) => {
-    const { helpers, number } = first.standing
+    const { helpers, number } = first.header
     const others = Array.from({ length: 32 }, (_, thread) => thread).filter((thread) => (helpers & (1 << thread)) !== 0)
     const parts = [first, ...others.flatMap((thread) => Part.read(place, thread, number % 2) ?? [])]
-    return { parts, isWhole: parts.length > others.length && parts.every(({ standing }) => standing.number === number) }
+    return { parts, isWhole: parts.length > others.length && parts.every(({ header }) => header.number === number) }
   })
   const last = whole.find(({ isWhole }) => isWhole)
   for (const one of whole) if (one !== last) { for (const part of one.parts) part.close() }

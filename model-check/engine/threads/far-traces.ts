@@ -1,5 +1,5 @@
 /**
- * The ways to states where several threads have found them: some begin at a state that another thread knows.
+ * The trace store of one thread or runner, in which a path may start at a state that another one found.
  *
  * @module
  */
@@ -8,8 +8,8 @@ import { ChunkedTraceStore } from "../state/trace-store.ts"
 /** From here on, numbers of states stand for those that other threads have found. */
 export const FAR = 2 ** 30
 
-/** A way to a state: the instances that are taken, from an initial state or from one that another thread knows. */
-export interface FarWay {
+/** A path to a state: the instances that are taken, from an initial state or from one that another thread knows. */
+export interface TraceSegment {
   readonly start: { readonly initial: number } | { readonly thread: number; readonly state: number }
   readonly instances: ReadonlyArray<number>
 }
@@ -24,8 +24,8 @@ export class FarTraces extends ChunkedTraceStore {
     return FAR + this.origins.push(thread, state) / 2 - 1
   }
 
-  /** The way to a state, as far as this thread knows it. */
-  way(state: number): FarWay {
+  /** The path to a state, as far as this thread knows it. */
+  segment(state: number): TraceSegment {
     const instances: Array<number> = []
     for (let at = state;;) {
       if (at >= FAR) {
@@ -40,16 +40,16 @@ export class FarTraces extends ChunkedTraceStore {
     }
   }
 
-  /** Enters a way from an initial state that is known whole, and gives the number of the state to which it leads. */
+  /** Enters a path from an initial state that is known whole, and gives the number of the state to which it leads. */
   enter(initial: number, instances: ReadonlyArray<number>): number {
     this.push(-1, initial)
     for (const instance of instances) this.push(this.count - 1, instance)
     return this.count - 1
   }
 
-  /** While threads search, nobody is asked for the beginning of a way. */
+  /** While threads search, nobody is asked for the beginning of a path. */
   override path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> } {
-    const { instances, start } = this.way(state)
+    const { instances, start } = this.segment(state)
     return "initial" in start ? { initial: start.initial, instances } : { initial: 0, instances: [] }
   }
 }

@@ -22,7 +22,7 @@ export class LevelBarrier {
   readonly #alone: number
   /** In a level of fewer states there is nothing to give away, and all would only wait for each other. */
   readonly #narrow: number
-  readonly #isKept: boolean
+  readonly #hasCheckpoints: boolean
   /** The word that says how this thread stands. */
   readonly #own: number
   #level = 1
@@ -30,7 +30,7 @@ export class LevelBarrier {
 
   /** @param thread - its number; that of the one which begins is 0. */
   constructor({ place, sizes: { alone, gift, page }, words }: SharedMemory, thread: number) {
-    this.#isKept = place !== undefined
+    this.#hasCheckpoints = place !== undefined
     this.#words = words
     this.#alone = alone
     this.#narrow = gift * page
@@ -93,7 +93,7 @@ export class LevelBarrier {
     return -1
   }
 
-  /** Wakes one that was claimed: it has its parcel. */
+  /** Wakes one that was claimed: it has its transfer. */
   feed(thread: number): void {
     Atomics.store(this.#words, Word.threads + thread, FED)
     Atomics.notify(this.#words, Word.threads + thread)
@@ -136,7 +136,7 @@ export class LevelBarrier {
     const width = distinct - Atomics.load(words, Word.before)
     if (width === 0) this.end("explored")
     else if (Atomics.load(words, Word.violated) !== 0) this.end("violation")
-    else if (this.#isKept && ((clock() - Atomics.load(words, Word.due)) | 0) >= 0) {
+    else if (this.#hasCheckpoints && ((clock() - Atomics.load(words, Word.due)) | 0) >= 0) {
       Atomics.add(words, Word.checkpoint, 1)
     }
     // Who waits when all is over may have left already.

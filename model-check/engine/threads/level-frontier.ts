@@ -5,7 +5,7 @@
  */
 import { type Frontier, type Page, PagedFrontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
-import { type Numbered, type Parcel, type See, unpack } from "./state-transfer.ts"
+import { type Numbered, type See, type StateTransfer, unpack } from "./state-transfer.ts"
 
 /** States of this level, and of the next one. Who takes from it knows when a level is over. */
 export abstract class LevelFrontier implements Frontier {
@@ -64,11 +64,11 @@ export abstract class LevelFrontier implements Frontier {
   }
 
   /** Adds states to the next level, by the numbers that they have here. */
-  refill(parcel: Parcel, numbered: Numbered): void {
-    this.unpack(parcel, this.next, numbered)
+  refill(transfer: StateTransfer, numbered: Numbered): void {
+    this.unpack(transfer, this.next, numbered)
   }
 
-  protected unpack(parcel: Parcel, to: PagedFrontier, numbered: Numbered): void {
-    unpack(this.layout, parcel, to, numbered, this.#see)
+  protected unpack(transfer: StateTransfer, to: PagedFrontier, numbered: Numbered): void {
+    unpack(this.layout, transfer, to, numbered, this.#see)
   }
 }

@@ -13,14 +13,14 @@ import type { Faults } from "../explore/minimal-faults.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
-import { type Kept, release } from "./checkpoint-folder.ts"
+import { type OpenFolder, release } from "./checkpoint-folder.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
 import { FirstCounterexamples } from "./first-counterexamples.ts"
 import { identityOf } from "./identity.ts"
-import { enter, enterFound, interim, type Tally, withArguments } from "./partial-report.ts"
-import type { NamedWay } from "./portable-trace.ts"
+import { enter, enterFound, interim, type PartialReport, withArguments } from "./partial-report.ts"
+import type { PortableTrace } from "./portable-trace.ts"
 import { revived } from "./portable.ts"
-import { Member } from "./search-thread.ts"
+import { SearchThread } from "./search-thread.ts"
 import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } from "./shared-memory.ts"
 import type { ModelSource, Threads } from "./threads.ts"
 
@@ -45,7 +45,7 @@ export interface Help {
   readonly threads: Threads
   readonly source: ModelSource
   readonly sizes?: Sizes
-  readonly kept?: Kept
+  readonly folder?: OpenFolder
 }
 
 /** The table holds as many states as that of one thread. */
@@ -56,7 +56,7 @@ const SIZES: Sizes = {
   gift: 16,
   log2: 16,
   most: 30,
-  parcel: 2 ** 26,
+  transfer: 2 ** 26,
   rest: 10,
 }
 
@@ -67,10 +67,10 @@ export class ParallelSearch implements Search {
   readonly #help: Help
   readonly #shared: SharedMemory
   /** The thread that begins. */
-  readonly #member: Member
+  readonly #main: SearchThread
   #isAsked = false
   /** What the others have found out, when all is over. */
-  readonly #tallies = new Map<number, Tally | undefined>()
+  readonly #partials = new Map<number, PartialReport | undefined>()
   /** Does everything again where a thread comes upon an error: alone, it comes upon the same one each time. */
   #alone: ExplicitSearch | undefined
   /** The counterexamples that one thread finds, where several have found others. */
@@ -88,8 +88,8 @@ export class ParallelSearch implements Search {
     this.#options = options
     this.#help = help
     const { maxStates, ...own } = options
-    this.#shared = share(help.threads.count + 1, help.sizes ?? SIZES, maxStates, options.memory, help.kept?.place)
-    this.#member = new Member(model, own, this.#shared, 0, help.kept?.parts)
+    this.#shared = share(help.threads.count + 1, help.sizes ?? SIZES, maxStates, options.memory, help.folder?.place)
+    this.#main = new SearchThread(model, own, this.#shared, 0, help.folder?.parts)
   }
 
   /** As {@link Search.run}. */
@@ -105,7 +105,7 @@ export class ParallelSearch implements Search {
   }
 
   #run(milliseconds: number): boolean {
-    const { barrier, search } = this.#member
+    const { barrier, search } = this.#main
     const { threads } = this.#help
     const { distinct, queue } = search.progress()
     const { alone, gift, page } = this.#shared.sizes
@@ -129,15 +129,15 @@ export class ParallelSearch implements Search {
     }
     if (search.stopped !== undefined) barrier.end(search.stopped === "memory" ? "memory" : "stopped")
     for (const thread of this.#helpers) {
-      if (this.#tallies.has(thread) || threads.isLost(thread)) continue
+      if (this.#partials.has(thread) || threads.isLost(thread)) continue
       const result = threads.result(thread)
       if (result === undefined) return this.#wait()
-      this.#tallies.set(thread, result.tally && withArguments(search.exploration, result.tally, revived))
+      this.#partials.set(thread, result.partial && withArguments(search.exploration, result.partial, revived))
       if (result.reason !== undefined) {
         this.#failed ??= new CheckpointFailed(this.#shared.place?.folder ?? "", result.reason)
       }
     }
-    this.#member.close()
+    this.#main.close()
     this.#isOver = this.#conclude()
     if (this.#failed !== undefined) throw this.#failed
     return this.#isOver
@@ -153,17 +153,17 @@ export class ParallelSearch implements Search {
 
   /** The threads that have joined this one. */
   get #helpers(): ReadonlyArray<number> {
-    return this.#help.threads.numbers.filter((thread) => this.#member.barrier.hasHelped(thread))
+    return this.#help.threads.numbers.filter((thread) => this.#main.barrier.hasHelped(thread))
   }
 
   #wait(): false {
-    this.#member.barrier.pause()
+    this.#main.barrier.pause()
     return false
   }
 
   /** All threads have ended: what the others have found out is entered as if this one had. */
   #conclude(): boolean {
-    const { barrier, search } = this.#member
+    const { barrier, search } = this.#main
     const { stopped } = this
     const isWhole = stopped === undefined || stopped === "violation" || stopped === "max-depth"
     // Without what one of them has found, the others would say that all is well.
@@ -176,9 +176,9 @@ export class ParallelSearch implements Search {
     if (this.#isAsked && this.#helpers.length === 0) this.#refusal = this.#help.threads.result(1)?.reason
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search
-    const decidedAlone = new Set(search.found.keys().take(this.#member.decidedAlone))
-    enterFound(exploration, this.#member.traces, found)
-    for (const tally of this.#others) enter(exploration, tally)
+    const decidedAlone = new Set(search.found.keys().take(this.#main.decidedAlone))
+    enterFound(exploration, this.#main.traces, found)
+    for (const partial of this.#others) enter(exploration, partial)
     const byChance = [...search.found.keys()].filter((name) =>
       this.#helpers.length > 0 && this.#model.properties[name]?.sought === "counterexample" &&
       !decidedAlone.has(name)
@@ -203,50 +203,50 @@ export class ParallelSearch implements Search {
     }
   }
 
-  get #others(): ReadonlyArray<Tally> {
-    return [...this.#tallies.values()].filter((tally) => tally !== undefined)
+  get #others(): ReadonlyArray<PartialReport> {
+    return [...this.#partials.values()].filter((partial) => partial !== undefined)
   }
 
-  /** What all threads have found, with the whole ways there; nothing if one of them is lost. */
-  #found(): Tally["found"] | undefined {
-    this.#member.search.exploration.memory.lift()
+  /** What all threads have found, with the whole paths there; nothing if one of them is lost. */
+  #found(): PartialReport["found"] | undefined {
+    this.#main.search.exploration.memory.lift()
     const all = []
-    for (const far of [this.#member.tally(), ...this.#others].flatMap(({ found }) => found)) {
-      const way = this.#whole(far.way)
-      if (way === undefined) return undefined
-      all.push({ ...far, way })
+    for (const far of [this.#main.partialReport(), ...this.#others].flatMap(({ found }) => found)) {
+      const path = this.#whole(far.path)
+      if (path === undefined) return undefined
+      all.push({ ...far, path })
     }
     return all
   }
 
-  /** A way from an initial state on: each thread is asked for the part that it knows. */
-  #whole({ start, steps }: NamedWay): NamedWay | undefined {
+  /** A path from an initial state on: each thread is asked for the part that it knows. */
+  #whole({ start, steps }: PortableTrace): PortableTrace | undefined {
     if ("initial" in start) return { start, steps }
     const { state, thread } = start
-    const before = thread === 0 ? this.#member.way(state) : this.#help.threads.way(thread, state)
+    const before = thread === 0 ? this.#main.path(state) : this.#help.threads.path(thread, state)
     return before && this.#whole({ start: before.start, steps: [...before.steps, ...steps] })
   }
 
   /** As {@link Search.stop}. */
   stop(why: Stopped): void {
-    ;(this.#first ?? this.#alone ?? this.#member.search).stop(why)
+    ;(this.#first ?? this.#alone ?? this.#main.search).stop(why)
   }
 
   /** Ends all other threads. */
   end(): void {
-    this.#member.barrier.end("stopped")
-    this.#member.close()
-    if (this.#help.kept !== undefined) release(this.#help.kept.place.folder)
+    this.#main.barrier.end("stopped")
+    this.#main.close()
+    if (this.#help.folder !== undefined) release(this.#help.folder.place.folder)
     void this.#help.threads.end()
   }
 
   /** As {@link ExplicitSearch.stopped}. */
   get stopped(): Stopped | undefined {
     if (this.#alone !== undefined) return this.#alone.stopped
-    const { barrier: { ending }, search: { stopped } } = this.#member
+    const { barrier: { ending }, search: { stopped } } = this.#main
     if (ending === "violation" || ending === "max-states" || ending === "memory") return ending
     if (ending === "disk") return "error"
-    return stopped ?? this.#others.find((tally) => tally.stopped !== undefined)?.stopped
+    return stopped ?? this.#others.find((partial) => partial.stopped !== undefined)?.stopped
   }
 
   /** How many threads have searched: one, where that had to do everything again. */
@@ -257,7 +257,7 @@ export class ParallelSearch implements Search {
   /** As {@link Search.progress}. */
   progress(): Progress {
     if (this.#alone !== undefined) return { ...this.#alone.progress(), seconds: this.#seconds }
-    const own = this.#member.progress()
+    const own = this.#main.progress()
     const of = (figure: keyof typeof Figure) => own[figure] + told(this.#shared, figure, 0)
     return {
       distinct: this.#isOver ? own.distinct : of("distinct"),
@@ -266,14 +266,14 @@ export class ParallelSearch implements Search {
       queue: of("queue"),
       userCalls: of("userCalls"),
       memoryBytes: of("memoryBytes"),
-      seconds: this.#seconds + this.#member.before,
+      seconds: this.#seconds + this.#main.before,
     }
   }
 
-  /** As {@link Search.report}. While others search too, it says nothing of what is decided by a way that they know. */
+  /** As {@link Search.report}. While others search too, it says nothing of what is decided by a path that they know. */
   report(): Report {
     if (this.#alone !== undefined) return { ...this.#alone.report(), seconds: this.#seconds }
-    const { search, traces } = this.#member
+    const { search, traces } = this.#main
     if (!this.#isOver) return { ...interim(search, traces), ...this.progress() }
     const report = this.#first?.enteredIn(search.report()) ?? search.report()
     const { stopped } = this
@@ -284,7 +284,7 @@ export class ParallelSearch implements Search {
       ...(remarks.length > 0 && { remarks: [...report.remarks ?? [], ...remarks] }),
       ...(stopped !== undefined && { stopped }),
       peakMemoryBytes: this.#others.reduce(
-        (sum, tally) => sum + tally.peakMemoryBytes,
+        (sum, partial) => sum + partial.peakMemoryBytes,
         report.peakMemoryBytes + tableBytes(this.#shared),
       ),
     }
@@ -292,11 +292,11 @@ export class ParallelSearch implements Search {
 
   /** States of some levels. */
   samples(): ReadonlyArray<Sample> {
-    return (this.#alone ?? this.#member.search).samples()
+    return (this.#alone ?? this.#main.search).samples()
   }
 
-  /** What goes wrong on the way to what has decided a property. */
+  /** What goes wrong on the path to what has decided a property. */
   faults(property: string): Faults {
-    return this.#first?.faults(property) ?? (this.#alone ?? this.#member.search).faults(property)
+    return this.#first?.faults(property) ?? (this.#alone ?? this.#main.search).faults(property)
   }
 }

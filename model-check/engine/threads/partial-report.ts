@@ -1,5 +1,5 @@
 /**
- * Tallies: what several searches of one model have counted and found out, each for itself. They are added up.
+ * Partial reports: the counts and findings of one thread or runner, and how they are merged.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import type { FarTraces } from "./far-traces.ts"
-import { type NamedWay, nameOf, retrace, wayTo } from "./portable-trace.ts"
+import { nameOf, type PortableTrace, portableTraceTo, retrace } from "./portable-trace.ts"
 import { knownIn, type portable } from "./portable.ts"
 
 /** What a search has counted, and what it has put to the test. */
@@ -26,13 +26,13 @@ export interface Counts
 /** What decides a property, as every thread understands it. */
 export interface FarFound extends Pick<Found, "parameters" | "renaming"> {
   readonly property: string
-  readonly way: NamedWay
+  readonly path: PortableTrace
   /** The step out of the last state, where that decides it. */
   readonly step?: string
 }
 
 /** What one thread has found out. */
-export interface Tally extends Counts {
+export interface PartialReport extends Counts {
   readonly peakMemoryBytes: number
   readonly stopped: Stopped | undefined
   readonly found: ReadonlyArray<FarFound>
@@ -46,38 +46,42 @@ export const countsOf = (exploration: Exploration, progress: Progress): Counts =
 }
 
 /** What it has found out. */
-export const tallyOf = (exploration: Exploration, traces: FarTraces, progress: Progress): Tally => ({
+export const partialReportOf = (exploration: Exploration, traces: FarTraces, progress: Progress): PartialReport => ({
   ...countsOf(exploration, progress),
   peakMemoryBytes: exploration.memory.peak,
   stopped: exploration.counts.stopped,
   found: Array.from(exploration.checks.found, ([property, { instance, state, ...deciding }]) => ({
     ...deciding,
     property,
-    way: wayTo(exploration, traces, state),
+    path: portableTraceTo(exploration, traces, state),
     ...(instance >= 0 && { step: nameOf(exploration, instance) }),
   })),
 })
 
 /**
- * A tally with other arguments of properties: `portable` ones before it is sent, and `revived` ones where it arrives.
+ * A partial report with other arguments of properties: `portable` ones before it is sent, and `revived` ones where it arrives.
  *
  * @throws NotPortable
  */
-export const withArguments = ({ transitions }: Exploration, tally: Tally, convert: typeof portable): Tally => {
+export const withArguments = (
+  { transitions }: Exploration,
+  partial: PartialReport,
+  convert: typeof portable,
+): PartialReport => {
   const known = knownIn(transitions.layout.slots)
   const converted = (one: FarFound) => ({ ...one, parameters: convert(one.parameters, known) as Found["parameters"] })
-  return { ...tally, found: tally.found.map(converted) }
+  return { ...partial, found: partial.found.map(converted) }
 }
 
-/** Enters what decides each property, by a shortest way. All ways begin at an initial state. */
+/** Enters what decides each property, by a shortest path. All paths begin at an initial state. */
 export const enterFound = (exploration: Exploration, traces: FarTraces, found: ReadonlyArray<FarFound>): void => {
   const shortest = new Map<string, FarFound>()
-  const lengthOf = ({ step, way }: FarFound): number => way.steps.length + (step === undefined ? 0 : 1)
+  const lengthOf = ({ step, path }: FarFound): number => path.steps.length + (step === undefined ? 0 : 1)
   for (const one of found) {
     const known = shortest.get(one.property)
     if (known === undefined || lengthOf(one) < lengthOf(known)) shortest.set(one.property, one)
   }
-  for (const { property, step, way: { start, steps }, ...deciding } of shortest.values()) {
+  for (const { property, step, path: { start, steps }, ...deciding } of shortest.values()) {
     const initial = "initial" in start ? start.initial : 0
     const instances = retrace(exploration, initial, step === undefined ? steps : [...steps, step])
     const state = traces.enter(initial, instances.slice(0, steps.length))
@@ -85,12 +89,12 @@ export const enterFound = (exploration: Exploration, traces: FarTraces, found: R
   }
 }
 
-/** What one search can say while others go on: what it has decided by a way that it knows whole. */
+/** What one search can say while others go on: what it has decided by a path that it knows whole. */
 export const interim = (search: ExplicitSearch, traces: FarTraces): Report => {
   const { reached: _, vacuous: __, ...report } = search.report()
   const isKnown = (name: string): boolean => {
     const found = search.found.get(name)
-    return found !== undefined && "initial" in traces.way(found.state).start
+    return found !== undefined && "initial" in traces.segment(found.state).start
   }
   const properties = report.properties.map(({ kind, name, ...found }): PropertyResult =>
     isKnown(name) ? { kind, name, ...found } : { kind, name, verdict: "incomplete" }

@@ -1,15 +1,15 @@
 /**
- * Ways as every thread understands them: each has numbers of its own for actions and their arguments, so a step is told by its name.
+ * Traces that every thread understands. Each thread numbers action instances in its own way, so steps go by name.
  *
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
 import type { Exploration } from "../explore/exploration.ts"
-import type { FarTraces, FarWay } from "./far-traces.ts"
+import type { FarTraces, TraceSegment } from "./far-traces.ts"
 
-/** A way to a state: each step is an action and its arguments, encoded. */
-export interface NamedWay {
-  readonly start: FarWay["start"]
+/** A path to a state: each step is an action and its arguments, encoded. */
+export interface PortableTrace {
+  readonly start: TraceSegment["start"]
   readonly steps: ReadonlyArray<string>
 }
 
@@ -19,16 +19,16 @@ export const nameOf = ({ transitions }: Exploration, instance: number): string =
   return encode([name, parameters])
 }
 
-/** The way to a state, as far as one search knows it. */
-export const wayTo = (exploration: Exploration, traces: FarTraces, state: number): NamedWay => {
-  const { instances, start } = traces.way(state)
+/** The path to a state, as far as one search knows it. */
+export const portableTraceTo = (exploration: Exploration, traces: FarTraces, state: number): PortableTrace => {
+  const { instances, start } = traces.segment(state)
   return { start, steps: instances.map((instance) => nameOf(exploration, instance)) }
 }
 
-/** A way has a step that there is not. */
+/** A path has a step that there is not. */
 export class NoSuchStep extends Error {}
 
-/** Where a way leads from an initial state. The layout settles: what is new in a state has its place only then, and until then the way ends before it. */
+/** Where a path leads from an initial state. The layout settles: what is new in a state has its place only then, and until then the path ends before it. */
 export const leadsTo = (
   { initial, transitions }: Exploration,
   from: number,
@@ -41,7 +41,7 @@ export const leadsTo = (
   }
 }
 
-/** Goes a way from an initial state, and gives the numbers of the instances that it takes here. The layout settles. */
+/** Goes a path from an initial state, and gives the numbers of the instances that it takes here. The layout settles. */
 export const retrace = (
   exploration: Exploration,
   initial: number,
@@ -51,7 +51,7 @@ export const retrace = (
   const numbers = new Map<string, number>()
   const taken: Array<number> = []
   for (const step of steps) {
-    // An element that turns up on the way brings new instances.
+    // An element that turns up on the path brings new instances.
     for (let number = numbers.size; number < transitions.instances.length; number++) {
       numbers.set(nameOf(exploration, number), number)
     }

@@ -1,8 +1,8 @@
 /**
- * Going on from a checkpoint.
+ * Resuming from a checkpoint.
  *
- * A search begins as ever, with the initial states. When it comes to expand them, it is given all that another process has written instead, as if one thread had found
- * that; others join it then, or do not. So it does not matter how many there were.
+ * The search starts as usual, with the initial states. Before it expands them, it loads the checkpoint as if one
+ * thread had found all of it; other threads may join later. So the number of threads may differ between runs.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import type { Exploration } from "../explore/exploration.ts"
 import { LimitReached } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { type Batch, FULL } from "../state/visited-set.ts"
-import type { Keeper, KeptSearch } from "./checkpoint-writer.ts"
+import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import { CheckpointFailed, type Part, RECORD, Stored } from "./checkpoint.ts"
 import { FAR } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
@@ -25,18 +25,18 @@ import type { Numbered } from "./state-transfer.ts"
 /** The states that are looked up at once. */
 const BATCH = 2 ** 16
 
-/** Of so many pages that wait, some states are reached once more by their ways, to see whether these lead there still. */
+/** Of so many pages that wait, some states are reached once more by their paths, to see whether these lead there still. */
 const TRIED = 32
 
 /** States have the numbers of the first thread, then those of the second … */
 const numbering = (parts: ReadonlyArray<Part>): Numbered => {
   const first = new Map<number, number>()
   let count = 0
-  for (const { standing, thread } of parts) {
+  for (const { header, thread } of parts) {
     first.set(thread, count)
-    count += standing.states
+    count += header.states
   }
-  const far = new Map(parts.map(({ standing, thread }) => [thread, standing.far]))
+  const far = new Map(parts.map(({ header, thread }) => [thread, header.far]))
   return (thread, state) => {
     while (state >= FAR) {
       const origins = far.get(thread) as ReadonlyArray<number>
@@ -47,20 +47,20 @@ const numbering = (parts: ReadonlyArray<Part>): Numbered => {
   }
 }
 
-const ofAnother = ({ folder }: Keeper, reason: string): CheckpointFailed =>
+const ofAnother = ({ folder }: CheckpointWriter, reason: string): CheckpointFailed =>
   new CheckpointFailed(folder, `is of another search: ${reason}; delete it to begin anew`)
 
 /** The search that goes on: what has been written is entered there. */
 class Resumption {
-  readonly #search: KeptSearch
-  readonly #keeper: Keeper
+  readonly #search: CheckpointedSearch
+  readonly #writer: CheckpointWriter
   readonly #parts: ReadonlyArray<Part>
   readonly #numbered: Numbered
 
-  constructor(parts: ReadonlyArray<Part>, search: KeptSearch, keeper: Keeper, numbered: Numbered) {
+  constructor(parts: ReadonlyArray<Part>, search: CheckpointedSearch, writer: CheckpointWriter, numbered: Numbered) {
     this.#parts = parts
     this.#search = search
-    this.#keeper = keeper
+    this.#writer = writer
     this.#numbered = numbered
   }
 
@@ -68,8 +68,8 @@ class Resumption {
     const { exploration, frontier } = this.#search
     const { checks: { found }, questions, transitions: { layout } } = exploration
     // Elements bring instances.
-    for (const { standing } of this.#parts) {
-      for (const [slot, element] of standing.elements) {
+    for (const { header } of this.#parts) {
+      for (const [slot, element] of header.elements) {
         layout.element(slot, revived(element, layout.slots[slot] as Slot))
       }
     }
@@ -78,13 +78,13 @@ class Resumption {
     const instances = this.#parts.map((part) => this.#instancesOf(part))
     for (const [at, part] of this.#parts.entries()) yield* this.#enterStates(part, instances[at] as Int32Array)
     frontier.clear()
-    for (const part of this.#parts) for (const parcel of part.waiting()) frontier.refill(parcel, this.#numbered)
+    for (const part of this.#parts) for (const transfer of part.waiting()) frontier.refill(transfer, this.#numbered)
     exploration.counts.distinct = exploration.counts.generated = 0
     found.clear()
-    this.#parts.forEach(({ standing, thread }, at) => {
-      enter(exploration, standing.counts)
-      questions.userCalls += standing.counts.userCalls
-      for (const [property, { instance, parameters, state, ...same }] of standing.found) {
+    this.#parts.forEach(({ header, thread }, at) => {
+      enter(exploration, header.counts)
+      questions.userCalls += header.counts.userCalls
+      for (const [property, { instance, parameters, state, ...same }] of header.found) {
         this.#enterFound(property, {
           ...same,
           parameters: revived(parameters, known) as Found["parameters"],
@@ -96,11 +96,11 @@ class Resumption {
   }
 
   /** The numbers that the instances of a part have here. */
-  #instancesOf({ standing }: Part): Int32Array {
+  #instancesOf({ header }: Part): Int32Array {
     const { exploration } = this.#search
     const numbers = new Map(exploration.transitions.instances.map((_, number) => [nameOf(exploration, number), number]))
     return Int32Array.from(
-      standing.instances,
+      header.instances,
       ([name, action]) => numbers.get(name) ?? this.#refuse(`the action ${action} has other arguments than it had`),
     )
   }
@@ -119,7 +119,7 @@ class Resumption {
           batch.hi[index] = records[from + RECORD * index + Stored.hi] as number
         }
         yield batch
-        this.#keeper.note(batch)
+        this.#writer.note(batch)
         for (let index = 0; index < batch.count; index++, state++) {
           if (batch.found[index] === FULL) throw new LimitReached()
           const parent = records[from + RECORD * index + Stored.parent] as number
@@ -133,12 +133,12 @@ class Resumption {
             instances[records[from + RECORD * index + Stored.instance] as number] as number,
           )
         }
-        this.#keeper.add(traces)
+        this.#writer.flush(traces)
       }
     }
   }
 
-  /** Of several ways to decide a property, a shortest one counts. */
+  /** Of several paths to decide a property, a shortest one counts. */
   #enterFound(property: string, one: Found): void {
     const { exploration: { checks: { found } }, traces } = this.#search
     const lengthOf = ({ instance, state }: Found) => traces.path(state).instances.length + (instance < 0 ? 0 : 1)
@@ -147,7 +147,7 @@ class Resumption {
   }
 
   #refuse(reason: string): never {
-    throw ofAnother(this.#keeper, reason)
+    throw ofAnother(this.#writer, reason)
   }
 }
 
@@ -157,16 +157,16 @@ class Resumption {
  * @returns the states, in batches: each is to be looked up in the visited set before the next one is asked for.
  * @throws CheckpointFailed where it turns out that this is of another model, or damaged; a ModelError; LimitReached.
  */
-export function* goOn(
+export function* resume(
   parts: ReadonlyArray<Part>,
-  search: KeptSearch,
-  keeper: Keeper,
+  search: CheckpointedSearch,
+  writer: CheckpointWriter,
   numbered = numbering(parts),
 ): Generator<Batch> {
   try {
-    yield* new Resumption(parts, search, keeper, numbered).all()
+    yield* new Resumption(parts, search, writer, numbered).all()
   } catch (error) {
-    throw error instanceof OutsideDomain ? ofAnother(keeper, `${error.slot.name}: ${error.message}`) : error
+    throw error instanceof OutsideDomain ? ofAnother(writer, `${error.slot.name}: ${error.message}`) : error
   }
 }
 
@@ -189,20 +189,20 @@ export const samplesOf = ({ coming, stride }: LevelFrontier): ReadonlyArray<Wait
 /**
  * Functions may do something else than they did though they look the same: they may call others, or depend on constants.
  *
- * @param way - the way to a state; nothing where it has a step that there is not.
+ * @param path - the path to a state; nothing where it has a step that there is not.
  * @throws CheckpointFailed unless it still leads there.
  */
-export const refuseOther = (
+export const verifyPath = (
   exploration: Exploration,
-  keeper: Keeper,
+  writer: CheckpointWriter,
   { hi, lo }: Waiting,
-  way: { readonly initial: number; readonly instances: ReadonlyArray<number> } | undefined,
+  path: { readonly initial: number; readonly instances: ReadonlyArray<number> } | undefined,
 ): void => {
   const fingerprint = new Int32Array(2)
-  if (way !== undefined) {
-    exploration.transitions.layout.fingerprint(leadsTo(exploration, way.initial, way.instances), 0, fingerprint)
+  if (path !== undefined) {
+    exploration.transitions.layout.fingerprint(leadsTo(exploration, path.initial, path.instances), 0, fingerprint)
   }
-  if (way === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
-    throw ofAnother(keeper, "the functions of the model do something else")
+  if (path === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
+    throw ofAnother(writer, "the functions of the model do something else")
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A member: one of the threads that search a model together, with its own search.
+ * One thread of a parallel search: an explicit search whose visited set and level barrier are shared.
  *
  * @module
  */
@@ -9,24 +9,24 @@ import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import type { Progress } from "../report.ts"
-import { Keeper, type KeptSearch } from "./checkpoint-writer.ts"
+import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import type { Part } from "./checkpoint.ts"
 import { FarTraces } from "./far-traces.ts"
 import { LevelBarrier } from "./level-barrier.ts"
-import { countsOf, type Tally, tallyOf } from "./partial-report.ts"
-import { type NamedWay, wayTo } from "./portable-trace.ts"
-import { goOn, refuseOther, samplesOf } from "./resume.ts"
+import { countsOf, type PartialReport, partialReportOf } from "./partial-report.ts"
+import { type PortableTrace, portableTraceTo } from "./portable-trace.ts"
+import { resume, samplesOf, verifyPath } from "./resume.ts"
 import { SharedDecisions } from "./shared-decisions.ts"
 import { SharedFrontier } from "./shared-frontier.ts"
 import { clock, type SharedMemory, tableBytes, tell, told, Word } from "./shared-memory.ts"
 import { SharedSet } from "./shared-set.ts"
-import type { Parcel } from "./state-transfer.ts"
+import type { StateTransfer } from "./state-transfer.ts"
 
 /** Of another model, a thread would find other states. */
 class AnotherModel extends Error {}
 
 /** One of the threads that search a model together. */
-export class Member {
+export class SearchThread {
   readonly search: ExplicitSearch
   readonly barrier: LevelBarrier
   readonly traces: FarTraces
@@ -40,7 +40,7 @@ export class Member {
   /** The checkpoint that was written last. */
   #checkpoint = 0
   /** Writes down what the search finds, if it is kept. */
-  readonly #keeper: Keeper | undefined
+  readonly #writer: CheckpointWriter | undefined
   /** From what it goes on, until it has. */
   #parts: ReadonlyArray<Part> | undefined
   #frontier: SharedFrontier | undefined
@@ -69,7 +69,7 @@ export class Member {
     const memory = new Memory()
     const traces = this.traces = new FarTraces(memory)
     const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
-    const keeper = this.#keeper = shared.place && new Keeper(shared.place, thread)
+    const writer = this.#writer = shared.place && new CheckpointWriter(shared.place, thread)
     this.#parts = parts
     this.search = new ExplicitSearch(model, options, {
       memory,
@@ -78,13 +78,13 @@ export class Member {
         ...inMemory,
         traces: () => traces,
         visited: () =>
-          keeper === undefined ? set : {
+          writer === undefined ? set : {
             get count() {
               return set.count
             },
             insert: (batch) => {
               set.insert(batch)
-              keeper.note(batch)
+              writer.note(batch)
             },
           },
         frontier: (layout) =>
@@ -94,7 +94,7 @@ export class Member {
             traces,
             look: () => this.#look(),
             isViolated: () => this.search.exploration.checks.stopDepth < Infinity,
-            leave: (other, parcel) => leave(shared, other, parcel),
+            leave: (other, transfer) => leave(shared, other, transfer),
             receive: () => receive(shared, thread),
             see: (words, base, state) => {
               const { checks, questions } = this.search.exploration
@@ -106,7 +106,7 @@ export class Member {
     // By these, fingerprints are what they were.
     const { names } = this.search.exploration
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
-    for (const [key, areSets] of parts?.flatMap(({ standing }) => [...standing.areSets]) ?? []) {
+    for (const [key, areSets] of parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
       names?.areSets.set(key, areSets)
     }
   }
@@ -125,7 +125,7 @@ export class Member {
     const { counts: { distinct }, memory } = this.search.exploration
     if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
     this.#hasBegun = true
-    if (this.#keeper !== undefined) this.#keep(this.#keeper)
+    if (this.#writer !== undefined) this.#writeCheckpoint(this.#writer)
     const isAlone = this.#shared.words[Word.helpers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
     // Where levels are narrow, to tell takes longer than to search. Until somebody helps, only the memory matters.
@@ -136,9 +136,9 @@ export class Member {
   }
 
   /** Goes on from a checkpoint, if it has not yet, and writes what there is to write. */
-  #keep(keeper: Keeper): void {
+  #writeCheckpoint(writer: CheckpointWriter): void {
     const { exploration } = this.search
-    const kept: KeptSearch = {
+    const kept: CheckpointedSearch = {
       exploration,
       frontier: this.#frontier as SharedFrontier,
       traces: this.traces,
@@ -149,15 +149,15 @@ export class Member {
     if (parts !== undefined) {
       try {
         exploration.questions.slice.whole(() => {
-          for (const batch of goOn(parts, kept, keeper)) this.#set.insert(batch)
-          for (const one of samplesOf(kept.frontier)) refuseOther(exploration, keeper, one, this.traces.path(one.state))
+          for (const batch of resume(parts, kept, writer)) this.#set.insert(batch)
+          for (const one of samplesOf(kept.frontier)) verifyPath(exploration, writer, one, this.traces.path(one.state))
         })
       } finally {
         for (const part of parts) part.close()
       }
-      this.before = parts[0]?.standing.counts.seconds ?? 0
+      this.before = parts[0]?.header.counts.seconds ?? 0
     }
-    keeper.look(this.traces)
+    writer.flushIfFull(this.traces)
     // All threads are told the same at the end of a level, and before they expand anything of the next one.
     const { sizes: { rest }, words } = this.#shared
     const number = Atomics.load(words, Word.checkpoint)
@@ -165,47 +165,47 @@ export class Member {
     if (number === this.#checkpoint || this.barrier.isResting) return
     this.#checkpoint = number
     const began = clock()
-    keeper.keep(kept, { number, helpers: Atomics.load(words, Word.helpers) })
+    writer.checkpoint(kept, { number, helpers: Atomics.load(words, Word.helpers) })
     Atomics.store(words, Word.due, clock() + rest * (1 + clock() - began))
   }
 
   /** Nothing more is written. */
   close(): void {
-    this.#keeper?.close()
+    this.#writer?.close()
   }
 
-  /** A way as other threads understand it. */
-  way(state: number): NamedWay {
-    return wayTo(this.search.exploration, this.traces, state)
+  /** A path as other threads understand it. */
+  path(state: number): PortableTrace {
+    return portableTraceTo(this.search.exploration, this.traces, state)
   }
 
   /** What it has found out. */
-  tally(): Tally {
-    return tallyOf(this.search.exploration, this.traces, this.progress())
+  partialReport(): PartialReport {
+    return partialReportOf(this.search.exploration, this.traces, this.progress())
   }
 }
 
 /** Node's own way to write values that are sent to other threads. There is none where there are no threads. */
 const v8 = () => globalThis.process.getBuiltinModule("node:v8")
 
-/** The bytes before a parcel: its length. */
+/** The bytes before a transfer: its length. */
 const LENGTH = 8
 
-/** Leaves a parcel for a thread; nothing, and false, where there is none or it is too large. */
-const leave = ({ parcels }: SharedMemory, thread: number, parcel: Parcel | undefined): boolean => {
-  const place = parcels[thread] as Uint8Array<SharedArrayBuffer>
+/** Leaves a transfer for a thread; nothing, and false, where there is none or it is too large. */
+const leave = ({ transfers }: SharedMemory, thread: number, transfer: StateTransfer | undefined): boolean => {
+  const place = transfers[thread] as Uint8Array<SharedArrayBuffer>
   const length = new Float64Array(place.buffer, 0, 1)
   length[0] = 0
-  if (parcel === undefined) return false
-  const written = v8().serialize(parcel)
+  if (transfer === undefined) return false
+  const written = v8().serialize(transfer)
   if (written.length > place.length - LENGTH) return false
   place.set(written, LENGTH)
   length[0] = written.length
   return true
 }
 
-const receive = ({ parcels }: SharedMemory, thread: number): Parcel | undefined => {
-  const place = parcels[thread] as Uint8Array<SharedArrayBuffer>
+const receive = ({ transfers }: SharedMemory, thread: number): StateTransfer | undefined => {
+  const place = transfers[thread] as Uint8Array<SharedArrayBuffer>
   const [length = 0] = new Float64Array(place.buffer, 0, 1)
-  return length === 0 ? undefined : v8().deserialize(place.slice(LENGTH, LENGTH + length)) as Parcel
+  return length === 0 ? undefined : v8().deserialize(place.slice(LENGTH, LENGTH + length)) as StateTransfer
 }

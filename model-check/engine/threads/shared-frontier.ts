@@ -11,7 +11,7 @@ import type { LevelBarrier } from "./level-barrier.ts"
 import { LevelFrontier } from "./level-frontier.ts"
 import { NotPortable } from "./portable.ts"
 import type { Sizes } from "./shared-memory.ts"
-import { pack, type Parcel, type See } from "./state-transfer.ts"
+import { pack, type See, type StateTransfer } from "./state-transfer.ts"
 
 /** What a frontier asks of the thread that it belongs to. */
 export interface Host {
@@ -22,10 +22,10 @@ export interface Host {
   readonly look: () => void
   /** Whether this thread has found a counterexample that ends the search. */
   readonly isViolated: () => boolean
-  /** Leaves a parcel for another thread; false if there is none, or it is too large. */
-  readonly leave: (thread: number, parcel: Parcel | undefined) => boolean
-  /** Takes the parcel that was left here, if there is one. */
-  readonly receive: () => Parcel | undefined
+  /** Leaves a transfer for another thread; false if there is none, or it is too large. */
+  readonly leave: (thread: number, transfer: StateTransfer | undefined) => boolean
+  /** Takes the transfer that was left here, if there is one. */
+  readonly receive: () => StateTransfer | undefined
   readonly see: See
 }
 
@@ -33,13 +33,13 @@ export interface Host {
 export class SharedFrontier extends LevelFrontier {
   readonly #host: Host
   readonly #gift: number
-  readonly #parcel: number
+  readonly #transfer: number
   #canSend = true
 
-  constructor(layout: Layout, host: Host, { gift, page, parcel }: Sizes) {
+  constructor(layout: Layout, host: Host, { gift, page, transfer }: Sizes) {
     super(layout, page, host.see)
     this.#gift = gift
-    this.#parcel = parcel
+    this.#transfer = transfer
     this.#host = host
   }
 
@@ -73,8 +73,8 @@ export class SharedFrontier extends LevelFrontier {
       if (half.length < this.#gift) return
       const other = barrier.claim()
       if (other < 0) return
-      // The other half of a parcel is for the values.
-      const fitting = half.slice(-Math.ceil(this.#parcel / 2 / this.current.words.byteLength))
+      // The other half of a transfer is for the values.
+      const fitting = half.slice(-Math.ceil(this.#transfer / 2 / this.current.words.byteLength))
       const sent = [fitting, half.slice(-1)].find((pages) => leave(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
       barrier.feed(other)
@@ -82,7 +82,7 @@ export class SharedFrontier extends LevelFrontier {
   }
 
   /** Nothing where states hold instances of classes that no Schema describes. */
-  #packed(pages: ReadonlyArray<Page>): Parcel | undefined {
+  #packed(pages: ReadonlyArray<Page>): StateTransfer | undefined {
     try {
       return pack(this.layout, pages, this.#host.thread)
     } catch (error) {
@@ -94,7 +94,7 @@ export class SharedFrontier extends LevelFrontier {
 
   #receive(): void {
     const { receive, traces } = this.#host
-    const parcel = receive()
-    if (parcel !== undefined) this.unpack(parcel, this.now, (thread, state) => traces.far(thread, state))
+    const transfer = receive()
+    if (transfer !== undefined) this.unpack(transfer, this.now, (thread, state) => traces.far(thread, state))
   }
 }

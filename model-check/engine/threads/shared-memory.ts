@@ -57,7 +57,7 @@ export interface SharedMemory {
   /** What is decided about symmetric names. */
   readonly decisions: Int32Array<SharedArrayBuffer>
   /** Per thread: the states that it is given. */
-  readonly parcels: ReadonlyArray<Uint8Array<SharedArrayBuffer>>
+  readonly transfers: ReadonlyArray<Uint8Array<SharedArrayBuffer>>
   /** For the table of fingerprints: room for the largest one that there may be. (An array of so many bytes arrives as a shorter one.) */
   readonly table: SharedArrayBuffer
   readonly sizes: Sizes
@@ -97,7 +97,7 @@ export interface Sizes {
   readonly log2: number
   readonly most: number
   /** The bytes in which a thread is given states. They take no memory until they are used. */
-  readonly parcel: number
+  readonly transfer: number
   /** How much more time there is between two checkpoints than the last one has taken; and so many seconds at least. */
   readonly rest: number
   /** The states that a thread expands before its kernel begins; as many as one that is alone, unless given. */
@@ -116,7 +116,7 @@ export const share = (
   memory = Infinity,
   place: Place | undefined = undefined,
 ): SharedMemory => {
-  const { log2, most, parcel } = sizes
+  const { log2, most, transfer } = sizes
   const words = new Int32Array(new SharedArrayBuffer(4 * (Word.threads + threads)))
   words[Word.level] = words[Word.members] = 1
   words[Word.log2] = log2
@@ -125,7 +125,7 @@ export const share = (
     words,
     figures: new Float64Array(new SharedArrayBuffer(8 * FIGURES * threads)),
     decisions: new Int32Array(new SharedArrayBuffer(4 * DECISIONS)),
-    parcels: Array.from({ length: threads }, () => new Uint8Array(new SharedArrayBuffer(parcel))),
+    transfers: Array.from({ length: threads }, () => new Uint8Array(new SharedArrayBuffer(transfer))),
     table: reserve(Math.max(log2, Math.min(most, Math.floor(Math.log2(memory / 8))))),
     sizes,
     maxStates,

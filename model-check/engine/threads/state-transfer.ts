@@ -1,7 +1,8 @@
 /**
- * Parcels: states on their way from one thread to another.
+ * State transfer between threads, runners and checkpoints.
  *
- * Each thread has numbers of its own for values, and places of its own for fields. So a parcel says what the numbers in its vectors stand for.
+ * Each thread numbers values and lays out fields in its own way, so a transfer carries the meaning of the numbers in
+ * its vectors, and the receiver translates them.
  *
  * @module
  */
@@ -23,8 +24,8 @@ interface SentField {
   readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
 }
 
-/** States of one thread, as records of its frontier. */
-export interface Parcel {
+/** States of one thread, as records of its frontier. Checkpoints store it, field names included. */
+export interface StateTransfer {
   /** The thread that has found them: it knows their numbers. */
   readonly from: number
   readonly stride: number
@@ -56,7 +57,7 @@ const numbersIn = (
  *
  * @throws NotPortable
  */
-export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): Parcel => {
+export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): StateTransfer => {
   const stride = HEADER + layout.stride
   const records = new Int32Array(stride * pages.reduce((sum, { count }) => sum + count, 0))
   let end = 0
@@ -108,7 +109,7 @@ export type Numbered = (thread: number, state: number) => number
 /** Offsets in an entry of `moves`, and its size. */
 const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_TURN, MOVE] = [0, 1, 2, 3, 4]
 
-/** How the vectors of a parcel become vectors of a layout. */
+/** How the vectors of a transfer become vectors of a layout. */
 interface Translation {
   /** Bits that mean the same here, and move together: the word that they are in, their mask, the word that they go to, and how far they turn to the left. */
   readonly moves: Int32Array
@@ -118,8 +119,8 @@ interface Translation {
   >
 }
 
-/** Numbers what is in a parcel. The layout settles. */
-const translation = (layout: Layout, { fields, hasInstances }: Parcel): Translation => {
+/** Numbers what is in a transfer. The layout settles. */
+const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): Translation => {
   const known = fields.map((sent) => {
     const { element, slot, values } = sent
     const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot] as Slot) : value
@@ -139,8 +140,8 @@ const translation = (layout: Layout, { fields, hasInstances }: Parcel): Translat
     const [to, ownShift] = [layout.word[field] as number, layout.shift[field] as number]
     if (numbers.every(([there, here]) => there === here)) {
       const turn = (ownShift - shift) & 31
-      const way = [word, to, turn].join()
-      moves.set(way, [word, (moves.get(way)?.[1] ?? 0) | (mask << shift), to, turn])
+      const path = [word, to, turn].join()
+      moves.set(path, [word, (moves.get(path)?.[1] ?? 0) | (mask << shift), to, turn])
     } else {
       const bits = new Int32Array(numbers.reduce((most, [there]) => Math.max(most, there), 0) + 1)
       for (const [there, here] of numbers) bits[there] = here << ownShift
@@ -151,9 +152,15 @@ const translation = (layout: Layout, { fields, hasInstances }: Parcel): Translat
 }
 
 /** Unpacks states onto a frontier. The layout settles. */
-export const unpack = (layout: Layout, parcel: Parcel, frontier: Frontier, numbered: Numbered, see: See): void => {
-  const { from, records, stride } = parcel
-  const { moves, others } = translation(layout, parcel)
+export const unpack = (
+  layout: Layout,
+  transfer: StateTransfer,
+  frontier: Frontier,
+  numbered: Numbered,
+  see: See,
+): void => {
+  const { from, records, stride } = transfer
+  const { moves, others } = translation(layout, transfer)
   const own = HEADER + layout.stride
   for (let at = 0; at < records.length; at += stride) {
     const { count, words } = frontier.push()

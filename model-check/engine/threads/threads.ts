@@ -6,8 +6,8 @@
 import type { MessagePort, Worker } from "node:worker_threads"
 import type { SearchOptions } from "../explore/search-options.ts"
 import type { Searched } from "./identity.ts"
-import type { Tally } from "./partial-report.ts"
-import type { NamedWay } from "./portable-trace.ts"
+import type { PartialReport } from "./partial-report.ts"
+import type { PortableTrace } from "./portable-trace.ts"
 import type { SharedMemory } from "./shared-memory.ts"
 
 /** Where a thread finds its model: a module exports it under any name, or exports a function `load` that makes it of what is given. */
@@ -36,12 +36,12 @@ export type Request =
 /** What a thread says of a search: what it has found out, or why it could not help, if that should not be. */
 export interface Result {
   readonly search: number
-  readonly tally?: Tally
+  readonly partial?: PartialReport
   readonly reason?: string
 }
 
 /** What it answers. */
-export type Answer = Result | { readonly way: NamedWay }
+export type Answer = Result | { readonly path: PortableTrace }
 
 /** Node's threads, which this module does not import: it is loaded in browsers too. */
 const node = () => globalThis.process.getBuiltinModule("node:worker_threads")
@@ -110,12 +110,12 @@ export class Threads {
   }
 
   /** Asks a thread, whose search is over, how a state was reached; nothing if it is lost. While this waits, Node cannot say that it has ended. */
-  way(thread: number, state: number): NamedWay | undefined {
+  path(thread: number, state: number): PortableTrace | undefined {
     this.#send(thread, { state })
     const pause = new Int32Array(new SharedArrayBuffer(4))
     for (let waited = 0; waited < this.#patience; waited += LOOK_EVERY) {
       const answer = this.#receive(thread)
-      if (answer !== undefined && "way" in answer) return answer.way
+      if (answer !== undefined && "path" in answer) return answer.path
       Atomics.wait(pause, 0, 0, LOOK_EVERY)
     }
     // An answer that came later would be taken for that of another question.

@@ -8,7 +8,7 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { type Kept, openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
+import { type OpenFolder, openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
 import { Part } from "../../../../model-check/engine/threads/checkpoint.ts"
 import { identityOf } from "../../../../model-check/engine/threads/identity.ts"
 import { onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
@@ -36,7 +36,7 @@ afterAll(() => fs.rmSync(root, { recursive: true }))
 const MOST = 200
 
 /** A checkpoint at the end of each level, and pages of one state. */
-const sizes = { alone: 0, again: Infinity, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0, kernel: 0 }
+const sizes = { alone: 0, again: Infinity, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0, kernel: 0 }
 
 const alone = new Threads(0)
 
@@ -54,7 +54,7 @@ const kept = (
     threads,
     source: { module: new URL("random-source.ts", import.meta.url).href, model: model.name, given },
     sizes,
-    kept: openFolder(folder, identityOf(model, options)),
+    folder: openFolder(folder, identityOf(model, options)),
   })
 
 /** Nothing more comes to the disk from this process. */
@@ -149,7 +149,7 @@ const tear = (): void => {
       part?.close()
       return part === undefined
         ? []
-        : [{ number: part.standing.number, path: join(folder, run, `${thread}.${parity}`) }]
+        : [{ number: part.header.number, path: join(folder, run, `${thread}.${parity}`) }]
     })
   )
   const last = parts.findLast(({ number }) => parts.every((part) => part.number <= number))
@@ -325,12 +325,12 @@ it("reads the ways to states from the disk where memory is short", () => {
     },
     properties: { corner: reachable((s) => s.a === 63 && s.b === 63 && s.c === 127) },
   })
-  const searched = (memory: number, checkpoint?: Kept) =>
+  const searched = (memory: number, checkpoint?: OpenFolder) =>
     ended(
       new ParallelSearch(cube, { memory }, {
         threads: alone,
         source: { module: "", model: "" },
-        ...checkpoint && { kept: checkpoint },
+        ...checkpoint && { folder: checkpoint },
       }),
     )
   // That is enough for the states, and too little for a kernel.

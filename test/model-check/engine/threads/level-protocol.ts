@@ -47,7 +47,7 @@ export const levelProtocol = (
     // In shared memory.
     word: record(all, [BUSY, CLAIMED, FED, WAITS, AWAY, ...levels]),
     /** The pieces that are given to a worker. */
-    parcel: record(all, few),
+    transfer: record(all, few),
     level: levels,
     resting: range(-all.length, all.length),
     members: range(1, all.length),
@@ -76,7 +76,7 @@ export const levelProtocol = (
     name: "levels of a search by several threads",
     initial: {
       word: (w) => (w < workers ? BUSY : AWAY),
-      parcel: () => 0,
+      transfer: () => 0,
       level: 1,
       resting: 0,
       members: workers,
@@ -123,7 +123,7 @@ export const levelProtocol = (
         const { does, now, other } = s.worker[w]
         const half = Math.floor(now / 2)
         return does === "sends" && {
-          parcel: { [other]: half },
+          transfer: { [other]: half },
           word: { [other]: FED },
           worker: { [w]: { does: mistake === "counts too late" ? "discounts" : "works", now: now - half } },
         }
@@ -184,8 +184,8 @@ export const levelProtocol = (
       eat: action({ w: all }, (s, { w }) =>
         s.worker[w].does === "sleeps" && s.word[w] === FED && {
           word: { [w]: BUSY },
-          parcel: { [w]: 0 },
-          worker: { [w]: { does: "works", now: s.parcel[w] } },
+          transfer: { [w]: 0 },
+          worker: { [w]: { does: "works", now: s.transfer[w] } },
         }),
       goOn: action({ w: all }, (s, { w }) => {
         const { does, next } = s.worker[w]
@@ -211,7 +211,7 @@ export const levelProtocol = (
       barrier: always((s) =>
         all.every((w) =>
           s.worker[w].now === 0 ||
-          all.every((v) => s.worker[v].level >= s.worker[w].level || s.worker[v].now + s.parcel[v] === 0)
+          all.every((v) => s.worker[v].level >= s.worker[w].level || s.worker[v].now + s.transfer[v] === 0)
         )
       ),
       // The level in which something is wrong is the last one, for all.
@@ -220,11 +220,11 @@ export const levelProtocol = (
       ),
       // No piece is forgotten.
       complete: always((s) =>
-        s.over !== "explored" || all.every((w) => s.worker[w].now + s.worker[w].next + s.parcel[w] === 0)
+        s.over !== "explored" || all.every((w) => s.worker[w].now + s.worker[w].next + s.transfer[w] === 0)
       ),
       // Nobody waits for ever: there is no way in a circle, so each behaviour ends, and it does so where all are done.
       ends: deadlockFree((s) => s.over !== "no" && all.every((w) => s.worker[w].does === "nothing")),
-      feeds: reachable((s) => all.some((w) => s.parcel[w] > 0)),
+      feeds: reachable((s) => all.some((w) => s.transfer[w] > 0)),
     },
   })
 }

@@ -28,7 +28,7 @@ export const ended = (search: ExplicitSearch | ParallelSearch): Report => {
   return search.report()
 }
 
-/** What does not depend on who has found what, or what was learned on the way. */
+/** What does not depend on who has found what, or what was learned on the path. */
 export const said = (
   { coverage, depth, distinct, generated, outside, properties, stuttering, verdict, ...report }: Report,
 ) => ({

@@ -14,7 +14,7 @@ import { ended } from "./said.ts"
 const threads = new Threads(1)
 afterAll(() => threads.end())
 
-const sizes = { alone: 0, again: 0, page: 1, gift: 1, log2: 1, most: 12, parcel: 2 ** 16, rest: 0 }
+const sizes = { alone: 0, again: 0, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0 }
 const model = TwoPhase({ rms: 3 })
 const source = { module: new URL("../../fixtures/large-model.ts", import.meta.url).href, model: model.name, given: 3 }
 
@@ -47,21 +47,21 @@ it("does not wait for ever for a helper that is to say how a state was reached",
   // It has nothing to tell, since it has another model.
   const other = { ...source, given: 4 }
   impatient.help({ source: other, identity: identityOf(model, {}), options: {}, shared: share(2, sizes) })
-  expect([impatient.way(1, 0), impatient.isLost(1)]).toEqual([undefined, true])
+  expect([impatient.path(1, 0), impatient.isLost(1)]).toEqual([undefined, true])
   await impatient.end()
 })
 
 it("searches alone where a helper is lost that knows a part of a way", () => {
   const result = threads.result.bind(threads)
-  const far = { property: "consistent", depth: 2, parameters: {}, way: { start: { thread: 1, state: 0 }, steps: [] } }
+  const far = { property: "consistent", depth: 2, parameters: {}, path: { start: { thread: 1, state: 0 }, steps: [] } }
   vi.spyOn(threads, "result").mockImplementation((thread) => {
     const said = result(thread)
-    return said?.tally === undefined ? said : { ...said, tally: { ...said.tally, found: [far] } }
+    return said?.partial === undefined ? said : { ...said, partial: { ...said.partial, found: [far] } }
   })
-  const way = vi.spyOn(threads, "way").mockReturnValue(undefined)
+  const path = vi.spyOn(threads, "path").mockReturnValue(undefined)
   const search = new ParallelSearch(model, {}, { threads, source, sizes })
   expect(ended(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
-  expect([search.threads, way.mock.calls.length]).toEqual([1, 1])
+  expect([search.threads, path.mock.calls.length]).toEqual([1, 1])
   vi.restoreAllMocks()
 })
 
