@@ -16,6 +16,9 @@ const LAYERS = [["state"], ["ask"], ["step"], ["reduce"], ["check"], ["liveness"
 /** The one upward import: compiling a symmetric model attaches the equivariance check to its functions. */
 const UPWARD = { step: "reduce/equivariance" }
 
+/** The one module of the runtime that the cluster imports too. */
+const TLS = "^src/runtime/tls\\.ts$"
+
 const layerRules = LAYERS.flatMap((folders, layer) =>
   folders.map((folder) => ({
     name: `engine-layer-${folder}`,
@@ -67,8 +70,16 @@ module.exports = {
       comment: "who only checks a protocol does not load what runs it",
       severity: "error",
       from: { path: "^(src|spec|model-check)/", pathNot: "^src/runtime/" },
-      to: { path: "^src/runtime/" },
+      to: { path: "^src/runtime/", pathNot: TLS },
     },
+    {
+      name: "the-cluster-shares-tls",
+      comment: "the runtime and the cluster authenticate in the same way",
+      severity: "error",
+      from: { path: "^(src|spec|model-check)/", pathNot: "^(src/runtime|model-check/(cli/)?cluster)/" },
+      to: { path: TLS },
+    },
+    only("tls-stands-alone", TLS, "^src/model/", "so that the cluster does not load the runtime"),
     only("spec-imports-src", "^spec/", "^(src|spec)/", "specifications know the language and the protocols"),
     only(
       "engine-imports-the-language",
@@ -79,7 +90,7 @@ module.exports = {
     only(
       "a-cluster-carries-messages",
       "^model-check/cluster/",
-      "^(src/model|model-check/engine/cluster|model-check/cluster)/",
+      `^(src/model|model-check/engine/cluster|model-check/cluster)/|${TLS}`,
       "what runners tell each other, only the engine knows",
     ),
     only(
