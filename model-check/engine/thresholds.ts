@@ -63,10 +63,10 @@ export const VISITED_LOG2 = 12
 /** The states on a page of the exact set. */
 export const EXACT_PAGE = 1 << 14
 
-/** What a word of a vector says of names is kept for about so many contents, … */
-export const SUMMED_CONTENTS = 1 << 16
-/** … and by how much it changes the fingerprint once names are given out anew, for so many, a power of two. */
-export const MOVED_CONTENTS = 1 << 17
+/** Symmetry reduction caches the signatures of names for about this many word contents. */
+export const SIGNATURE_CACHE = 1 << 16
+/** The number of cached fingerprint changes under a permutation; a power of two. */
+export const DELTA_CACHE = 1 << 17
 
 /** The kernel begins when so many states have been expanded. */
 export const KERNEL_AFTER = 10_000

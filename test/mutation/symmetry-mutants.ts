@@ -1,12 +1,12 @@
 /**
- * Mutants of what takes states for one that differ only in who is who. Random models notice all but one of them.
+ * Mutants of symmetry reduction. Random models notice all but one of them.
  *
  * @module
  */
 
 const PROOF = "reduce/equivariance.ts"
 const ORBITS = "reduce/orbits.ts"
-const MENTIONS = "reduce/name-occurrences.ts"
+const OCCURRENCES = "reduce/name-occurrences.ts"
 const NAMES = "state/symmetric-names.ts"
 
 /** The mistakes. */
@@ -14,7 +14,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: an example keeps the names of the state that was explored",
     file: "check/checks.ts",
-    from: "{ parameters: error.parameters, renaming: error.renaming }",
+    from: "{ parameters: error.parameters, renaming: error.permutation }",
     to: "{ parameters: error.parameters }",
   },
   {
@@ -26,19 +26,19 @@ export const symmetryMutants = [
   {
     name: "symmetry: an example begins as the behaviour that was explored",
     file: "reduce/permuted-trace.ts",
-    from: "[facts.field(field, to), facts.number(field, number, to)]",
+    from: "[facts.field(field, permutation), facts.number(field, number, permutation)]",
     to: "[field, number]",
   },
   {
     name: "symmetry: what is declared is trusted",
     file: PROOF,
-    from: "      this.#tryAll(question, answer)\n",
+    from: "      this.#checkAll(question, answer)\n",
     to: "",
   },
   {
     name: "symmetry: one way to name them is tried",
     file: PROOF,
-    from: "      } while (this.#choices.next())",
+    from: "      } while (this.#backtracking.next())",
     to: "      } while (false)",
   },
   {
@@ -62,32 +62,32 @@ export const symmetryMutants = [
   {
     name: "symmetry: who was not looked at is who he is",
     file: PROOF,
-    from: "      const next = open[index + 1]\n",
-    to: "      const next = open[open.length]\n",
+    from: "      const next = unassigned[index + 1]\n",
+    to: "      const next = unassigned[unassigned.length]\n",
   },
   {
     name: "symmetry: an argument need not be there for all",
     file: PROOF,
-    from: `throw this.#differs("it is not there for all of them")`,
+    from: `throw this.#asymmetry("it is not there for all of them")`,
     to: "return",
   },
   {
     name: "symmetry: an initial state may be special",
     file: "reduce/symmetry.ts",
-    from: "if (known.has(text(exchanged))) return",
-    to: "if (text(exchanged) !== undefined) return",
+    from: "if (known.has(text(image))) return",
+    to: "if (text(image) !== undefined) return",
   },
   {
     name: "symmetry: who is not told apart keeps his place",
     file: ORBITS,
-    from: "if (this.#tied() === undefined) this.#take()",
-    to: "if (words.length > 0) this.#take()",
+    from: "if (this.#targetCell() === undefined) this.#visitLeaf()",
+    to: "if (words.length > 0) this.#visitLeaf()",
   },
   {
     name: "symmetry: one of those that are not told apart is put first",
     file: ORBITS,
-    from: "for (const first of different) {",
-    to: "for (const first of different.slice(0, 1)) {",
+    from: "for (const first of candidates) {",
+    to: "for (const first of candidates.slice(0, 1)) {",
   },
   {
     name: "symmetry: the last order counts, and not the least fingerprint",
@@ -97,44 +97,44 @@ export const symmetryMutants = [
   },
   {
     name: "symmetry: fields that have a place since then are not looked at",
-    file: MENTIONS,
+    file: OCCURRENCES,
     from: "if (this.#settled !== this.#layout.settled) this.#index()",
     to: "if (this.#settled < 0) this.#index()",
   },
   {
     name: "symmetry: a word says what it said before other values lay there",
-    file: MENTIONS,
-    from: "return isSame ? this.#named[at] as number : ++this.#names",
-    to: "return isSame ? this.#named[at] as number : at + 1",
+    file: OCCURRENCES,
+    from: "return isSame ? this.#wordIds[at] as number : ++this.#lastWordId",
+    to: "return isSame ? this.#wordIds[at] as number : at + 1",
   },
   {
     name: "symmetry: what one content comes to is taken for another",
-    file: MENTIONS,
-    from: "if (moved[place] !== number || moved[place + 1] !== way) {",
-    to: "if (moved[place + 1] !== way) {",
+    file: OCCURRENCES,
+    from: "if (deltas[place] !== number || deltas[place + 1] !== code) {",
+    to: "if (deltas[place + 1] !== code) {",
   },
   {
     name: "symmetry: contents are numbered anew, and what they come to stays",
-    file: MENTIONS,
-    from: "    this.#moved?.fill(0)\n",
+    file: OCCURRENCES,
+    from: "    this.#deltas?.fill(0)\n",
     to: "",
   },
   {
     name: "symmetry: who is spoken of in the same way can be exchanged",
     file: ORBITS,
-    from: "        if (this.#others[name] === 0 && this.#others[first] === 0) continue\n",
+    from: "        if (this.#shared[name] === 0 && this.#shared[first] === 0) continue\n",
     to: "        if (first < name) continue\n",
   },
   {
     name: "symmetry: a list that stands for a set is not sorted again",
     file: NAMES,
-    from: "      this.areSets.set(under, true)\n      return sorted",
+    from: "      this.areSets.set(listKey, true)\n      return sorted",
     to: "      return items",
   },
   {
     name: "symmetry: every list stands for a set",
     file: NAMES,
-    from: "      this.areSets.set(under, false)\n",
+    from: "      this.areSets.set(listKey, false)\n",
     to: "",
   },
   {
@@ -152,7 +152,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: keys are not names",
     file: NAMES,
-    from: "        this.#text(key, spell),\n",
+    from: "        this.#substituteText(key, substitution),\n",
     to: "        key,\n",
   },
 ]

@@ -75,7 +75,7 @@ export interface Prover {
   /**
    * Looks at an answer that a function has just given about the states that are loaded. What had to be read for that is added to the log.
    *
-   * @throws a ModelError; `Renamed`, where an example is sought.
+   * @throws a ModelError; `PermutedWitness`, where an example is sought.
    */
   prove(question: Question, answer: number): void
 }

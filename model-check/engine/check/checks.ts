@@ -8,7 +8,7 @@ import type { Model, Property } from "../../../src/model/model.ts"
 import type { Sought } from "../../../src/model/property.ts"
 import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
 import type { Question, Questions } from "../ask/question.ts"
-import { Renamed } from "../reduce/permuted-witness.ts"
+import { PermutedWitness } from "../reduce/permuted-witness.ts"
 import type { KeptFairness } from "../report.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Labeller } from "../step/observer.ts"
@@ -277,8 +277,8 @@ export class Checks {
     try {
       return this.#questions.answer(question, words, base) === decisive ? { parameters } : undefined
     } catch (error) {
-      if (!(error instanceof Renamed)) throw error
-      const deciding = { parameters: error.parameters, renaming: error.renaming }
+      if (!(error instanceof PermutedWitness)) throw error
+      const deciding = { parameters: error.parameters, renaming: error.permutation }
       this.#renamed.set(question, { unit: slice.unit, deciding })
       return deciding
     }

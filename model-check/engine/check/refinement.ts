@@ -20,8 +20,8 @@ import { DecisionTrees, Inconsistent, type Reader } from "../ask/decision-tree.t
 import type { Question, Questions } from "../ask/question.ts"
 import { NOTHING_WRITTEN } from "../ask/recorder.ts"
 import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
-import { Facts } from "../reduce/fact-permutation.ts"
-import { refuseSpecial } from "../reduce/symmetry.ts"
+import { FactPermutation } from "../reduce/fact-permutation.ts"
+import { assertSymmetric } from "../reduce/symmetry.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { denseBits } from "../step/look-up-table.ts"
@@ -107,7 +107,7 @@ export class Refinement implements KnownByOutcome {
     if (symmetric !== undefined) {
       // Nothing moves any more: these values are known.
       const initial = Array.from(abstract.initial.keys(), (index) => this.#abstract.initial(abstract, index))
-      refuseSpecial(new Facts(layout, symmetric), initial, abstract.name)
+      assertSymmetric(new FactPermutation(layout, symmetric), initial, abstract.name)
     }
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     // Trees of their own: a change of their shape concerns nobody else.

@@ -10,8 +10,8 @@ import { Followers } from "../check/followers.ts"
 import { Accelerator } from "../kernel/accelerator.ts"
 import { LivenessChecker } from "../liveness/liveness.ts"
 import { Memory } from "../memory.ts"
-import { Facts } from "../reduce/fact-permutation.ts"
-import { renamedTrace } from "../reduce/permuted-trace.ts"
+import { FactPermutation } from "../reduce/fact-permutation.ts"
+import { permutedTrace } from "../reduce/permuted-trace.ts"
 import { byOrbit, symmetricNamesOf } from "../reduce/symmetry.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
@@ -56,7 +56,7 @@ export interface Components {
   readonly audience: Audience
   /** The symmetric names, and the facts that mention them. Absent without symmetry reduction. */
   readonly names: SymmetricNames | undefined
-  readonly facts: Facts | undefined
+  readonly facts: FactPermutation | undefined
   /** Absent unless a selection restricts the steps. */
   readonly partial: PartialExpansion | undefined
   /** Absent if every successor must reach the visited set. */
@@ -116,7 +116,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const states = stores.visited(layout, exact, reopens || hearsSteps || isLive, options.expectedStates)
   const frontier = stores.frontier(layout, search)
   const levels = new Levels(layout)
-  const facts = names && new Facts(layout, names)
+  const facts = names && new FactPermutation(layout, names)
   const visited = facts !== undefined
     ? byOrbit(states, facts)
     : representative === undefined
@@ -189,5 +189,5 @@ const traceOf = (model: Model<any>, { names, paths, store }: Components, found: 
   const trace = paths.to(state, instance)
   return renaming === undefined || names === undefined
     ? trace
-    : renamedTrace(model, names, Int32Array.from(renaming), store.path(state).initial, trace)
+    : permutedTrace(model, names, Int32Array.from(renaming), store.path(state).initial, trace)
 }

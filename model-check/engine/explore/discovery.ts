@@ -55,7 +55,7 @@ export class Discovery {
   seed(): void {
     const { checks, counts, facts, initial, transitions: { questions } } = this.#components
     initial.pack(checks)
-    if (counts.distinct === 0 && facts !== undefined) initial.refuseSpecial(facts)
+    if (counts.distinct === 0 && facts !== undefined) initial.assertSymmetric(facts)
     while (this.#initial < this.#end) {
       const index = this.#initial
       const words = initial.vector(index)

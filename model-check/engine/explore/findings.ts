@@ -119,7 +119,7 @@ export class Findings {
   ): Required<Pick<Report, "reached" | "vacuous">> {
     // What one of some alike names does, the others do in states that count as the same.
     const { names } = this.#alike
-    const anybody = (text: string): string => names?.anybody(text) ?? text
+    const anybody = (text: string): string => names?.anonymized(text) ?? text
     const reached = new Set(Array.from(milestones, anybody))
     const isReached = ({ name }: Milestone) => reached.has(anybody(name))
     const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anybody(name)] : []))

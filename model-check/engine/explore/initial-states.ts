@@ -7,8 +7,8 @@ import { NoInitialState } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import type { Checks } from "../check/checks.ts"
-import type { Facts } from "../reduce/fact-permutation.ts"
-import { refuseSpecial } from "../reduce/symmetry.ts"
+import type { FactPermutation } from "../reduce/fact-permutation.ts"
+import { assertSymmetric } from "../reduce/symmetry.ts"
 import type { Transitions } from "../step/transitions.ts"
 
 /** Packs the initial states of a model. */
@@ -59,8 +59,8 @@ export class InitialStates {
    *
    * @throws NotSymmetric
    */
-  refuseSpecial(facts: Facts): void {
-    refuseSpecial(facts, this.#vectors, this.#model.name)
+  assertSymmetric(facts: FactPermutation): void {
+    assertSymmetric(facts, this.#vectors, this.#model.name)
   }
 
   /** All of them, as plain data. */

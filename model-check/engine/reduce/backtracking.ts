@@ -1,53 +1,53 @@
 /**
- * Choices: the ways through a computation that chooses, one after the other.
+ * Backtracking: enumerates the runs of a nondeterministic computation by re-executing it.
  *
  * @module
  */
 
-/** Gives the first option of each choice at first, and in every further run another one of the last that has any left; or goes ways by chance. */
-export class Choices {
-  readonly #taken: Array<number> = []
-  readonly #options: Array<number> = []
-  #at = 0
-  /** How many runs are still made by chance; 0 where all ways are gone. */
-  #left = 0
+/** Traverses the tree of choices depth-first, one run per leaf, or samples runs at random. */
+export class Backtracking {
+  readonly #path: Array<number> = []
+  readonly #widths: Array<number> = []
+  #depth = 0
+  /** The number of random runs left; 0 in an exhaustive enumeration. */
+  #samplesLeft = 0
   #seed = 1
 
   /**
-   * Begins with another computation.
+   * Starts another computation.
    *
-   * @param sampled - how many ways are gone by chance; all are gone, each once, unless given.
+   * @param samples - the number of random runs; by default, every run is enumerated once.
    */
-  begin(sampled = 0): void {
-    this.#taken.length = 0
-    this.#at = 0
-    this.#left = sampled
+  start(samples = 0): void {
+    this.#path.length = 0
+    this.#depth = 0
+    this.#samplesLeft = samples
   }
 
-  /** One of these: the next choice of this run. */
-  one<A>(options: ReadonlyArray<A>): A {
-    if (this.#left > 0) {
+  /** Makes the next choice of the current run. */
+  choose<A>(options: ReadonlyArray<A>): A {
+    if (this.#samplesLeft > 0) {
       this.#seed = Math.imul(this.#seed, 1_103_515_245) + 12_345 | 0
       return options[(this.#seed >>> 8) % options.length] as A
     }
-    const at = this.#at++
-    if (at === this.#taken.length) this.#taken.push(0)
-    this.#options[at] = options.length
-    return options[this.#taken[at] as number] as A
+    const at = this.#depth++
+    if (at === this.#path.length) this.#path.push(0)
+    this.#widths[at] = options.length
+    return options[this.#path[at] as number] as A
   }
 
-  /** Begins the next run; false if there is none. */
+  /** Advances to the next run; returns false if there is none. */
   next(): boolean {
-    if (this.#left > 0) return --this.#left > 0
-    this.#taken.length = this.#at
-    this.#at = 0
-    for (let at = this.#taken.length - 1; at >= 0; at--) {
-      const next = (this.#taken[at] as number) + 1
-      if (next < (this.#options[at] as number)) {
-        this.#taken[at] = next
+    if (this.#samplesLeft > 0) return --this.#samplesLeft > 0
+    this.#path.length = this.#depth
+    this.#depth = 0
+    for (let at = this.#path.length - 1; at >= 0; at--) {
+      const next = (this.#path[at] as number) + 1
+      if (next < (this.#widths[at] as number)) {
+        this.#path[at] = next
         return true
       }
-      this.#taken.pop()
+      this.#path.pop()
     }
     return false
   }

@@ -1,5 +1,6 @@
 /**
- * Facts: what a state says by the number of a field, and by which number of which field it is said once names are given out anew.
+ * The action of permutations on facts. A *fact* is a field of the layout with its number: a variable has a value, or a
+ * set or bag contains an element.
  *
  * @module
  */
@@ -9,27 +10,28 @@ import type { Key } from "../state/fingerprint.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import type { Permutation, SymmetricNames } from "../state/symmetric-names.ts"
 
-/** What is kept of that, in bytes. */
-const SAID = 600
+/** The size of an entry, in bytes. */
+const ENTRY = 600
 
-/** Something that mentions names, and what becomes of it, by the names that these become. */
-interface Said {
+/** The names that occur in a field or value, and its memoised images, by the images of those names. */
+interface Entry {
   readonly names: ReadonlyArray<number>
-  readonly becomes: Map<string, number>
+  readonly images: Map<string, number>
   readonly texts: Map<string, string>
 }
 
-const wayOf = (names: ReadonlyArray<number>, to: Permutation): string => names.map((name) => to[name]).join()
+const keyOf = (names: ReadonlyArray<number>, permutation: Permutation): string =>
+  names.map((name) => permutation[name]).join()
 
-/** Looks up what the states of one layout say of names. */
-export class Facts {
+/** Permutes the facts of one layout. */
+export class FactPermutation {
   readonly names: SymmetricNames
   readonly layout: Layout
   readonly #slots: ReadonlyMap<string, number>
-  /** Per field: what is in its path, and in the element that it is for. */
-  readonly #fields: Array<Said | undefined> = []
-  /** Per field of a value, and number: what is in that value. */
-  readonly #values: Array<Array<Said | undefined>> = []
+  /** Per field: the entry for its path and, in a set or bag, its element. */
+  readonly #fields: Array<Entry | undefined> = []
+  /** Per value field and number: the entry for that value. */
+  readonly #values: Array<Array<Entry | undefined>> = []
 
   constructor(layout: Layout, names: SymmetricNames) {
     this.layout = layout
@@ -37,9 +39,9 @@ export class Facts {
     this.#slots = new Map(layout.slots.map(({ path }, slot) => [encode(path.map(String)), slot]))
   }
 
-  /** The slot to which a path leads once names are given out anew. */
-  slotOf(slot: number, to: Permutation): number {
-    const path = this.#path(slot).map((part) => this.names.permuted(part, to, ""))
+  /** The image of a slot. */
+  slotOf(slot: number, permutation: Permutation): number {
+    const path = this.#path(slot).map((part) => this.names.permuted(part, permutation, ""))
     const found = this.#slots.get(encode(path))
     if (found === undefined) {
       throw new OutsideDomain({ name: path.join("."), expected: () => "there is no such variable" }, path.at(-1))
@@ -47,96 +49,101 @@ export class Facts {
     return found
   }
 
-  /** The names after which a field is called. */
-  of(field: number): ReadonlyArray<number> {
-    return this.#called(field).names
+  /** The names that occur in a field's path or element. */
+  namesInField(field: number): ReadonlyArray<number> {
+    return this.#fieldEntry(field).names
   }
 
-  /** The names in the value that a field has by a number. */
-  in(field: number, number: number): ReadonlyArray<number> {
-    return this.#isValue(field) ? this.#said(field, number).names : []
+  /** The names that occur in the value with this number. */
+  namesInValue(field: number, number: number): ReadonlyArray<number> {
+    return this.#isValue(field) ? this.#valueEntry(field, number).names : []
   }
 
-  /** All names of which a state speaks that has this number in this field. */
-  about(field: number, number: number): ReadonlyArray<number> {
-    const [called, said] = [this.of(field), this.in(field, number)]
-    return said.length === 0 ? called : called.length === 0 ? said : [...new Set([...called, ...said])]
+  /** All names that occur in a fact. */
+  namesInFact(field: number, number: number): ReadonlyArray<number> {
+    const [inField, inValue] = [this.namesInField(field), this.namesInValue(field, number)]
+    return inValue.length === 0 ? inField : inField.length === 0 ? inValue : [...new Set([...inField, ...inValue])]
   }
 
-  /** The field that is called so once names are given out anew; its element gets one, if it is new. */
-  field(field: number, to: Permutation): number {
-    const { becomes, names } = this.#called(field)
+  /** The image of a field. Allocates a field if the permuted element is new. */
+  field(field: number, permutation: Permutation): number {
+    const { images, names } = this.#fieldEntry(field)
     if (names.length === 0) return field
-    const way = wayOf(names, to)
-    const known = becomes.get(way)
+    const key = keyOf(names, permutation)
+    const known = images.get(key)
     if (known !== undefined) return known
     const { layout } = this
-    const slot = this.slotOf(layout.slotOf[field] as number, to)
+    const slot = this.slotOf(layout.slotOf[field] as number, permutation)
     const found = this.#isValue(field)
       ? layout.valueField[slot] as number
-      : layout.element(slot, this.#permuted(field, layout.elementOf(field), to))
-    becomes.set(way, found)
+      : layout.element(slot, this.#permuted(field, layout.elementOf(field), permutation))
+    images.set(key, found)
     return found
   }
 
-  /** The number by which that field says the same. */
-  number(field: number, number: number, to: Permutation): number {
-    if (!this.#isValue(field)) return this.#copies(this.field(field, to), number)
-    const { becomes, names } = this.#said(field, number)
-    const other = this.field(field, to)
+  /** The number that the image of a fact has in the image of its field. */
+  number(field: number, number: number, permutation: Permutation): number {
+    if (!this.#isValue(field)) return this.#copies(this.field(field, permutation), number)
+    const { images, names } = this.#valueEntry(field, number)
+    const other = this.field(field, permutation)
     if (names.length === 0 && other === field) return number
-    const way = `${other} ${wayOf(names, to)}`
-    const known = becomes.get(way)
+    const key = `${other} ${keyOf(names, permutation)}`
+    const known = images.get(key)
     if (known !== undefined) return known
-    const found = this.layout.number(other, this.#permuted(field, this.layout.value(field, number), to))
-    becomes.set(way, found)
+    const found = this.layout.number(other, this.#permuted(field, this.layout.value(field, number), permutation))
+    images.set(key, found)
     return found
   }
 
-  /** The key of a fact in fingerprints once names are given out anew. Nothing gets a number for that. */
-  key(field: number, number: number, to: Permutation): Key {
+  /** The fingerprint key of a fact's image. Interns nothing. */
+  key(field: number, number: number, permutation: Permutation): Key {
     const { layout } = this
     const value = this.#isValue(field) ? layout.value(field, number) : layout.elementOf(field)
-    return layout.keyOf(this.slotOf(layout.slotOf[field] as number, to), this.#permuted(field, value, to), number)
+    return layout.keyOf(
+      this.slotOf(layout.slotOf[field] as number, permutation),
+      this.#permuted(field, value, permutation),
+      number,
+    )
   }
 
-  /** A fact once names are given out anew, as a text. */
-  text(field: number, number: number, to: Permutation): string {
-    const said = this.#isValue(field) ? this.#said(field, number) : this.#called(field)
-    const names = [...this.of(field), ...this.in(field, number)]
-    const way = `${number} ${wayOf(names, to)}`
-    const known = said.texts.get(way)
+  /** The canonical encoding of a fact's image. */
+  text(field: number, number: number, permutation: Permutation): string {
+    const entry = this.#isValue(field) ? this.#valueEntry(field, number) : this.#fieldEntry(field)
+    const names = [...this.namesInField(field), ...this.namesInValue(field, number)]
+    const key = `${number} ${keyOf(names, permutation)}`
+    const known = entry.texts.get(key)
     if (known !== undefined) return known
     const { layout } = this
     const slot = layout.slotOf[field] as number
     const value = this.#isValue(field) ? layout.value(field, number) : layout.elementOf(field)
-    const path = encode(this.#path(slot).map((part) => this.names.permuted(part, to, "")))
-    const text = path + layout.encode(slot, this.#permuted(field, value, to)) + (this.#isValue(field) ? "" : number)
-    said.texts.set(way, text)
+    const path = encode(this.#path(slot).map((part) => this.names.permuted(part, permutation, "")))
+    const text = path + layout.encode(slot, this.#permuted(field, value, permutation)) +
+      (this.#isValue(field) ? "" : number)
+    entry.texts.set(key, text)
     return text
   }
 
-  /** What a fact says of a name, whichever it is, as a text. */
-  saidOf(name: number, field: number, number: number): string {
+  /** The role of a name in a fact, as a text that is invariant under permutation. */
+  signature(name: number, field: number, number: number): string {
     const { layout, names } = this
     const slot = layout.slotOf[field] as number
     const { instances } = layout.slots[slot] as Slot
     const value = this.#isValue(field) ? layout.value(field, number) : layout.elementOf(field)
-    const said = names.saidOf(name, value, this.#under(slot), instances)
-    return `${names.saidOf(name, this.#path(slot), "")} ${said} ${this.#isValue(field) ? "" : number}`
+    const ofValue = names.signature(name, value, this.#listKey(slot), instances)
+    return `${names.signature(name, this.#path(slot), "")} ${ofValue} ${this.#isValue(field) ? "" : number}`
   }
 
   /**
-   * Notes how the names in a value, or in an element, are ordered.
+   * Records the order of the names in the lists of a value or element.
    *
    * @throws OrderMatters
    */
-  note(field: number, number: number): void {
-    if (this.#isValue(field)) this.#said(field, number)
-    else this.#called(field)
+  noteOrder(field: number, number: number): void {
+    if (this.#isValue(field)) this.#valueEntry(field, number)
+    else this.#fieldEntry(field)
   }
 
-  /** So many copies of an element of a bag, for which there is room then; or how many more there are. */
+  /** Makes room for a multiplicity in a bag. Increments, which are negative, pass through. */
   #copies(field: number, number: number): number {
     const isBag = this.layout.slots[this.layout.slotOf[field] as number]?.kind === "bag"
     return isBag && number > 0 ? this.layout.count(field, number) : number
@@ -150,42 +157,42 @@ export class Facts {
     return (this.layout.slots[slot] as Slot).path.map(String)
   }
 
-  /** The key under which the values of a slot are: the last in its path that is no name. */
-  #under(slot: number): string {
-    return this.#path(slot).findLast((part) => !this.names.places.has(part)) as string
+  /** The key that decides whether a slot's lists are sets: the last part of its path that is not a name. */
+  #listKey(slot: number): string {
+    return this.#path(slot).findLast((part) => !this.names.indices.has(part)) as string
   }
 
-  #permuted(field: number, value: unknown, to: Permutation): unknown {
+  #permuted(field: number, value: unknown, permutation: Permutation): unknown {
     const slot = this.layout.slotOf[field] as number
-    return this.names.permuted(value, to, this.#under(slot), this.layout.slots[slot]?.instances)
+    return this.names.permuted(value, permutation, this.#listKey(slot), this.layout.slots[slot]?.instances)
   }
 
-  #look(slot: number, value: unknown): ReadonlyArray<number> {
+  #scan(slot: number, value: unknown): ReadonlyArray<number> {
     const { instances } = this.layout.slots[slot] as Slot
-    this.layout.memory.take(SAID)
-    this.names.note(value, this.#under(slot), instances)
-    return this.names.in(value, instances)
+    this.layout.memory.take(ENTRY)
+    this.names.noteOrder(value, this.#listKey(slot), instances)
+    return this.names.occurringIn(value, instances)
   }
 
-  #called(field: number): Said {
+  #fieldEntry(field: number): Entry {
     const slot = this.layout.slotOf[field] as number
     return this.#fields[field] ??= {
       names: [
         ...new Set([
-          ...this.names.in(this.#path(slot)),
-          ...this.#isValue(field) ? [] : this.#look(slot, this.layout.elementOf(field)),
+          ...this.names.occurringIn(this.#path(slot)),
+          ...this.#isValue(field) ? [] : this.#scan(slot, this.layout.elementOf(field)),
         ]),
       ],
-      becomes: new Map(),
+      images: new Map(),
       texts: new Map(),
     }
   }
 
-  #said(field: number, number: number): Said {
+  #valueEntry(field: number, number: number): Entry {
     const values = this.#values[field] ??= []
     return values[number] ??= {
-      names: this.#look(this.layout.slotOf[field] as number, this.layout.value(field, number)),
-      becomes: new Map(),
+      names: this.#scan(this.layout.slotOf[field] as number, this.layout.value(field, number)),
+      images: new Map(),
       texts: new Map(),
     }
   }

@@ -1,41 +1,45 @@
 /**
- * Mentions: what a state says of names, and by how much its fingerprint differs once names are given out anew.
+ * Occurrences of names in a state: the signature of each name, and the change of the fingerprint under a permutation.
  *
- * A word of a vector has few contents, compared with the number of states. So both are looked up word by word: each content has a number, under which it is kept.
+ * A word of a state vector takes few distinct contents, compared with the number of states. So both are computed word
+ * by word, and memoised under a number for each content.
  *
  * @module
  */
 import { key } from "../state/fingerprint.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Permutation } from "../state/symmetric-names.ts"
-import { MOVED_CONTENTS, SUMMED_CONTENTS } from "../thresholds.ts"
-import type { Facts } from "./fact-permutation.ts"
+import { DELTA_CACHE, SIGNATURE_CACHE } from "../thresholds.ts"
+import type { FactPermutation } from "./fact-permutation.ts"
 
-/** A fact that mentions no name, and one that nobody has looked at. */
+/** Marks a fact without names, and one that has not been examined. */
 const NEUTRAL = -1
 const UNKNOWN = 0
-/** Of a fact, so many ways to give names out anew are kept in an array. */
-const FEW_WAYS = 1_024
-/** What is kept of a fact besides that, in bytes. */
-const MENTION = 400
-/** There are less than so many ways to give out the names of a group if each way has a number. */
-const NUMBERED = 2 ** 31
-/** What is kept of a content: the word and the content itself, and then for each name three numbers, of which those of one kind lie together. */
+/** A fact with at most this many images stores their deltas in an array instead of a map. */
+const DENSE_IMAGES = 1_024
+/** The size of an occurrence without that array, in bytes. */
+const OCCURRENCE = 400
+/** Permutations are encoded as integers if all codes stay below this. */
+const MAX_CODE = 2 ** 31
+/**
+ * The header of a content's record: the word's id and the content. Three arrays indexed by name follow: both lanes of
+ * the signatures, and the number of facts shared with other names.
+ */
 const HEAD = 2
-/** By how much a fingerprint differs is kept with the number of the content and that of the way to give names out, in two lanes. */
-const MOVED = 4
+/** The length of an entry in the delta cache: content number, permutation code, and both lanes of the delta. */
+const DELTA = 4
 
-/** Something that a state says of some names. */
-export interface Mention {
+/** A fact in which names occur. */
+export interface Occurrence {
   readonly field: number
   readonly number: number
   readonly names: ReadonlyArray<number>
-  /** Per name, 64 bits for what is said of it. */
+  /** Per name, the 64-bit signature of its role in the fact. */
   readonly lo: ReadonlyArray<number>
   readonly hi: ReadonlyArray<number>
-  /** By how much the fingerprint differs, by what the names become: whether that is known, and both lanes. */
-  readonly few: Int32Array | undefined
-  readonly many: Map<string, readonly [lo: number, hi: number]>
+  /** The fingerprint deltas, by the images of the names: a presence flag and both lanes. */
+  readonly dense: Int32Array | undefined
+  readonly sparse: Map<string, readonly [lo: number, hi: number]>
 }
 
 const mixed = (one: number, other: number): number => {
@@ -43,64 +47,64 @@ const mixed = (one: number, other: number): number => {
   return product ^ (product >>> 15)
 }
 
-/** Looks up what the states of one layout say of names. */
-export class Mentions {
-  /** By how much a fingerprint differs once names are given out anew, as it was asked for last. */
+/** Finds the occurrences of names in the states of one layout. */
+export class NameOccurrences {
+  /** The result of the last call of {@link delta}. */
   lo = 0
   hi = 0
 
   readonly #layout: Layout
-  readonly #facts: Facts
-  readonly #kin: ReadonlyArray<ReadonlyArray<number>>
+  readonly #facts: FactPermutation
+  readonly #groups: ReadonlyArray<ReadonlyArray<number>>
   readonly #count: number
-  /** Per name: the first of its list, and how many there are. */
+  /** Per name: the first index of its group, and the group's size. */
   readonly #firsts: Int32Array
   readonly #sizes: Int32Array
-  /** By the place of its key: the number of a fact, {@link NEUTRAL} or {@link UNKNOWN}. */
+  /** By the index of a fact's key: the index of its occurrence, {@link NEUTRAL} or {@link UNKNOWN}. */
   #numberOf = new Int32Array(1_024)
-  readonly #known: Array<Mention | undefined> = [undefined]
+  readonly #occurrences: Array<Occurrence | undefined> = [undefined]
 
-  /** Per word: the fields of values, and the bits of elements; per bit, its field. */
+  /** Per word: its value fields, and the mask of its element bits. Per bit: its field. */
   #values: ReadonlyArray<ReadonlyArray<number>> = []
   #elements = new Int32Array(0)
   #fieldAt = new Int32Array(0)
   #isElement = new Uint8Array(0)
   #settled = -1
-  /** Per word: a name that it has as long as the same values lie there. A content says the same then, whatever else is new. */
-  #named = new Int32Array(0)
-  #names = 0
+  /** Per word: an id that lasts while it holds the same value fields, so that cached contents stay valid. */
+  #wordIds = new Int32Array(0)
+  #lastWordId = 0
 
-  /** The state that is looked at, and the numbers of its contents. Where there are only elements, and none of them is there, that is 0. */
+  /** The loaded state, and the numbers of its contents. A word of elements that are all absent has number 0. */
   #words = new Int32Array(0)
   #numbers = new Int32Array(0)
-  /** By a hash of the word's name and the content: the number. */
+  /** A hash table from word id and content to the content's number. */
   #table = new Int32Array(0)
-  /** By number: what {@link HEAD} says. */
+  /** The records of the contents, by number: see {@link HEAD}. */
   #contents: Int32Array<ArrayBuffer>
-  readonly #length: number
-  #last = 0
-  /** By a hash of two numbers: what {@link MOVED} says. Absent where there are too many ways. */
-  readonly #moved: Int32Array | undefined
+  readonly #recordLength: number
+  #lastContent = 0
+  /** A direct-mapped cache of deltas: see {@link DELTA}. Absent if permutations have no integer codes. */
+  readonly #deltas: Int32Array | undefined
 
-  constructor(facts: Facts) {
+  constructor(facts: FactPermutation) {
     const { memory } = facts.layout
     this.#facts = facts
     this.#layout = facts.layout
-    this.#kin = [...new Set(facts.names.kin)]
+    this.#groups = [...new Set(facts.names.group)]
     this.#count = facts.names.names.length
-    this.#firsts = Int32Array.from(facts.names.kin, ([first]) => first as number)
-    this.#sizes = Int32Array.from(facts.names.kin, ({ length }) => length)
-    this.#length = HEAD + 3 * this.#count
-    this.#contents = memory.words(64 * this.#length)
-    if (this.#kin.reduce((ways, { length }) => ways * length ** length, 1) < NUMBERED) {
-      this.#moved = memory.words(MOVED_CONTENTS * MOVED)
+    this.#firsts = Int32Array.from(facts.names.group, ([first]) => first as number)
+    this.#sizes = Int32Array.from(facts.names.group, ({ length }) => length)
+    this.#recordLength = HEAD + 3 * this.#count
+    this.#contents = memory.words(64 * this.#recordLength)
+    if (this.#groups.reduce((codes, { length }) => codes * length ** length, 1) < MAX_CODE) {
+      this.#deltas = memory.words(DELTA_CACHE * DELTA)
     }
   }
 
-  /** Looks at a state from now on. */
-  look(words: Int32Array): void {
+  /** Loads a state. */
+  load(words: Int32Array): void {
     if (this.#settled !== this.#layout.settled) this.#index()
-    if (this.#last > SUMMED_CONTENTS) this.#forget()
+    if (this.#lastContent > SIGNATURE_CACHE) this.#resetCache()
     const before = this.#words
     const numbers = this.#numbers
     for (let at = 0; at < words.length; at++) {
@@ -111,7 +115,7 @@ export class Mentions {
     }
   }
 
-  /** Adds up what the state says of each name: one of the two lanes of that, or how much of it is about others, too. */
+  /** Sums, per name, the low lanes of its signatures (0), the high lanes (1), or its shared facts (2). */
   sum(kind: 0 | 1 | 2, sums: Int32Array): void {
     const contents = this.#contents
     const numbers = this.#numbers
@@ -121,78 +125,78 @@ export class Mentions {
     for (let at = 0; at < numbers.length; at++) {
       const number = numbers[at] as number
       if (number === 0) continue
-      const first = this.#length * number + from
+      const first = this.#recordLength * number + from
       for (let name = 0; name < count; name++) (sums[name] as number) += contents[first + name] as number
     }
   }
 
-  /** Finds out by how much the fingerprint of the state differs once names are given out anew. */
-  move(to: Permutation): void {
+  /** Computes the XOR of the fingerprints of the loaded state and of its image under a permutation. */
+  delta(permutation: Permutation): void {
     this.lo = this.hi = 0
-    let way = 0
+    let code = 0
     let isMoved = false
-    for (let name = 0; name < to.length; name++) {
-      const becomes = to[name] as number
-      way = Math.imul(way, this.#sizes[name] as number) + becomes - (this.#firsts[name] as number)
-      if (becomes !== name) isMoved = true
+    for (let name = 0; name < permutation.length; name++) {
+      const image = permutation[name] as number
+      code = Math.imul(code, this.#sizes[name] as number) + image - (this.#firsts[name] as number)
+      if (image !== name) isMoved = true
     }
     if (!isMoved) return
-    const moved = this.#moved
+    const deltas = this.#deltas
     const numbers = this.#numbers
-    if (moved === undefined) return this.#moveAll(this.all(), to)
+    if (deltas === undefined) return this.#addDeltas(this.all(), permutation)
     let lo = 0
     let hi = 0
     for (let at = 0; at < numbers.length; at++) {
       const number = numbers[at] as number
       if (number === 0) continue
-      const place = MOVED * (mixed(way, number) & (MOVED_CONTENTS - 1))
-      if (moved[place] !== number || moved[place + 1] !== way) {
+      const place = DELTA * (mixed(code, number) & (DELTA_CACHE - 1))
+      if (deltas[place] !== number || deltas[place + 1] !== code) {
         this.lo = this.hi = 0
-        this.#moveAll(this.#at(at, this.#words[at] as number, []), to)
-        moved[place] = number
-        moved[place + 1] = way
-        moved[place + 2] = this.lo
-        moved[place + 3] = this.hi
+        this.#addDeltas(this.#collectWord(at, this.#words[at] as number, []), permutation)
+        deltas[place] = number
+        deltas[place + 1] = code
+        deltas[place + 2] = this.lo
+        deltas[place + 3] = this.hi
       }
-      lo ^= moved[place + 2] as number
-      hi ^= moved[place + 3] as number
+      lo ^= deltas[place + 2] as number
+      hi ^= deltas[place + 3] as number
     }
     this.lo = lo
     this.hi = hi
   }
 
-  /** All that the state says of names. */
-  all(): ReadonlyArray<Mention> {
-    const all: Array<Mention> = []
-    for (let at = 0; at < this.#words.length; at++) this.#at(at, this.#words[at] as number, all)
+  /** All occurrences in the loaded state. */
+  all(): ReadonlyArray<Occurrence> {
+    const all: Array<Occurrence> = []
+    for (let at = 0; at < this.#words.length; at++) this.#collectWord(at, this.#words[at] as number, all)
     return all
   }
 
-  /** The number of a content of a word; it gets one if it is new. */
+  /** Interns the content of a word. */
   #numberOfContent(word: number, content: number): number {
     if (content === 0 && (this.#values[word] as ReadonlyArray<number>).length === 0) return 0
-    const length = this.#length
-    const name = this.#named[word] as number
+    const length = this.#recordLength
+    const wordId = this.#wordIds[word] as number
     const table = this.#table
     const mask = table.length - 1
-    let place = mixed(content, name) & mask
+    let place = mixed(content, wordId) & mask
     for (; table[place] !== 0; place = (place + 1) & mask) {
       const at = length * (table[place] as number)
-      if (this.#contents[at + 1] === content && this.#contents[at] === name) return table[place] as number
+      if (this.#contents[at + 1] === content && this.#contents[at] === wordId) return table[place] as number
     }
     return table[place] = this.#add(word, content)
   }
 
-  /** Gives a content a number, and adds up what it says. */
+  /** Numbers a new content, and sums its signatures. */
   #add(word: number, content: number): number {
-    const mentions = this.#at(word, content, [])
-    const number = ++this.#last
-    const at = this.#length * number
-    const contents = this.#contents = this.#layout.memory.grown(this.#contents, at + this.#length)
-    contents.fill(0, at, at + this.#length)
-    contents[at] = this.#named[word] as number
+    const occurrences = this.#collectWord(word, content, [])
+    const number = ++this.#lastContent
+    const at = this.#recordLength * number
+    const contents = this.#contents = this.#layout.memory.grown(this.#contents, at + this.#recordLength)
+    contents.fill(0, at, at + this.#recordLength)
+    contents[at] = this.#wordIds[word] as number
     contents[at + 1] = content
-    for (const { hi, lo, names } of mentions) {
+    for (const { hi, lo, names } of occurrences) {
       names.forEach((name, index) => {
         const of = at + HEAD + name
         ;(contents[of] as number) += lo[index] as number
@@ -203,17 +207,17 @@ export class Mentions {
     return number
   }
 
-  /** Begins anew to number contents, for which there is room then; the state that is looked at has nothing. */
-  #forget(): void {
+  /** Empties the caches of contents and deltas, and unloads the state. */
+  #resetCache(): void {
     const { memory, stride } = this.#layout
-    // There are at most so many more until it is looked again whether there is room.
-    const room = 2 ** Math.ceil(Math.log2(2 * (SUMMED_CONTENTS + 3 * stride)))
+    // Leave room for the contents that can be added before the next capacity check.
+    const room = 2 ** Math.ceil(Math.log2(2 * (SIGNATURE_CACHE + 3 * stride)))
     if (room > this.#table.length) {
       memory.free(this.#table)
       this.#table = memory.words(room)
     } else this.#table.fill(0)
-    this.#last = 0
-    this.#moved?.fill(0)
+    this.#lastContent = 0
+    this.#deltas?.fill(0)
     this.#clear()
   }
 
@@ -222,59 +226,59 @@ export class Mentions {
     this.#numbers = this.#words.map((content, at) => this.#numberOfContent(at, content))
   }
 
-  /** Adds all that a word says of names. */
-  #at(at: number, content: number, said: Array<Mention>): ReadonlyArray<Mention> {
+  /** Appends the occurrences in a word. */
+  #collectWord(at: number, content: number, occurrences: Array<Occurrence>): ReadonlyArray<Occurrence> {
     const { mask, shift } = this.#layout
-    for (const field of this.#values[at] as ReadonlyArray<number>) this.#hear(field, content, said)
+    for (const field of this.#values[at] as ReadonlyArray<number>) this.#collectField(field, content, occurrences)
     for (let rest = content & (this.#elements[at] as number); rest !== 0;) {
       const field = this.#fieldAt[32 * at + 31 - Math.clz32(rest)] as number
-      this.#hear(field, content, said)
+      this.#collectField(field, content, occurrences)
       rest &= ~((mask[field] as number) << (shift[field] as number))
     }
-    return said
+    return occurrences
   }
 
-  /** Adds what a field says by its number in a word, if that is of names. An element that is not there says nothing. */
-  #hear(field: number, content: number, said: Array<Mention>): void {
+  /** Appends a field's fact if names occur in it. An absent element is not a fact. */
+  #collectField(field: number, content: number, occurrences: Array<Occurrence>): void {
     const { keyBase, mask, shift } = this.#layout
     const number = (content >>> (shift[field] as number)) & (mask[field] as number)
     if (number === 0 && this.#isElement[field] === 1) return
     const at = (keyBase[field] as number) + number
     const known = at < this.#numberOf.length ? this.#numberOf[at] as number : UNKNOWN
     if (known === NEUTRAL) return
-    const one = known === UNKNOWN ? this.#look(at, field, number) : this.#known[known]
-    if (one !== undefined) said.push(one)
+    const one = known === UNKNOWN ? this.#occurrenceOf(at, field, number) : this.#occurrences[known]
+    if (one !== undefined) occurrences.push(one)
   }
 
-  /** What a field says by a number, if it mentions names. */
-  #look(at: number, field: number, number: number): Mention | undefined {
+  /** Builds the occurrence for a fact, if names occur in it. */
+  #occurrenceOf(at: number, field: number, number: number): Occurrence | undefined {
     if (at >= this.#numberOf.length) {
       const longer = new Int32Array(2 * at)
       longer.set(this.#numberOf)
       this.#numberOf = longer
     }
-    const names = this.#facts.about(field, number)
+    const names = this.#facts.namesInFact(field, number)
     if (names.length === 0) {
       this.#numberOf[at] = NEUTRAL
       return undefined
     }
-    const keys = names.map((name) => key(0, [], this.#facts.saidOf(name, field, number)))
-    const ways = this.#count ** names.length
-    this.#layout.memory.take(MENTION + (ways > FEW_WAYS ? 0 : 12 * ways))
-    const mention: Mention = {
+    const keys = names.map((name) => key(0, [], this.#facts.signature(name, field, number)))
+    const codes = this.#count ** names.length
+    this.#layout.memory.take(OCCURRENCE + (codes > DENSE_IMAGES ? 0 : 12 * codes))
+    const occurrence: Occurrence = {
       field,
       number,
       names,
       lo: keys.map(([lo]) => lo),
       hi: keys.map(([, hi]) => hi),
-      few: ways > FEW_WAYS ? undefined : new Int32Array(3 * ways),
-      many: new Map(),
+      dense: codes > DENSE_IMAGES ? undefined : new Int32Array(3 * codes),
+      sparse: new Map(),
     }
-    this.#numberOf[at] = this.#known.push(mention) - 1
-    return mention
+    this.#numberOf[at] = this.#occurrences.push(occurrence) - 1
+    return occurrence
   }
 
-  /** Lists the fields anew, when there are more or they have moved. */
+  /** Rebuilds the index of fields after the layout has grown or moved. */
   #index(): void {
     const { fieldCount, mask, settled, shift, slotOf, stride, valueField, word } = this.#layout
     const before = this.#values
@@ -297,69 +301,69 @@ export class Mentions {
       }
     }
     this.#values = values
-    // What every state says is looked at only if it makes a difference who is who.
-    const said: Array<Mention> = []
-    for (const field of constants) this.#hear(field, 0, said)
-    if (!this.#isSymmetric(said)) { for (const field of constants) values[word[field] as number]?.push(field) }
-    this.#named = Int32Array.from(values, (fields, at) => {
+    // Constant fields matter only if some permutation changes them.
+    const occurrences: Array<Occurrence> = []
+    for (const field of constants) this.#collectField(field, 0, occurrences)
+    if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field] as number]?.push(field) }
+    this.#wordIds = Int32Array.from(values, (fields, at) => {
       const isSame = before[at]?.length === fields.length &&
         fields.every((field, index) => field === before[at]?.[index])
-      return isSame ? this.#named[at] as number : ++this.#names
+      return isSame ? this.#wordIds[at] as number : ++this.#lastWordId
     })
     this.#settled = settled
-    if (this.#table.length < 2 * (SUMMED_CONTENTS + 3 * stride)) this.#forget()
+    if (this.#table.length < 2 * (SIGNATURE_CACHE + 3 * stride)) this.#resetCache()
     else this.#clear()
   }
 
-  /** Whether this stays the same whoever is exchanged. */
-  #isSymmetric(said: ReadonlyArray<Mention>): boolean {
-    return this.#kin.every((kin) =>
-      kin.slice(1).every((name, before) => {
-        const to = Int32Array.from({ length: this.#count }, (_, name) => name)
-        to[name] = kin[before] as number
-        to[kin[before] as number] = name
+  /** Whether these facts are invariant under all permutations. Adjacent transpositions generate them. */
+  #isSymmetric(occurrences: ReadonlyArray<Occurrence>): boolean {
+    return this.#groups.every((group) =>
+      group.slice(1).every((name, before) => {
+        const permutation = Int32Array.from({ length: this.#count }, (_, name) => name)
+        permutation[name] = group[before] as number
+        permutation[group[before] as number] = name
         this.lo = this.hi = 0
-        this.#moveAll(said, to)
+        this.#addDeltas(occurrences, permutation)
         return this.lo === 0 && this.hi === 0
       })
     )
   }
 
-  #moveAll(all: ReadonlyArray<Mention>, to: Permutation): void {
+  #addDeltas(all: ReadonlyArray<Occurrence>, permutation: Permutation): void {
     for (let at = 0; at < all.length; at++) {
-      const mention = all[at] as Mention
-      const { few, names } = mention
-      if (few === undefined) {
-        const [lo, hi] = this.#movedBy(mention, to, -1)
+      const occurrence = all[at] as Occurrence
+      const { dense, names } = occurrence
+      if (dense === undefined) {
+        const [lo, hi] = this.#deltaOf(occurrence, permutation, -1)
         this.lo ^= lo
         this.hi ^= hi
         continue
       }
-      let way = 0
+      let code = 0
       for (let index = 0; index < names.length; index++) {
-        way = this.#count * way + (to[names[index] as number] as number)
+        code = this.#count * code + (permutation[names[index] as number] as number)
       }
-      if (few[3 * way] === 0) this.#movedBy(mention, to, way)
-      this.lo ^= few[3 * way + 1] as number
-      this.hi ^= few[3 * way + 2] as number
+      if (dense[3 * code] === 0) this.#deltaOf(occurrence, permutation, code)
+      this.lo ^= dense[3 * code + 1] as number
+      this.hi ^= dense[3 * code + 2] as number
     }
   }
 
-  /** By how much the fingerprint differs once names are given out anew in a fact. */
-  #movedBy(
-    { few, field, many, names, number }: Mention,
-    to: Permutation,
-    way: number,
+  /** The change of the fingerprint when one fact is permuted. */
+  #deltaOf(
+    { dense, field, sparse, names, number }: Occurrence,
+    permutation: Permutation,
+    code: number,
   ): readonly [lo: number, hi: number] {
-    const name = few === undefined ? names.map((name) => to[name]).join() : ""
-    const known = few === undefined ? many.get(name) : undefined
+    const images = dense === undefined ? names.map((name) => permutation[name]).join() : ""
+    const known = dense === undefined ? sparse.get(images) : undefined
     if (known !== undefined) return known
     const { keyBase, keyHi, keyLo } = this.#layout
     const at = (keyBase[field] as number) + number
-    const [lo, hi] = this.#facts.key(field, number, to)
+    const [lo, hi] = this.#facts.key(field, number, permutation)
     const found = [lo ^ (keyLo[at] as number), hi ^ (keyHi[at] as number)] as const
-    if (few === undefined) many.set(name, found)
-    else few.set([1, ...found], 3 * way)
+    if (dense === undefined) sparse.set(images, found)
+    else dense.set([1, ...found], 3 * code)
     return found
   }
 }

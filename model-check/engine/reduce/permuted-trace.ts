@@ -1,5 +1,5 @@
 /**
- * The behaviour that another one becomes once names are given out anew.
+ * The image of a trace under a permutation.
  *
  * @module
  */
@@ -7,31 +7,31 @@ import type { Model } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Permutation, SymmetricNames } from "../state/symmetric-names.ts"
 import { CompiledModel, type CompiledStep } from "../step/compiled-model.ts"
-import { Facts } from "./fact-permutation.ts"
+import { FactPermutation } from "./fact-permutation.ts"
 
 /**
- * Takes the same steps with other names. The model itself says where they lead, and a search that is under way is not disturbed.
+ * Replays the permuted steps on a freshly compiled model, which leaves a running search undisturbed.
  *
- * @param initial - which initial state the behaviour begins with.
+ * @param initial - the index of the trace's initial state.
  */
-export const renamedTrace = (
+export const permutedTrace = (
   model: Model<any>,
   names: SymmetricNames,
-  to: Permutation,
+  permutation: Permutation,
   initial: number,
   { steps }: Trace,
 ): Trace => {
   const compiled = new CompiledModel(model)
-  const facts = new Facts(compiled.layout, names)
+  const facts = new FactPermutation(compiled.layout, names)
   const given = compiled.initial(initial)
   const start = compiled.written(
     new Int32Array(0),
-    [...given].flatMap((number, field) => [facts.field(field, to), facts.number(field, number, to)]),
+    [...given].flatMap((number, field) => [facts.field(field, permutation), facts.number(field, number, permutation)]),
   )
   const taken: Array<CompiledStep> = []
   for (const step of steps.slice(1)) {
-    const action = names.permuted(step.action, to, "") as string
-    const parameters = names.permutedArguments(step.parameters, to)
+    const action = names.permuted(step.action, permutation, "") as string
+    const parameters = names.permutedArguments(step.parameters, permutation)
     const state = compiled.step(taken.at(-1)?.state ?? start, action, parameters)
     if (state === undefined) throw new Error(`a mistake of Touchstone: ${action} is not enabled for other names`)
     taken.push({ action, parameters, state })

@@ -1,19 +1,19 @@
 /**
- * An example that is not the state which was explored, but one of those for which that stands.
+ * A witness that is not the explored state, but another state of its orbit.
  *
  * @module
  */
 
-/** What is sought is true of the state that was asked about, once names are given out anew. Who has asked catches this. */
-export class Renamed extends Error {
-  /** Per name, the place of that which it becomes. */
-  readonly renaming: ReadonlyArray<number>
-  /** The arguments for which it is true then. */
+/** Thrown to the caller of a `reachable` predicate that is true in an image of the state. */
+export class PermutedWitness extends Error {
+  /** Per name, the index of its image. */
+  readonly permutation: ReadonlyArray<number>
+  /** The arguments for which the predicate is true there. */
   readonly parameters: { readonly [name: string]: unknown }
 
-  constructor(renaming: Renamed["renaming"], parameters: Renamed["parameters"]) {
+  constructor(permutation: PermutedWitness["permutation"], parameters: PermutedWitness["parameters"]) {
     super()
-    this.renaming = renaming
+    this.permutation = permutation
     this.parameters = parameters
   }
 }

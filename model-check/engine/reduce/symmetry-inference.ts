@@ -1,7 +1,7 @@
 /**
- * Likely symmetry: names that a model seems to treat alike, where it does not say so.
+ * Symmetry inference: groups of names in which a model seems symmetric although it does not declare them.
  *
- * It is only a guess, by a few states. Whoever takes these names for one another does so in a {@link SymmetricModel}, which proves it or refuses.
+ * The result is a guess from a few states. Callers use it through a {@link SymmetricModel}, which proves or rejects it.
  *
  * @module
  */
@@ -13,13 +13,13 @@ import { isAsymmetry, SymmetricModel } from "./symmetric-model.ts"
 
 type Names = ReadonlyArray<string>
 
-/** Names are compared by two, but no more often than this. */
+/** The maximum number of pairwise comparisons. */
 const MOST_PAIRS = 64
 
-/** For a guess, this must do. */
-export const A_FEW = { most: 100, areAll: false }
+/** The budget for a guess: a sample of the permutations. */
+export const SAMPLED = { most: 100, isExhaustive: false }
 
-/** All texts in a value, the keys of objects apart. */
+/** All strings in a value, excluding object keys. */
 const textsIn = (value: unknown): Names =>
   typeof value === "string"
     ? [value]
@@ -30,43 +30,43 @@ const textsIn = (value: unknown): Names =>
 const wordsOf = (text: string): Names => text.split(/[^\p{L}\p{N}_]+/u)
 
 /**
- * Lists of names that are alike in all steps out of these states.
+ * Groups of names under which all steps from these states are equivariant.
  *
- * @param known - names of which it is known with whom they are alike.
+ * @param known - names whose group is already known.
  */
-export const likelySymmetry = (
+export const inferSymmetry = (
   compiled: CompiledModel,
   states: ReadonlyArray<CompiledState>,
   known: ReadonlySet<string> = new Set(),
 ): ReadonlyArray<Names> => {
   const { layout, model, transitions } = compiled
-  // What an instance of a class says of a name is not looked for.
+  // Names inside class instances are not inferred.
   if (layout.holdsInstances) return []
   const paths = layout.slots.map(({ path }) => path)
   const asked = transitions.instances.map(({ members, question }) => ({
-    // What ranges over the members of sets is known for some of the names only, so far.
-    isForAll: members.length === 0,
-    said: [question.asked.name, question.asked.parameters],
+    // Instances over the members of a set exist only for the elements seen so far.
+    isStatic: members.length === 0,
+    roles: [question.asked.name, question.asked.parameters],
   }))
-  const taken = new Set(asked.flatMap(({ said }) => textsIn(said)).flatMap((text) => [text, ...wordsOf(text)]))
+  const mentioned = new Set(asked.flatMap(({ roles }) => textsIn(roles)).flatMap((text) => [text, ...wordsOf(text)]))
   const keys = new Set(paths.flatMap((path) => path.slice(1)).filter((key) => typeof key === "string"))
   const candidates = [...keys].filter((key) =>
-    taken.has(key) && !known.has(key) && !wordsOf(key).some((word) => word !== key && keys.has(word))
+    mentioned.has(key) && !known.has(key) && !wordsOf(key).some((word) => word !== key && keys.has(word))
   )
   if (candidates.length < 2) return []
   const names = new SymmetricNames([candidates])
-  const said = candidates.map((): Array<string> => [])
-  for (const value of [...paths, ...asked.filter(({ isForAll }) => isForAll).map(({ said }) => said)]) {
-    for (const name of names.in(value)) said[name]?.push(names.saidOf(name, value, ""))
+  const roles = candidates.map((): Array<string> => [])
+  for (const value of [...paths, ...asked.filter(({ isStatic }) => isStatic).map(({ roles }) => roles)]) {
+    for (const name of names.occurringIn(value)) roles[name]?.push(names.signature(name, value, ""))
   }
-  const similar = [...Map.groupBy(candidates.keys(), (name) => encode(said[name]?.toSorted())).values()]
+  const similar = [...Map.groupBy(candidates.keys(), (name) => encode(roles[name]?.toSorted())).values()]
     .map((group) => group.map((name) => candidates[name] as string))
     .filter(({ length }) => length > 1)
 
   const plain = states.map((state) => compiled.plain(state))
-  const areAlike = (...lists: ReadonlyArray<Names>): boolean => {
+  const areSymmetric = (...lists: ReadonlyArray<Names>): boolean => {
     try {
-      const symmetric = new SymmetricModel(model, lists, A_FEW).compiled
+      const symmetric = new SymmetricModel(model, lists, SAMPLED).compiled
       for (const state of plain) symmetric.enabled(symmetric.state(state))
       return true
     } catch (error) {
@@ -75,16 +75,16 @@ export const likelySymmetry = (
     }
   }
   let pairs = 0
-  /** Each name is compared with the first of each group. */
-  const divided = (names: Names): ReadonlyArray<Names> => {
+  /** Splits names into groups by comparing each with the first name of each group. */
+  const split = (names: Names): ReadonlyArray<Names> => {
     const groups: Array<[string, ...Array<string>]> = []
     for (const name of names) {
-      const group = groups.find(([first]) => ++pairs <= MOST_PAIRS && areAlike([first, name]))
+      const group = groups.find(([first]) => ++pairs <= MOST_PAIRS && areSymmetric([first, name]))
       if (group === undefined) groups.push([name])
       else group.push(name)
     }
     return groups.filter(({ length }) => length > 1)
   }
-  if (similar.length === 0 || areAlike(...similar)) return similar
-  return similar.flatMap((group) => areAlike(group) ? [group] : divided(group))
+  if (similar.length === 0 || areSymmetric(...similar)) return similar
+  return similar.flatMap((group) => areSymmetric(group) ? [group] : split(group))
 }

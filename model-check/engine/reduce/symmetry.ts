@@ -1,7 +1,8 @@
 /**
- * Symmetry: one state stands for all that differ only in who is who, where the model declares that, and the search can do with it.
+ * Symmetry reduction: explores one state per orbit, if the model declares symmetric names and the search allows it.
  *
- * States are explored as they are found, and only looked up by their orbits. So each path is a behaviour of the model, step by step.
+ * States are explored as they are found; only the visited set uses their orbits. So every trace is a behaviour of the
+ * model.
  *
  * @module
  */
@@ -10,24 +11,24 @@ import type { Model } from "../../../src/model/model.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, SymmetricNames } from "../state/symmetric-names.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
-import type { Facts } from "./fact-permutation.ts"
+import type { FactPermutation } from "./fact-permutation.ts"
 import { Orbits } from "./orbits.ts"
 
-/** What a search does that decides whether it can look states up by their orbits. */
+/** The options of a search that decide whether it can look states up by orbit. */
 export interface Lookup {
   readonly symmetry?: boolean | undefined
-  /** Whether it must know which state it has come to, and not only that it is as good as one. */
+  /** Whether it needs the identity of a state, not only its orbit. */
   readonly isByState: boolean
 }
 
-/** Why states are told apart that differ only in names; nothing if they need not be. */
-const toldApartFor = ({ numbers, properties }: Model<any>, { isByState }: Lookup): string | undefined => {
-  const endless = Object.entries(properties).find(([, property]) =>
+/** The reason why symmetry reduction must be off, if there is one. */
+const obstacleTo = ({ numbers, properties }: Model<any>, { isByState }: Lookup): string | undefined => {
+  const temporal = Object.entries(properties).find(([, property]) =>
     property.about === "cycles" || property.about === "graph" ||
     (property.about === "behaviours" && property.liveness === true)
   )
-  return endless !== undefined
-    ? `${endless[0]} is about the whole state graph`
+  return temporal !== undefined
+    ? `${temporal[0]} is about the whole state graph`
     : numbers !== undefined
     ? "the model has a view"
     : isByState
@@ -35,23 +36,23 @@ const toldApartFor = ({ numbers, properties }: Model<any>, { isByState }: Lookup
     : undefined
 }
 
-/** The names up to which states are counted; or what a report says where they were declared in vain. */
+/** The names to permute, or a remark for the report if the declared symmetry cannot be used. */
 export const symmetricNamesOf = (
   model: Model<any>,
   lookup: Lookup,
 ): { readonly names?: SymmetricNames; readonly remarks: ReadonlyArray<string> } => {
   const { alike = [], symmetric = [] } = model
   const lists = lookup.symmetry === false ? [] : lookup.symmetry === true ? [...symmetric, ...alike] : symmetric
-  const several = lists.filter(({ length }) => length > 1)
-  if (several.length === 0) return { remarks: [] }
-  const reason = toldApartFor(model, lookup)
+  const groups = lists.filter(({ length }) => length > 1)
+  if (groups.length === 0) return { remarks: [] }
+  const reason = obstacleTo(model, lookup)
   return reason === undefined
-    ? { names: new SymmetricNames(several), remarks: [] }
+    ? { names: new SymmetricNames(groups), remarks: [] }
     : { remarks: [`states that differ only in who is who were told apart: ${reason}`] }
 }
 
-/** A visited set that has one state for each orbit. */
-export const byOrbit = (set: VisitedSet, facts: Facts): VisitedSet => {
+/** A visited set that stores one state per orbit. */
+export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => {
   const orbits = new Orbits(facts)
   return {
     get count() {
@@ -70,13 +71,13 @@ export const byOrbit = (set: VisitedSet, facts: Facts): VisitedSet => {
 }
 
 /**
- * Refuses initial states among which one name is special: once two names are exchanged in one of them, it must be one of them, too.
+ * Checks that the set of initial states is closed under permutation. Adjacent transpositions generate all permutations.
  *
- * @param states - all of them, as vectors.
+ * @param states - all initial states, as vectors.
  * @throws NotSymmetric
  */
-export const refuseSpecial = (facts: Facts, states: ReadonlyArray<Int32Array>, name: string): void => {
-  const { layout, names: { kin, names } } = facts
+export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<Int32Array>, name: string): void => {
+  const { layout, names: { group, names } } = facts
   const valuesOf = (words: Int32Array) =>
     Array.from({ length: layout.fieldCount }, (_, field) => [field, layout.get(words, 0, field)] as const)
       .filter(([field, number]) => number > 0 || (layout.valueField[layout.slotOf[field] as number] as number) >= 0)
@@ -87,45 +88,52 @@ export const refuseSpecial = (facts: Facts, states: ReadonlyArray<Int32Array>, n
     parameters: {},
     ...(states.length > 1 && { number: index + 1 }),
   })
-  const refuse = (index: number, among: ReadonlyArray<string>, reason: string) =>
-    new NotSymmetric({ asked: asked(index), names: among, reason, trace: { steps: [] } })
+  const asymmetry = (index: number, pair: ReadonlyArray<string>, reason: string) =>
+    new NotSymmetric({ asked: asked(index), names: pair, reason, trace: { steps: [] } })
   const text = (values: ReadonlyArray<readonly [number, number]>) =>
     values.toSorted(([one], [other]) => one - other).join(";")
-  const looking = <A>(index: number, among: ReadonlyArray<string>, look: () => A): A => {
+  const guarded = <A>(index: number, pair: ReadonlyArray<string>, run: () => A): A => {
     try {
-      return look()
+      return run()
     } catch (cause) {
       if (!(cause instanceof OrderMatters || cause instanceof OutsideDomain)) throw cause
-      throw refuse(index, among, cause instanceof OrderMatters ? cause.message : `${cause.slot.name}: ${cause.message}`)
+      throw asymmetry(
+        index,
+        pair,
+        cause instanceof OrderMatters ? cause.message : `${cause.slot.name}: ${cause.message}`,
+      )
     }
   }
   all.forEach((values, index) =>
-    looking(index, [], () => {
-      for (const [field, number] of values) facts.note(field, number)
+    guarded(index, [], () => {
+      for (const [field, number] of values) facts.noteOrder(field, number)
     })
   )
   const known = new Set(all.map(text))
-  for (const [one, alike] of kin.entries()) {
+  for (const [one, members] of group.entries()) {
     const other = one + 1
-    if (alike.at(-1) === one) continue
-    const to = Int32Array.from(names.keys())
-    to[one] = other
-    to[other] = one
-    const among = [names[one] as string, names[other] as string]
+    if (members.at(-1) === one) continue
+    const transposition = Int32Array.from(names.keys())
+    transposition[one] = other
+    transposition[other] = one
+    const pair = [names[one] as string, names[other] as string]
     all.forEach((values, index) => {
-      const exchanged = looking(
+      const image = guarded(
         index,
-        among,
-        () => values.map(([field, number]) => [facts.field(field, to), facts.number(field, number, to)] as const),
+        pair,
+        () =>
+          values.map(([field, number]) =>
+            [facts.field(field, transposition), facts.number(field, number, transposition)] as const
+          ),
       )
-      if (known.has(text(exchanged))) return
-      const [field] = exchanged.find(([field, number]) =>
+      if (known.has(text(image))) return
+      const [field] = image.find(([field, number]) =>
         !values.some(([known, same]) => known === field && same === number)
       ) as readonly [number, number]
       const variable = layout.slots[layout.slotOf[field] as number]?.name as string
-      throw refuse(
+      throw asymmetry(
         index,
-        among,
+        pair,
         `once they are exchanged, it has another ${variable}, and no initial state is like that`,
       )
     })

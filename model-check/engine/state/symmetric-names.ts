@@ -1,9 +1,9 @@
 /**
- * Symmetric names, and values in which they are given out anew.
+ * Symmetric names, and the action of their permutations on values.
  *
- * A *permutation* says of each name which one it becomes. It acts on a value by acting on the names in it: on texts, on keys, and on words of longer texts, such
- * as the name of an action (`p1.vote`) or of a channel (`p1 → p2`). A list of names may stand for a set, and then has them in their order, whoever they are: so it is
- * sorted again. That is so of all lists under one key, or of none, for else the permutations would be no group.
+ * A permutation acts on strings, on keys, and on the words of longer strings, such as the name of an action (`p1.vote`)
+ * or of a channel (`p1 → p2`). A sorted list of names may represent a set, and is then sorted again after permuting.
+ * This must apply to all lists under one key or to none; otherwise it would not be a group action.
  *
  * @module
  */
@@ -11,17 +11,17 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Asked } from "../../../src/model/errors.ts"
 import { type Instances, knownInstances } from "../../../src/model/instance.ts"
 
-/** Per name, the place of that which it becomes; {@link OPEN} where that is not decided. */
+/** Per name, the index of its image; {@link UNASSIGNED} where a partial permutation has none yet. */
 export type Permutation = Int32Array<ArrayBuffer>
 
-/** Not decided. */
-export const OPEN = -1
+/** The image of a name that a partial permutation does not map yet. */
+export const UNASSIGNED = -1
 
-/** Whom something is said of, and others like him: no name begins so. Behind it stands the first of his list. */
+/** Placeholders in a signature for the name itself and for other names, followed by the first index of the group. */
 const SELF = "\u0000self "
 const OTHER = "\u0000other "
 
-/** Under one key, names are in their order in some lists, and in others they are not, though some were taken for sets. */
+/** An unsorted list of names appeared under a key whose lists were already treated as sets. */
 export class OrderMatters extends Error {
   constructor(list: ReadonlyArray<unknown>) {
     super(
@@ -34,141 +34,156 @@ export class OrderMatters extends Error {
 
 const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value))
 
-/** What becomes of a name that stands somewhere. */
-type Spell = (name: number) => string
+/** Maps the index of a name to the string that replaces it. */
+type Substitution = (name: number) => string
 
-/** How it is found out for an answer whether these names are alike. */
-export interface Trials {
-  /** So many ways to give them out anew are tried at most: whoever reads a list of many names as a whole could be asked for years. */
+/** Limits the check that an answer is equivariant. */
+export interface PermutationBudget {
+  /** The maximum number of permutations to try. A function that reads a whole list of n names can need n!. */
   readonly most: number
-  /** Whether all must be tried; else these few must do, which is no proof. */
-  readonly areAll: boolean
+  /** Whether exceeding the limit is an error. Otherwise the permutations tried are a sample, not a proof. */
+  readonly isExhaustive: boolean
 }
 
-/** Several lists of names, in each of which they may be given out anew. */
+/** Disjoint groups of names, each of which is permuted within itself. */
 export class SymmetricNames {
   readonly lists: ReadonlyArray<ReadonlyArray<string>>
-  readonly trials: Trials
-  /** All of them, list by list. Elsewhere they are known by their places here. */
+  readonly budget: PermutationBudget
+  /** All names, group by group. Elsewhere a name is identified by its index here. */
   readonly names: ReadonlyArray<string>
-  readonly places: ReadonlyMap<string, number>
-  /** Per name: all places of its list. */
-  readonly kin: ReadonlyArray<ReadonlyArray<number>>
+  readonly indices: ReadonlyMap<string, number>
+  /** Per name: the indices of its group. */
+  readonly group: ReadonlyArray<ReadonlyArray<number>>
   readonly #word: RegExp
-  /** Per key: whether the lists of names under it stand for sets. Nothing is decided as long as it makes no difference. */
+  /** Per key: whether its lists of names represent sets. Undecided until it makes a difference. */
   areSets = new Map<string, boolean>()
 
-  constructor(lists: ReadonlyArray<ReadonlyArray<string>>, trials: Trials = { most: 50_000, areAll: true }) {
+  constructor(
+    lists: ReadonlyArray<ReadonlyArray<string>>,
+    budget: PermutationBudget = { most: 50_000, isExhaustive: true },
+  ) {
     this.lists = lists
-    this.trials = trials
+    this.budget = budget
     this.names = lists.flat()
-    this.places = new Map(this.names.map((name, place) => [name, place]))
-    this.kin = lists.flatMap((list) => {
-      const places = list.map((name) => this.places.get(name) as number)
-      return list.map(() => places)
+    this.indices = new Map(this.names.map((name, index) => [name, index]))
+    this.group = lists.flatMap((list) => {
+      const indices = list.map((name) => this.indices.get(name) as number)
+      return list.map(() => indices)
     })
-    // The longest first: where one name is the beginning of another one, that is meant.
+    // Longest first, so that a name does not match a prefix of another.
     const words = this.names.toSorted((one, other) => other.length - one.length)
       .map((name) => name.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`))
     this.#word = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${words.join("|")})(?![\\p{L}\\p{N}_])`, "gu")
   }
 
-  /** The names that a value mentions, in the order in which it does. */
-  in(value: unknown, instances: Instances = knownInstances): ReadonlyArray<number> {
+  /** The names that occur in a value, in order of first occurrence. */
+  occurringIn(value: unknown, instances: Instances = knownInstances): ReadonlyArray<number> {
     const found = new Set<number>()
-    this.#spelled(value, undefined, instances, (name) => {
+    this.#substitute(value, undefined, instances, (name) => {
       found.add(name)
       return this.names[name] as string
     })
     return [...found]
   }
 
-  /** A value with other texts in the places of names. Lists are left in their order. */
-  spelled(value: unknown, spell: Spell, instances: Instances = knownInstances): unknown {
-    return this.#spelled(value, undefined, instances, spell)
+  /** Replaces the names in a value. Lists keep their order. */
+  substitute(value: unknown, substitution: Substitution, instances: Instances = knownInstances): unknown {
+    return this.#substitute(value, undefined, instances, substitution)
   }
 
-  /** A text about the first of each list in the place of any of its names. */
-  anybody(text: string): string {
-    return this.#text(text, (name) => this.names[(this.kin[name] as ReadonlyArray<number>)[0] as number] as string)
+  /** Replaces each name in a string with the first name of its group. */
+  anonymized(text: string): string {
+    return this.#substituteText(
+      text,
+      (name) => this.names[(this.group[name] as ReadonlyArray<number>)[0] as number] as string,
+    )
   }
 
   /**
-   * A value once names are given out anew.
+   * The image of a value under a permutation.
    *
-   * @param under - the key under which it is.
+   * @param listKey - the key under which the value is stored: see {@link areSets}.
    */
-  permuted(value: unknown, to: Permutation, under: string, instances: Instances = knownInstances): unknown {
-    return this.#spelled(value, under, instances, (name) => {
-      const place = to[name] as number
-      return this.names[place === OPEN ? name : place] as string
+  permuted(value: unknown, permutation: Permutation, listKey: string, instances: Instances = knownInstances): unknown {
+    return this.#substitute(value, listKey, instances, (name) => {
+      const index = permutation[name] as number
+      return this.names[index === UNASSIGNED ? name : index] as string
     })
   }
 
-  /** The arguments of an action, or of a property, once names are given out anew. */
-  permutedArguments(given: Asked["parameters"], to: Permutation): Asked["parameters"] {
-    return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, this.permuted(value, to, name)]))
+  /** The image of the arguments of an action or property. */
+  permutedArguments(given: Asked["parameters"], permutation: Permutation): Asked["parameters"] {
+    return Object.fromEntries(
+      Object.entries(given).map(([name, value]) => [name, this.permuted(value, permutation, name)]),
+    )
   }
 
-  /** What a value says of a name, whichever it is, as a text: of others it says only from which list they are. */
-  saidOf(name: number, value: unknown, under: string, instances: Instances = knownInstances): string {
+  /**
+   * The role of a name in a value, as a text that is invariant under permutation: other names show only their group.
+   */
+  signature(name: number, value: unknown, listKey: string, instances: Instances = knownInstances): string {
     if (typeof value === "string") {
-      return encode(this.#text(value, (other) => `${other === name ? SELF : OTHER}${this.kin[other]?.[0]} `))
+      return encode(
+        this.#substituteText(value, (other) => `${other === name ? SELF : OTHER}${this.group[other]?.[0]} `),
+      )
     }
     if (typeof value !== "object" || value === null || value instanceof Date) return encode(value)
-    const all = (parts: Iterable<unknown>) => Array.from(parts, (part) => this.saidOf(name, part, under, instances))
-    // Several may be said alike, in whatever order.
+    const all = (parts: Iterable<unknown>) =>
+      Array.from(parts, (part) => this.signature(name, part, listKey, instances))
+    // Sorted, because a permutation may reorder the parts.
     const sorted = (parts: ReadonlyArray<string>) => `{${parts.toSorted().join()}}`
     if (Array.isArray(value)) {
-      return this.areSets.get(under) === false || !this.#isList(value) ? `[${all(value).join()}]` : sorted(all(value))
+      return this.areSets.get(listKey) === false || !this.#isList(value) ? `[${all(value).join()}]` : sorted(all(value))
     }
     if (value instanceof Set) return sorted(all(value))
     if (value instanceof Map) return sorted(Array.from(value, (entry) => all(entry).join(":")))
-    if (!isPlain(value)) return `(${this.saidOf(name, instances(value).plain, under, instances)})`
+    if (!isPlain(value)) return `(${this.signature(name, instances(value).plain, listKey, instances)})`
     return sorted(
       Object.entries(value).map(([key, part]) =>
-        `${this.saidOf(name, key, under)}:${this.saidOf(name, part, this.#below(under, key), instances)}`
+        `${this.signature(name, key, listKey)}:${
+          this.signature(name, part, this.#listKeyBelow(listKey, key), instances)
+        }`
       ),
     )
   }
 
   /**
-   * Notes in which order lists have names. This is done of each value before it is permuted.
+   * Records whether the lists of names in a value are sorted. Call it on each value before permuting it.
    *
    * @throws {@link OrderMatters}
    */
-  note(value: unknown, under: string, instances: Instances = knownInstances): void {
+  noteOrder(value: unknown, listKey: string, instances: Instances = knownInstances): void {
     if (typeof value !== "object" || value === null) return
     if (Array.isArray(value)) {
-      for (const item of value) this.note(item, under, instances)
-      if (this.areSets.get(under) === false || !this.#isList(value)) return
+      for (const item of value) this.noteOrder(item, listKey, instances)
+      if (this.areSets.get(listKey) === false || !this.#isList(value)) return
       const isSet = new Set(value).size === value.length && this.#sorted(value).every((item, at) => item === value[at])
       if (isSet) return
-      if (this.areSets.get(under) === true) throw new OrderMatters(value)
-      this.areSets.set(under, false)
+      if (this.areSets.get(listKey) === true) throw new OrderMatters(value)
+      this.areSets.set(listKey, false)
     } else if (value instanceof Map || value instanceof Set) {
-      for (const item of value) this.note(item, under, instances)
+      for (const item of value) this.noteOrder(item, listKey, instances)
     } else if (isPlain(value)) {
-      for (const [key, part] of Object.entries(value)) this.note(part, this.#below(under, key), instances)
-    } else if (!(value instanceof Date)) this.note(instances(value).plain, under, instances)
+      for (const [key, part] of Object.entries(value)) this.noteOrder(part, this.#listKeyBelow(listKey, key), instances)
+    } else if (!(value instanceof Date)) this.noteOrder(instances(value).plain, listKey, instances)
   }
 
-  /** The key under which something is: the nearest that is no symmetric name. */
-  #below(under: string, key: string): string {
-    return this.places.has(key) ? under : key
+  /** The list key of a part: the nearest key that is not a symmetric name. */
+  #listKeyBelow(listKey: string, key: string): string {
+    return this.indices.has(key) ? listKey : key
   }
 
-  /** A value with other texts in the places of names. Unless it is said under which key it is, lists are left as they are. */
-  #spelled(value: unknown, under: string | undefined, instances: Instances, spell: Spell): unknown {
-    if (typeof value === "string") return this.#text(value, spell)
+  /** Replaces the names in a value. Without a list key, lists keep their order. */
+  #substitute(value: unknown, listKey: string | undefined, instances: Instances, substitution: Substitution): unknown {
+    if (typeof value === "string") return this.#substituteText(value, substitution)
     if (typeof value !== "object" || value === null || value instanceof Date) return value
-    const part = (part: unknown) => this.#spelled(part, under, instances, spell)
+    const part = (part: unknown) => this.#substitute(part, listKey, instances, substitution)
     if (Array.isArray(value)) {
       const items: ReadonlyArray<unknown> = Array.from(value, part)
-      if (under === undefined || this.areSets.get(under) === false || !this.#isList(value)) return items
+      if (listKey === undefined || this.areSets.get(listKey) === false || !this.#isList(value)) return items
       const sorted = this.#sorted(items as ReadonlyArray<string>)
       if (sorted.every((item, at) => item === items[at])) return items
-      this.areSets.set(under, true)
+      this.areSets.set(listKey, true)
       return sorted
     }
     if (value instanceof Set) return new Set(Array.from(value, part))
@@ -179,36 +194,36 @@ export class SymmetricNames {
     }
     return Object.fromEntries(
       Object.entries(value).map(([key, item]) => [
-        this.#text(key, spell),
-        this.#spelled(item, under && this.#below(under, key), instances, spell),
+        this.#substituteText(key, substitution),
+        this.#substitute(item, listKey && this.#listKeyBelow(listKey, key), instances, substitution),
       ]),
     )
   }
 
-  #text(text: string, spell: Spell): string {
-    const place = this.places.get(text)
-    return place !== undefined
-      ? spell(place)
-      : text.replaceAll(this.#word, (name) => spell(this.places.get(name) as number))
+  #substituteText(text: string, substitution: Substitution): string {
+    const index = this.indices.get(text)
+    return index !== undefined
+      ? substitution(index)
+      : text.replaceAll(this.#word, (name) => substitution(this.indices.get(name) as number))
   }
 
-  /** Whether something is a list of texts, and two of them are about names at least. */
+  /** Whether a list holds only strings, at least two of which contain names. */
   #isList(value: ReadonlyArray<unknown>): value is ReadonlyArray<string> {
     return value.length > 1 && value.every((item) => typeof item === "string") &&
-      value.filter((item) => this.places.has(item) || item.search(this.#word) >= 0).length > 1
+      value.filter((item) => this.indices.has(item) || item.search(this.#word) >= 0).length > 1
   }
 
-  /** Names in the order of their list, among the places that those of their list have; longer texts by their letters. */
+  /** Sorts each group's names in declaration order, within the positions they occupy. Longer strings sort as text. */
   #sorted(items: ReadonlyArray<string>): ReadonlyArray<string> {
-    const kinOf = (item: string) => this.kin[this.places.get(item) ?? OPEN]
-    if (items.some((item) => kinOf(item) === undefined && item.search(this.#word) >= 0)) return items.toSorted()
+    const groupOf = (item: string) => this.group[this.indices.get(item) ?? UNASSIGNED]
+    if (items.some((item) => groupOf(item) === undefined && item.search(this.#word) >= 0)) return items.toSorted()
     const sorted = [...items]
-    for (const [kin, places] of Map.groupBy(items.keys(), (at) => kinOf(items[at] as string))) {
-      if (kin === undefined) continue
-      const placeOf = (item: string) => this.places.get(item) as number
-      places.map((at) => items[at] as string).toSorted((one, other) => placeOf(one) - placeOf(other))
+    for (const [group, indices] of Map.groupBy(items.keys(), (at) => groupOf(items[at] as string))) {
+      if (group === undefined) continue
+      const indexOf = (item: string) => this.indices.get(item) as number
+      indices.map((at) => items[at] as string).toSorted((one, other) => indexOf(one) - indexOf(other))
         .forEach((item, index) => {
-          sorted[places[index] as number] = item
+          sorted[indices[index] as number] = item
         })
     }
     return sorted

@@ -8,12 +8,12 @@
  */
 import { NotSymmetric } from "../../../src/model/errors.ts"
 import { isAsymmetry, SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
-import { A_FEW, likelySymmetry } from "../../engine/reduce/symmetry-inference.ts"
-import type { Trials } from "../../engine/state/symmetric-names.ts"
+import { inferSymmetry, SAMPLED } from "../../engine/reduce/symmetry-inference.ts"
+import type { PermutationBudget } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 
 /** A proof that takes longer is none for who waits for a verdict. */
-const ALL = { most: 10_000, areAll: true }
+const ALL = { most: 10_000, isExhaustive: true }
 
 type Lists = ReadonlyArray<ReadonlyArray<string>>
 
@@ -43,7 +43,7 @@ export class AlikeNames {
   /** Looks by a few states for others than those that are declared. */
   look(states: ReadonlyArray<CompiledState>): void {
     if (this.#guessed.length > 0) return
-    this.#guessed = likelySymmetry(this.#compiled, states, this.#different.union(new Set(this.#declared.flat())))
+    this.#guessed = inferSymmetry(this.#compiled, states, this.#different.union(new Set(this.#declared.flat())))
     if (this.#guessed.length > 0) this.#proving = this.#guessing = undefined
   }
 
@@ -55,10 +55,10 @@ export class AlikeNames {
   model(isProof: boolean): SymmetricModel | undefined {
     const lists = this.#lists
     if (lists.length === 0) return undefined
-    return isProof ? this.#proving ??= this.#make(lists, ALL) : this.#guessing ??= this.#make(lists, A_FEW)
+    return isProof ? this.#proving ??= this.#make(lists, ALL) : this.#guessing ??= this.#make(lists, SAMPLED)
   }
 
-  #make(lists: Lists, trials: Trials): SymmetricModel {
+  #make(lists: Lists, trials: PermutationBudget): SymmetricModel {
     const { layout: { memory }, model, transitions } = this.#compiled
     const made = new SymmetricModel(model, lists, trials, memory)
     for (const { question: { asked } } of transitions.instances) made.compiled.admit(asked.name, asked.parameters)

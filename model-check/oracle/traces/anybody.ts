@@ -41,14 +41,14 @@ interface Open {
  * @returns nothing if it names none of the others.
  */
 export const ofAnybody = (event: TraceEvent, names: SymmetricNames, told: ReadonlySet<number>): Open | undefined => {
-  const openLike = (name: number) => (names.kin[name] as ReadonlyArray<number>).filter((other) => !told.has(other))
+  const openLike = (name: number) => (names.group[name] as ReadonlyArray<number>).filter((other) => !told.has(other))
   const isOpen = (name: number) => !told.has(name)
   let isNamed = false
   const general = (value: unknown): unknown => {
-    const name = typeof value === "string" ? names.places.get(value) : undefined
+    const name = typeof value === "string" ? names.indices.get(value) : undefined
     if (name !== undefined && isOpen(name)) {
       isNamed = true
-      const anybody: Anybody = { anyLike: names.kin[name]?.[0] as number }
+      const anybody: Anybody = { anyLike: names.group[name]?.[0] as number }
       meant.set(anybody, new Set(openLike(name).map((other) => names.names[other])))
       return anybody
     }
@@ -57,11 +57,11 @@ export const ofAnybody = (event: TraceEvent, names: SymmetricNames, told: Readon
   }
   const { action = null } = event
   const parameters = general(event.parameters ?? {}) as NonNullable<TraceEvent["parameters"]>
-  const state = Object.entries(event.state ?? {}).filter(([, value]) => !names.in(value).some(isOpen))
-  const [name, ...others] = names.in(action)
+  const state = Object.entries(event.state ?? {}).filter(([, value]) => !names.occurringIn(value).some(isOpen))
+  const [name, ...others] = names.occurringIn(action)
   const actions = name === undefined || others.length > 0 || !isOpen(name)
     ? undefined
-    : new Set(openLike(name).map((other) => names.spelled(action, () => names.names[other] as string) as string))
+    : new Set(openLike(name).map((other) => names.substitute(action, () => names.names[other] as string) as string))
   isNamed ||= actions !== undefined || state.length < Object.keys(event.state ?? {}).length
   return isNamed ? { event: { ...event, parameters, state: Object.fromEntries(state) }, actions } : undefined
 }

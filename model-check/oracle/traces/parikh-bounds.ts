@@ -126,7 +126,7 @@ export class ParikhBounds {
     const [lo, hi] = [new Int32Array(nobody + 1), new Int32Array(nobody + 1)]
     for (let field = 0; field < state.length; field++) {
       const number = state[field] as number
-      const about = this.#facts.about(field, number)
+      const about = this.#facts.namesInFact(field, number)
       if (about.length > 1) continue
       const [name = nobody, key] = [about[0], (keyBase[field] as number) + number]
       ;(lo[name] as number) ^= keyLo[key] as number
@@ -161,7 +161,7 @@ export class ParikhBounds {
       let [isOpen, changes] = [false, false]
       const read = (field: number): number => {
         const value = layout.get(words, 0, field)
-        take(this.#facts.about(field, value))
+        take(this.#facts.namesInFact(field, value))
         return value
       }
       // Who searches a set may find there what nobody knows of yet.
@@ -174,7 +174,7 @@ export class ParikhBounds {
         const [field, after] = [writes[at] as number, writes[at + 1] as number]
         const before = state[field] ?? 0
         changes ||= before !== after
-        for (const about of [this.#facts.about(field, before), this.#facts.about(field, after)]) {
+        for (const about of [this.#facts.namesInFact(field, before), this.#facts.namesInFact(field, after)]) {
           take(about)
           isOpen ||= before !== after && about.length !== 1
         }

@@ -58,7 +58,7 @@ export class StepKinds {
     const whole = this.#kindOf(action)
     const isNamedByAction = whole.owner !== undefined || Object.keys(parameters).length === 0
     // Actions that are called after somebody are of one kind for all, and each counts for its owner.
-    if (isNamedByAction || this.#names.in([action, parameters]).length > 1) {
+    if (isNamedByAction || this.#names.occurringIn([action, parameters]).length > 1) {
       this.#coarse.add(whole.kind)
     }
     this.#known = []
@@ -96,11 +96,11 @@ export class StepKinds {
   }
 
   #kindOf(said: unknown): StepKind {
-    const text = this.#names.saidOf(NOBODY, said, "")
+    const text = this.#names.signature(NOBODY, said, "")
     const kind = this.#numbers.get(text) ?? this.#numbers.size
     this.#numbers.set(text, kind)
     // Whoever it cannot be is not meant.
-    const [owner] = leavesOpen(said) ? [] : this.#names.in(said)
+    const [owner] = leavesOpen(said) ? [] : this.#names.occurringIn(said)
     return { kind, owner }
   }
 }

@@ -32,7 +32,7 @@ const said = ({ event: { action, parameters, state }, leavesActionOpen }: Expect
 
 /** The names that an event tells from the others. */
 export const toldIn = (names: SymmetricNames, expected: Expected): ReadonlyArray<number> =>
-  names.in(said(expected), logged)
+  names.occurringIn(said(expected), logged)
 
 /** Which names can be exchanged after some of the events. */
 export class Symmetry {
@@ -49,23 +49,23 @@ export class Symmetry {
   /** @param unlogged - the actions that may happen without an event. */
   constructor(model: SymmetricModel, logs: Logs, unlogged: ReadonlyArray<string>) {
     this.#model = model
-    const { kin, names } = model.names
+    const { group, names } = model.names
     // In which order several logs are depends on all that they say.
     const whole = logs.map((log) => log.map(logs.length === 1 ? said : ({ event }) => ({ ...event, time: undefined })))
-    const mentions = whole.map((log) => log.map((event) => model.names.in(event, logged)))
+    const mentions = whole.map((log) => log.map((event) => model.names.occurringIn(event, logged)))
     const owners = mentions.map((log) => {
       const [owner, ...others] = new Set(log.flat())
       return others.length === 0 ? owner : undefined
     })
     const owned = names.map((_, name) =>
       owners.flatMap((owner, log) =>
-        owner === name ? [{ log, said: model.names.saidOf(name, whole[log], "", logged) }] : []
+        owner === name ? [{ log, said: model.names.signature(name, whole[log], "", logged) }] : []
       ).toSorted((one, other) => one.said < other.said ? -1 : one.said > other.said ? 1 : 0)
     )
     // A log like no other tells its name apart, as one does that is about several.
     const texts = names.map((_, name) => encode(owned[name]?.map(({ said }) => said)))
     const isOwner = names.map((_, name) =>
-      owned[name]?.length !== 0 && kin[name]?.some((other) => other !== name && texts[other] === texts[name]) === true
+      owned[name]?.length !== 0 && group[name]?.some((other) => other !== name && texts[other] === texts[name]) === true
     )
     this.#own = names.map((_, name) => isOwner[name] === true ? owned[name]?.map(({ log }) => log) ?? [] : [])
     const ownLogs = new Set(this.#own.flat())
@@ -82,10 +82,10 @@ export class Symmetry {
       isOwner[one] === isOwner[other] && (isOwner[one] !== true || texts[one] === texts[other]) &&
       unlogged.every((action) => {
         const exchanged = (name: number) => names[name === one ? other : name === other ? one : name] as string
-        return actions.has(model.names.spelled(action, exchanged) as string)
+        return actions.has(model.names.substitute(action, exchanged) as string)
       })
     this.#first = names.map((_, name) =>
-      kin[name]?.find((first) => first === name || areExchangeable(first, name)) as number
+      group[name]?.find((first) => first === name || areExchangeable(first, name)) as number
     )
   }
 

@@ -8,7 +8,7 @@
  * @module
  */
 import { LimitReached } from "../../engine/memory.ts"
-import { TooManyWays } from "../../engine/reduce/equivariance.ts"
+import { TooManyPermutations } from "../../engine/reduce/equivariance.ts"
 import { isAsymmetry, type SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { AlikeNames } from "./alike-names.ts"
@@ -226,7 +226,7 @@ export class TraceSearch {
           if (isAnew) this.#tellApart(true)
           return this.#explain(began)
         } catch (error) {
-          if (error instanceof TooManyWays && this.#isProof) {
+          if (error instanceof TooManyPermutations && this.#isProof) {
             this.#isProof = false
             this.#alike.doubt(error)
           } else if (!isAsymmetry(error) || !this.#alike.refuse(error)) throw error

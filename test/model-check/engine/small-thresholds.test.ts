@@ -57,10 +57,10 @@ vi.mock("../../../model-check/engine/thresholds.ts", () => ({
   FRONTIER_PAGE: 2,
   VISITED_LOG2: 1,
   EXACT_PAGE: 2,
-  get SUMMED_CONTENTS() {
+  get SIGNATURE_CACHE() {
     return drawn.contents
   },
-  MOVED_CONTENTS: 4,
+  DELTA_CACHE: 4,
   KERNEL_AFTER: 0,
   SMALLEST_HEAP: 2 ** 14,
   LARGEST_HEAP: 2 ** 20,

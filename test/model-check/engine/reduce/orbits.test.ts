@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { afterAll, expect, it, vi } from "vitest"
-import { Facts } from "../../../../model-check/engine/reduce/fact-permutation.ts"
+import { FactPermutation } from "../../../../model-check/engine/reduce/fact-permutation.ts"
 import { Orbits } from "../../../../model-check/engine/reduce/orbits.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { SymmetricNames } from "../../../../model-check/engine/state/symmetric-names.ts"
@@ -16,8 +16,8 @@ afterAll(() => void vi.resetModules())
 // What words say is forgotten now and then, and with it what that comes to.
 vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
   ...await original<object>(),
-  SUMMED_CONTENTS: 64,
-  MOVED_CONTENTS: 1_024,
+  SIGNATURE_CACHE: 64,
+  DELTA_CACHE: 1_024,
 }))
 
 const P = ["p1", "p2", "p3"] as const
@@ -41,7 +41,7 @@ it("is known by one fingerprint whoever is who, whatever was looked at before an
         }),
         0,
       )
-      const orbits = new Orbits(new Facts(layout, new SymmetricNames([P])))
+      const orbits = new Orbits(new FactPermutation(layout, new SymmetricNames([P])))
       const found = (by: Orbits, { count, seen, told }: typeof states[number], order: typeof ORDERS[number]) => {
         const named = (place: number) => P[order[place] as number] as string
         const values = count.map((value, place) => {
@@ -64,7 +64,7 @@ it("is known by one fingerprint whoever is who, whatever was looked at before an
       for (const one of states) {
         const all = ORDERS.map((order) => found(orbits, one, order))
         expect(all).toEqual(ORDERS.map(() => all[0]))
-        const fresh = new Orbits(new Facts(layout, new SymmetricNames([P])))
+        const fresh = new Orbits(new FactPermutation(layout, new SymmetricNames([P])))
         expect(found(fresh, one, ORDERS[0])).toEqual(all[0])
       }
     }),

@@ -2,7 +2,7 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it, vi } from "vitest"
 import { SymmetricModel } from "../../../../model-check/engine/reduce/symmetric-model.ts"
-import { likelySymmetry } from "../../../../model-check/engine/reduce/symmetry-inference.ts"
+import { inferSymmetry } from "../../../../model-check/engine/reduce/symmetry-inference.ts"
 import { CompiledModel, type CompiledState } from "../../../../model-check/engine/step/compiled-model.ts"
 import { Expected } from "../../../../model-check/oracle/traces/expected-event.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
@@ -231,7 +231,7 @@ describe("interchangeable names", () => {
     }))
     const put = (state: CompiledState) => compiled.step(state, "put", { n: "a" }) as CompiledState
     const five = put(put(put(put(put(compiled.initial())))))
-    expect(likelySymmetry(compiled, [five])).toEqual([names])
+    expect(inferSymmetry(compiled, [five])).toEqual([names])
   })
 
   it("make one of the logs of machines that did the same", () => {
@@ -247,7 +247,7 @@ describe("interchangeable names", () => {
   it("are those that the model treats alike, in whatever state they are", () => {
     const model = TwoPhase({ rms: 4 })
     const rms = ["rm1", "rm2", "rm3", "rm4"]
-    const alike = new SymmetricModel(model, [rms], { most: 100, areAll: true })
+    const alike = new SymmetricModel(model, [rms], { most: 100, isExhaustive: true })
     const { compiled } = alike
     const start = compiled.initial()
     const after = (...steps: ReadonlyArray<readonly [string, string]>) =>
@@ -255,7 +255,7 @@ describe("interchangeable names", () => {
     const one = after(["rmPrepare", "rm1"], ["rmChooseToAbort", "rm2"], ["tmRcvPrepared", "rm1"])
     const other = after(["rmPrepare", "rm4"], ["tmRcvPrepared", "rm4"], ["rmChooseToAbort", "rm3"])
     const different = after(["rmPrepare", "rm4"], ["rmPrepare", "rm3"], ["tmRcvPrepared", "rm4"])
-    expect(likelySymmetry(compiled, [one])).toEqual([rms])
+    expect(inferSymmetry(compiled, [one])).toEqual([rms])
     const keys = (log: ReadonlyArray<TraceEvent>, done: number) => {
       const symmetry = new Symmetry(alike, [log.map((event) => new Expected(model, event))], [])
       return [one, other, different].map((state) => symmetry.key(state, [done]))
