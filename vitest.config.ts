@@ -1,38 +1,50 @@
 import { globSync, readFileSync } from "node:fs"
-import { defineConfig } from "vitest/config"
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
 import { exampleModules } from "./test/docs/examples.ts"
 import { doors } from "./test/doors.ts"
 
 const source = (path: string): string => new URL(path, import.meta.url).pathname
+const textOf = (name: string): string => readFileSync(source(name), "utf8")
 
-/** What takes longest begins first, so that no core waits for the other one at the end. */
-const LONG = ["docs/documents", "model-check/cli/cli", "model-check/suites"].map((name) =>
-  source(`test/${name}.test.ts`)
-)
+/** The longest files start first, so that no core is idle at the end. */
+const LONGEST = [
+  "docs/documents.slow",
+  "model-check/engine/threads/parallel-search",
+  "model-check/cli/cli.slow",
+  "model-check/suites.slow",
+  "model-check/suites",
+].map((name) => source(`test/${name}.test.ts`))
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: Array<TestSpecification>): Promise<Array<TestSpecification>> {
-    const isLong = ({ moduleId }: TestSpecification): boolean => LONG.includes(moduleId)
+    const rank = ({ moduleId }: TestSpecification): number =>
+      LONGEST.includes(moduleId) ? LONGEST.indexOf(moduleId) : LONGEST.length
     // oxlint-disable-next-line unicorn/no-array-sort -- this is the sequencer's method
-    const sorted = await super.sort(files)
-    const long = sorted.filter(isLong).toSorted((one, other) =>
-      LONG.indexOf(one.moduleId) - LONG.indexOf(other.moduleId)
-    )
-    return [...long, ...sorted.filter((file) => !isLong(file))]
+    return (await super.sort(files)).toSorted((one, other) => rank(one) - rank(other))
   }
 }
 
-/** What is published, put to the test as people install it: by `npm run test:package`. It takes a registry, and matters before a release. */
+/** The package as users install it. It needs a registry. */
 const PACKAGE = "test/packed-package.test.ts"
 
-/** Real servers, which `npm run test:conformance` gets first. */
+/** Real servers, which `npm run test:conformance` fetches first. */
 const CONFORMANCE = "test/conformance/**/*.test.ts"
 
-/** Node runs the tests as they are, in a third less time than Vite does. But Vite alone can put something in the place of a module, and
- * vitest has Node take the sources of a package that keeps them for its own development: that one cannot be loaded so. */
-const OF_VITE = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE] })
-  .filter((name) => /\bvi\.mock\(|import\(`example:|"@arethetypeswrong\/core"/.test(readFileSync(source(name), "utf8")))
+const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, PACKAGE] })
+const isSlow = (name: string): boolean => name.endsWith(".slow.test.ts")
+/** Random tests run in both tiers: a slice in the quick one, and in full in the slow one. See `test/replay.ts`. */
+const isRandom = (name: string): boolean => /\b(models|everyKind)\(/.test(textOf(name))
+
+/** Node runs the tests as they are, in a third less time than Vite does. Only Vite can replace a module. */
+const needsVite = (name: string): boolean => /\bvi\.mock\(|import\(`example:/.test(textOf(name))
+const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
+
+/** The two projects of a tier: `NAME` and `NAME-vite`. */
+const tier = (name: string, include: Array<string>, env = {}): Array<TestProjectInlineConfiguration> => [
+  { extends: true, test: { name, env, include: include.filter((file) => !needsVite(file)), ...NATIVE } },
+  { extends: true, test: { name: `${name}-vite`, env, include: include.filter(needsVite) } },
+]
 
 export default defineConfig({
   plugins: [exampleModules],
@@ -42,25 +54,10 @@ export default defineConfig({
   },
   test: {
     projects: [
-      {
-        extends: true,
-        test: {
-          name: "node",
-          include: ["test/**/*.test.ts"],
-          exclude: [...OF_VITE, PACKAGE, CONFORMANCE],
-          experimental: { viteModuleRunner: false, nodeLoader: false },
-        },
-      },
-      { extends: true, test: { name: "vite", include: OF_VITE.filter((name) => name !== PACKAGE) } },
+      ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
+      ...tier("slow", files.filter((name) => isSlow(name) || isRandom(name))),
       { extends: true, test: { name: "package", include: [PACKAGE] } },
-      {
-        extends: true,
-        test: {
-          name: "conformance",
-          include: [CONFORMANCE],
-          experimental: { viteModuleRunner: false, nodeLoader: false },
-        },
-      },
+      { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
     setupFiles: ["test/replay.ts", "test/globals.ts"],
     testTimeout: 600_000,
@@ -68,7 +65,7 @@ export default defineConfig({
     maxConcurrency: 3,
     maxWorkers: 2,
     sequence: { sequencer: LongestFirst },
-    // No test changes a module that others use, and to load them all anew for each file takes a third of the time.
+    // No test changes a module that others use, and reloading all modules for each file takes a third of the time.
     isolate: false,
   },
 })

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { publint } from "publint"
+import ts from "typescript"
 import { beforeAll, describe, expect, it } from "vitest"
 import { doors } from "./doors.ts"
 import { emptyFolder, install, installNode, pack } from "./packed-package.ts"
@@ -86,16 +87,30 @@ describe("the packed package", () => {
       !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js|d\.ts\.map)$/.test(file)
     )
     expect(superfluous).toEqual([])
-    // Of the AssemblyScript, `kernel/binary.ts` is made.
-    const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file) && !file.includes("/assembly/"))
-    expect(sources.length).toBeGreaterThan(50)
-    for (const source of sources) {
-      for (const made of [".js", ".d.ts", ".d.ts.map"]) {
-        expect(files).toContain(`dist/${source.replace(/\.ts$/, made)}`)
-      }
+    const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file))
+    const made = (extension: string) => sources.map((source) => `dist/${source.replace(/\.ts$/, extension)}`)
+    expect(sources).toContain("src/commit/two-phase-commit.ts")
+    expect(files).toEqual(expect.arrayContaining(made(".js")))
+    for (const extension of [".d.ts", ".d.ts.map"]) {
+      expect(files.filter((file) => file.endsWith(extension)).toSorted()).toEqual(made(extension).toSorted())
     }
-    expect(files.filter((file) => file.startsWith("dist/"))).toHaveLength(3 * sources.length)
     expect(files.filter((file) => /\.test\.|(^|\/)(test|fixtures?)\//.test(file))).toEqual([])
+  })
+
+  it("has the declarations that the types of its entry points reach, and no others", async () => {
+    write("all.ts", Array.from(doors.keys(), (door, index) => `export * as door${index} from "${door}"\n`).join(""))
+    const options = ["--ignoreConfig", "--listFilesOnly", "--module", "nodenext", "all.ts"]
+    const { output } = await execute(join(root, "node_modules/.bin/tsc"), options, folder)
+    const read = Array.from(output.matchAll(/node_modules\/touchstone\/(dist\/.*)/g), ([, file]) => file)
+    expect(read.toSorted()).toEqual(files.filter((file) => file.endsWith(".d.ts")).toSorted())
+    // The compiler is silent about an import that it cannot resolve.
+    const missing = read.flatMap((file = "") =>
+      ts.preProcessFile(readFileSync(join(folder, "node_modules/touchstone", file), "utf8")).importedFiles
+        .filter(({ fileName }) => fileName.startsWith("."))
+        .map(({ fileName }) => join(dirname(file), fileName.replace(/\.[jt]s$/, ".d.ts")))
+        .filter((imported) => !files.includes(imported))
+    )
+    expect(missing).toEqual([])
   })
 
   it("contains all that the README leads to", () => {
@@ -127,14 +142,18 @@ describe("the packed package", () => {
     expect(others).toEqual([])
   })
 
-  it("is small", () => {
+  it("takes less than 15 MB on a disk with blocks of 4 KiB, and its dependencies less than 2 MB", () => {
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
-      return stat.isDirectory() ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 0) : stat.size
+      return stat.isDirectory()
+        ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 4_096)
+        : 4_096 * Math.ceil(stat.size / 4_096)
     }
     const modules = join(folder, "node_modules")
-    // `effect` is its user's own. Of the rest, nine tenths are protocols, suites and the checker, with their types and sources.
-    expect(sizeOf(modules) - sizeOf(join(modules, "effect"))).toBeLessThan(12 * 2 ** 20)
+    const own = sizeOf(join(modules, "touchstone"))
+    expect(own).toBeLessThan(15 * 2 ** 20)
+    // `effect` is the user's own.
+    expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(2 * 2 ** 20)
   })
 
   it("depends on nothing that only its development needs", () => {
@@ -215,8 +234,14 @@ describe("installed into an empty folder", () => {
     const args = ["--require", "./note.cjs", "node_modules/touchstone/dist/model-check/main.js", "check", "./model.ts"]
     expect((await execute(process.execPath, args, folder)).status).toBe(0)
     const loaded = readFileSync(join(folder, "loaded.txt"), "utf8")
-    const used = ["effect/dist/Schema", "cli/checking"]
-    const unused = ["effect/dist/index", "effect/dist/Stream", "effect/dist/cli/Command", "cli/judge", "report/page"]
+    const used = ["effect/dist/Schema", "cli/check/checking"]
+    const unused = [
+      "effect/dist/index",
+      "effect/dist/Stream",
+      "effect/dist/cli/Command",
+      "cli/judge/judge",
+      "report/page",
+    ]
     expect([...used, ...unused].filter((name) => loaded.includes(`/${name}.js\n`))).toEqual(used)
   })
 

@@ -8,25 +8,21 @@ import {
   copyFileSync,
   cpSync,
   existsSync,
-  globSync,
   mkdirSync,
   mkdtempSync,
-  readFileSync,
   renameSync,
-  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs"
 import { tmpdir } from "node:os"
-import { basename, dirname, join } from "node:path"
+import { basename, join } from "node:path"
 import { promisify } from "node:util"
-import { folderFor } from "./kept-reports.ts"
 
 const root = new URL("..", import.meta.url).pathname
 const run = promisify(execFile)
 
 /** What a clean clone does not have. */
-const MADE = new Set(["node_modules", "dist", ".git"])
+const MADE = new Set(["node_modules", "dist", ".git", "site", "generated"])
 
 /** An empty folder of its own. */
 export const emptyFolder = (): string => mkdtempSync(join(tmpdir(), "touchstone-"))
@@ -37,29 +33,12 @@ interface Packed {
   readonly files: ReadonlyArray<string>
 }
 
-const changed = (file: string): number => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0
-
-/** What the last build made of the sources, unless one of them has changed since. */
-const built = (): ReadonlyArray<string> => {
-  const sources = globSync("{src,spec,model-check}/**/*.ts", { cwd: root })
-  const made = sources.flatMap((source) =>
-    [".js", ".d.ts", ".d.ts.map"].map((extension) => join("dist", source.replace(/\.ts$/, extension)))
-  )
-  const last = Math.max(...[...sources, ...globSync("*.json", { cwd: root })].map(changed))
-  return made.every((file) => changed(file) > last) ? made : []
-}
-
 const packCopy = async (): Promise<Packed> => {
   const copy = emptyFolder()
   cpSync(root, copy, { recursive: true, filter: (path) => !MADE.has(basename(path)) })
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))
-  const made = built()
-  for (const file of made) {
-    mkdirSync(dirname(join(copy, file)), { recursive: true })
-    copyFileSync(join(root, file), join(copy, file))
-  }
   // The scripts' own output would come before the JSON.
-  if (made.length === 0) await run("npm", ["run", "build"], { cwd: copy })
+  await run("npm", ["run", "build"], { cwd: copy })
   const { stdout } = await run("npm", ["pack", "--json", "--ignore-scripts"], { cwd: copy })
   const [packed] = Object.values(JSON.parse(stdout) as object) as ReadonlyArray<{
     readonly filename: string
@@ -69,28 +48,14 @@ const packCopy = async (): Promise<Packed> => {
   return { tarball: join(copy, packed.filename), files: packed.files.map(({ path }) => path) }
 }
 
-/** What was packed, as long as nothing of it has changed since. */
-const packOnce = async (): Promise<Packed> => {
-  const folder = folderFor("{{src,spec,model-check}/**/*.ts,docs/*.*,*.{md,json}}")
-  const file = join(folder, "packed.json")
-  const known = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) as Packed : undefined
-  if (known !== undefined && existsSync(known.tarball)) return known
-  const packed = await packCopy()
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(`${file}.${process.pid}`, JSON.stringify(packed))
-  renameSync(`${file}.${process.pid}`, file)
-  return packed
-}
-
 let packed: Promise<Packed> | undefined
 
 /**
- * Packs the package from a copy, so that nothing left over in `dist` is packed and nobody is disturbed. To build it takes long, so all tests
- * share it, with whoever has built it before.
+ * Builds and packs the package in a copy of the checkout, once per process, so that it neither reads nor disturbs `dist`.
  *
  * @returns the path of the tarball, and the files in it.
  */
-export const pack = (): Promise<Packed> => packed ??= packOnce()
+export const pack = (): Promise<Packed> => packed ??= packCopy()
 
 /**
  * Installs a tarball, or a package of the registry, into an empty folder of modules, and returns the folder.

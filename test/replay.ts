@@ -1,18 +1,18 @@
 /**
- * The seed of all random tests. It is fixed, so that `npm test` passes for everybody or for nobody: vitest loads this file before
- * each file of tests, and fast-check uses the seed wherever a test gives none. `TOUCHSTONE_SEED` is another one, and
- * `npm run test:long` chooses one anew each time.
- *
- * With `TOUCHSTONE_PATH` as well, the run that failed is replayed and no other. fast-check prints both when a test fails.
- * `TOUCHSTONE_MODELS` says how many models each test tries, and `TOUCHSTONE_TIMES` how many times as many as usual. With `TOUCHSTONE_SHRINK=no`, what fails is not made smaller.
+ * The seed and the size of all random tests. vitest loads this before each test file, and fast-check uses the seed
+ * wherever a test gives none. It is fixed, so that a run passes everywhere or nowhere. CONTRIBUTING.md lists the
+ * environment variables.
  *
  * @module
  */
 import * as fc from "fast-check"
 
+/** Set by `vitest.config.ts` for `npm test`, which tries a tenth of the random cases, and others than the slow tests do. */
+const isSlice = process.env["TOUCHSTONE_SLICE"] === "true"
+
 const path = process.env["TOUCHSTONE_PATH"]
 const chosen = {
-  seed: Number(process.env["TOUCHSTONE_SEED"] ?? 1),
+  seed: Number(process.env["TOUCHSTONE_SEED"] ?? (isSlice ? 2 : 1)),
   endOnFailure: process.env["TOUCHSTONE_SHRINK"] === "no",
 }
 
@@ -29,5 +29,12 @@ export const all = process.env["TOUCHSTONE_ALL"] === "true"
 
 const times = Number(process.env["TOUCHSTONE_TIMES"] ?? 1)
 
-/** How many random models are tried: as many as there is time for whenever anything changes, unless the environment says otherwise. */
-export const models = (usually: number): number => Number(process.env["TOUCHSTONE_MODELS"] ?? usually * times)
+/** How many random cases a test tries, given the number for the slow tests. A test file that calls this is in both tiers. */
+export const models = (usually: number): number =>
+  Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil(usually * times / (isSlice ? 10 : 1)))
+
+/**
+ * A lower bound on how many random cases were interesting, which shows that a test reaches its case. Only the full run
+ * is held to it: a slice is too small for statistics.
+ */
+export const inFull = (least: number): number => isSlice ? -1 : least

@@ -10,7 +10,6 @@
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { isAsExpected, type Suite, suites } from "../../model-check/index.ts"
-import { checked } from "../../test/checked-suites.ts"
 import { type DocumentedFile, readDocumented } from "./doc-comment.ts"
 import { homePage } from "./home-page.ts"
 import { movedDocument } from "./moved-document.ts"
@@ -19,6 +18,7 @@ import { specificationIndex, specificationSearch } from "./specification-index.t
 import { specificationPage } from "./specification-page.ts"
 import { beside, typedocStyle } from "./style-and-script.ts"
 import { type Checked, type Links, pageOf, type Subject, titleOf } from "./subject.ts"
+import { checked } from "./suite-results.ts"
 
 process.chdir(new URL("../..", import.meta.url).pathname)
 const folder = "docs/generated"

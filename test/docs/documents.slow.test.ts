@@ -32,7 +32,7 @@ const read = (document: string): string => readFileSync(join(root, document), "u
 /** A page for each subject. */
 const tutorialsWrong = globSync("docs/tutorials-wrong-*.md", { cwd: root }).toSorted()
 
-describe("what the documents show is true (npm test -- -u corrects them)", { timeout: 600_000 }, () => {
+describe("what the documents show is true (npm run test:slow -- -u corrects them)", { timeout: 600_000 }, () => {
   const parent = emptyFolder()
 
   /** What readers have written whenever they run something, each time in a folder of its own, and which files of it are new. */

@@ -5,8 +5,8 @@
  */
 import { readDocumented } from "../../docs/generator/doc-comment.ts"
 import { type Links, type Subject, titleOf } from "../../docs/generator/subject.ts"
+import { checked } from "../../docs/generator/suite-results.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { checked } from "../checked-suites.ts"
 
 /** A suite as the subject of a page, with what came of these configurations. */
 export const subjectOf = async (name: string, configurations: ReadonlyArray<string>): Promise<Subject> => {

@@ -2,6 +2,7 @@ import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
+import { progressLine } from "../../model-check/report/text.ts"
 import { agrees, patched, transcribe } from "./transcript.ts"
 
 const stage = () => ({ folder: mkdtempSync(join(tmpdir(), "touchstone-")) })
@@ -45,6 +46,23 @@ describe("a document", () => {
   it("that does not is corrected", async () => {
     const document = block("console", "$ echo yes", "no", "$ echo more", "…")
     expect(await transcribe(document, stage())).toBe(block("console", "$ echo yes", "yes", "$ echo more", "…"))
+  })
+
+  it("does not depend on whether a check was slow enough to print its progress", async () => {
+    const progress = {
+      distinct: 1_234,
+      generated: 5_678,
+      depth: 3,
+      queue: 9,
+      userCalls: 1,
+      memoryBytes: 1,
+      seconds: 10,
+    }
+    const lines = [1, 7].map((chosen) =>
+      progressLine("a/b", progress, { chosen, position: 1, notAsExpected: chosen - 1, seconds: 10 })
+    )
+    const document = block("console", `$ echo a; printf '%s\\n' '${lines.join("' '")}' >&2; echo b`, "a", "b")
+    expect(await transcribe(document, stage())).toBe(document)
   })
 
   it("may have its commands replaced, or trusted", async () => {

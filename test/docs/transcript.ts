@@ -5,7 +5,7 @@
  * - A block ` ```diff cache.ts ` changes that file: its lines without `+`, which must be there exactly once, give way to
  *   its lines without `-`.
  * - A block ` ```console ` is a transcript: commands behind `$ `, each followed by what it printed. A line `…` stands for
- *   any lines; timings, memory and calls of the model's functions may differ. A command whose output is not shown must
+ *   any lines; timings, memory and calls of the model's functions may differ, and progress lines are ignored. A command whose output is not shown must
  *   succeed.
  *
  * @module
@@ -14,6 +14,7 @@ import { marked, type Token } from "marked"
 import { spawn } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
+import { PROGRESS } from "../model-check/touchstone.ts"
 
 /** What differs from run to run, and from machine to machine, and the spaces before it that keep it in its column. */
 const MEASURED = / *(?:\b\d+(?:\.\d+)? ?(?:ms|s|[KMG]iB)\b|\b\d+\.\d\d\b|\b[\d,]+(?= calls))/g
@@ -92,7 +93,8 @@ const run = (command: string, folder: string, node: string): Promise<Run> =>
     let [output, after] = ["", ""]
     child.stdout?.on("data", (data: Buffer) => output += data.toString())
     child.stdio[3]?.on("data", (data: Buffer) => after += data.toString())
-    child.on("close", (status) => resolve({ status, output, folder: after.trim() || folder }))
+    child.on("close", (status) =>
+      resolve({ status, output: output.replaceAll(PROGRESS, ""), folder: after.trim() || folder }))
   })
 
 /**

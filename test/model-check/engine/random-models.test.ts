@@ -61,6 +61,6 @@ it("reports one and the same trace, however often it is asked", () => {
       const model = randomModel(description)
       expect(traceOf(model).steps).toEqual(traceOf(model).steps)
     }),
-    { numRuns: 100, ...replay },
+    { numRuns: models(100), ...replay },
   )
 })

@@ -11,7 +11,7 @@ import { fifo, type Model, names, record, unordered, variables } from "../../../
 import { randomModel, soundDescription } from "../../random-model.ts"
 import { randomSystem, systemDescription } from "../../random-system.ts"
 import { randomValueModel, valueModelDescription } from "../../random-value-model.ts"
-import { models, replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../replay.ts"
 
 const workers = names("w", 2)
 const { action, always, eventually, model, reachable } = variables({
@@ -298,6 +298,7 @@ describe("what the explorer says of random models", () => {
       ...replay,
       numRuns: models(10),
     })
-    expect([...kinds].toSorted()).toEqual(["always", "deadlockFree", "reachable", "refines", "step"])
+    const reached = ["always", "deadlockFree", "reachable", "refines", "step"].filter((kind) => kinds.has(kind))
+    expect(reached.length).toBeGreaterThan(inFull(4))
   })
 })

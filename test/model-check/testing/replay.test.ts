@@ -7,7 +7,7 @@ import { asJson, checkResult } from "../../../model-check/report/json.ts"
 import { replay, traceCodec } from "../../../model-check/testing/testing.ts"
 import { encode, isModelError, type Model, type Trace, variables } from "../../../src/index.ts"
 import { randomValueModel, valueModelDescription } from "../../random-value-model.ts"
-import { models, replay as seeded } from "../../replay.ts"
+import { inFull, models, replay as seeded } from "../../replay.ts"
 
 /** As it is in a file. */
 const written = (model: Model<any>, trace: Trace) => JSON.parse(JSON.stringify(asJson.trace(model, trace)))
@@ -85,7 +85,7 @@ describe("a trace that was written as JSON", () => {
       }),
       { numRuns: models(60), ...seeded },
     )
-    expect(steps).toBeGreaterThan(5)
+    expect(steps).toBeGreaterThan(inFull(5))
   })
 })
 

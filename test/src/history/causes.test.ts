@@ -5,7 +5,7 @@ import { keyValueStore } from "../../../model-check/oracle/index.ts"
 import { judgeByCauses } from "../../../src/history/causes.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import type { Entry } from "../../../src/history/witness.ts"
-import { models, replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../replay.ts"
 
 const step = fc.record({
   process: fc.nat(3),
@@ -56,7 +56,7 @@ it("writes can reach all replicas if the search finds out how, and the order res
     }),
     { numRuns: models(1_000), ...replay },
   )
-  expect(Math.min(yes, no, nobody)).toBeGreaterThan(50)
+  expect(Math.min(yes, no, nobody)).toBeGreaterThan(inFull(50))
 })
 
 const entry = (operation: object, result: object): Entry => ({ operation, answer: { result }, invoked: 0, returned: 0 })

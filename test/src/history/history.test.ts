@@ -12,7 +12,7 @@ import {
   type RegisterOperation,
   returned,
 } from "../../../src/index.ts"
-import { replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../replay.ts"
 
 /** What a client does next: it invokes an operation, or is answered. */
 type Event =
@@ -108,9 +108,9 @@ describe("the search for a witness agrees with trying all orders", () => {
         else no++
         expect(isLinearizable(register(0), historyOf(events))).toBe(explained)
       }),
-      { numRuns: 2_000, ...replay },
+      { numRuns: models(2_000), ...replay },
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(100)
+    expect(Math.min(yes, no)).toBeGreaterThan(inFull(100))
   })
 
   it("that keep the order of each client: sequential consistency", () => {
@@ -125,9 +125,9 @@ describe("the search for a witness agrees with trying all orders", () => {
         else no++
         expect(isSequentiallyConsistent(register(0), historyOf(events))).toBe(explained)
       }),
-      { numRuns: 2_000, ...replay },
+      { numRuns: models(2_000), ...replay },
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(100)
+    expect(Math.min(yes, no)).toBeGreaterThan(inFull(100))
   })
 
   it("and what is linearizable is sequentially consistent, where nobody gives up", () => {

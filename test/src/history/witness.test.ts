@@ -11,7 +11,7 @@ import type { NondeterministicObject, SequentialObject } from "../../../src/hist
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { encode, register } from "../../../src/index.ts"
-import { models, replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../replay.ts"
 
 type Threads = ReadonlyArray<ReadonlyArray<Entry>>
 interface Recorded {
@@ -211,7 +211,7 @@ it.each(objects.slice(0, 3))(
       }),
       { numRuns: models(200), ...replay },
     )
-    expect(Math.min(seen.found, seen.none)).toBeGreaterThan(5)
+    expect(Math.min(seen.found, seen.none)).toBeGreaterThan(inFull(5))
   },
 )
 
@@ -236,7 +236,7 @@ describe.each(objects)("a witness of $name", ({ object, recorded }) => {
         }),
         { numRuns: models(600), ...replay },
       )
-      expect(Math.min(yes, no)).toBeGreaterThan(5)
+      expect(Math.min(yes, no)).toBeGreaterThan(inFull(5))
     },
   )
 })

@@ -4,7 +4,7 @@ import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { judgeByZones } from "../../../src/history/zones.ts"
 import { register } from "../../../src/index.ts"
-import { models, replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../replay.ts"
 
 const when = fc.record({ invoked: fc.nat(24), lasts: fc.nat(6) })
 const entries = fc.record({
@@ -54,5 +54,5 @@ it("blocks can be put in order if the search finds an order, and that is one", (
     }),
     { numRuns: models(1_000), ...replay },
   )
-  expect(Math.min(yes, no)).toBeGreaterThan(50)
+  expect(Math.min(yes, no)).toBeGreaterThan(inFull(50))
 })

@@ -1,8 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
-import { mutualExclusion } from "../../../spec/lock/index.ts"
-import { type Clock, InvalidDefinition, unordered } from "../../../src/index.ts"
-import { LeaseTooShort, leastLease, longEnough, pessimisticLock } from "../../../src/lock/index.ts"
+import { type Clock, InvalidDefinition } from "../../../src/index.ts"
+import { LeaseTooShort, leastLease, longEnough } from "../../../src/lock/index.ts"
 
 describe("the least lease", () => {
   it.each<readonly [number, Clock, number]>([
@@ -17,36 +15,6 @@ describe("the least lease", () => {
     [2, { horizon: 20, jumps: { total: "unbounded", by: [] } }, 3],
   ])("for a term of %i and the clock %j is %i", (term, clock, least) => {
     expect(leastLease(term, clock)).toBe(least)
-  })
-
-  const clocks: ReadonlyArray<readonly [number, Clock]> = [
-    [1, {}],
-    [2, { late: 1 }],
-    [2, { rate: { min: 1, max: 2 } }],
-    [3, { rate: { min: 2, max: 3 }, late: 1 }],
-    [1, { horizon: 5, skew: 1 }],
-    [1, { horizon: 4, jumps: { total: 1, by: [2] } }],
-    [1, { horizon: 4, jumps: { total: 1, by: [-2] } }],
-    [1, { horizon: 3, rate: { min: 1, max: 2 }, jumps: { total: 1, by: [-1] } }],
-  ]
-  const exclusive = (term: number, clock: Clock, lease: number) => {
-    const system = pessimisticLock({
-      clients: 2,
-      lease: { term, lease, mayOverlap: true },
-      requests: 1,
-      extensions: 0,
-      network: unordered(),
-      clock,
-    })
-    const { exclusive } = mutualExclusion(system)
-    const search = new ExplicitSearch(system.model({ exclusive }))
-    while (!search.run(1_000));
-    return search.report().verdict
-  }
-
-  it.each(clocks)("for a term of %i and the clock %j is exclusive, and one tick less is not", (term, clock) => {
-    const least = leastLease(term, clock)
-    expect([exclusive(term, clock, least), exclusive(term, clock, least - 1)]).toEqual(["holds", "violated"])
   })
 })
 

@@ -36,7 +36,7 @@ const changed = (change: (store: Store["Service"]) => Partial<Store["Service"]>)
 describe("a process that runs", () => {
   it("does what its model can do, whatever is lost, repeated or crashes", async () => {
     const outcomes = new Set<unknown>()
-    for (let seed = 1; seed <= models(5); seed++) {
+    for (let seed = 1; seed <= Math.max(5, models(5)); seed++) {
       const roll = dice(seed)
       const transactions = ["t1", "t2", "t3"]
       const traces = await simulated(Effect.gen(function*() {

@@ -6,7 +6,7 @@ import { StepTable } from "../../../../model-check/engine/check/step-table.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { goThrough, makeRoom } from "../../../random-way.ts"
-import { replay } from "../../../replay.ts"
+import { models, replay } from "../../../replay.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.
 vi.hoisted(() => vi.resetModules())
@@ -48,7 +48,7 @@ it("knows only steps that satisfy all predicates, and comes to know them", () =>
         }
       })
     }),
-    { numRuns: 500, ...replay },
+    { numRuns: models(500), ...replay },
   )
   expect(known).toBeGreaterThan(100)
 })

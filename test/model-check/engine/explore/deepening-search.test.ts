@@ -9,7 +9,7 @@ import { range, variables } from "../../../../src/index.ts"
 import { naiveReplay } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 const finished = (search: ExplicitSearch | DeepeningSearch, slice = 1_000): Report => {
   while (!search.run(slice));
@@ -50,7 +50,7 @@ describe("iterative deepening", () => {
       }),
       { numRuns: models(runs), ...replay },
     )
-    expect(traces).toBeGreaterThan(runs / 4)
+    expect(traces).toBeGreaterThan(inFull(runs / 4))
   }, 600_000)
 
   it("ends with the first violation, and none of that property is shorter", () => {
@@ -72,7 +72,7 @@ describe("iterative deepening", () => {
       }),
       { numRuns: models(20), ...replay },
     )
-    expect(traces).toBeGreaterThan(10)
+    expect(traces).toBeGreaterThan(inFull(10))
   }, 600_000)
 
   it("knows what is reachable and where it ends as soon as it is that deep, and what is not reachable at the end", () => {

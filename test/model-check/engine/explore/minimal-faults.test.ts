@@ -21,7 +21,7 @@ import {
 import { naiveReplay } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 /** The actions of the trace of a model's only property. */
 const actionsOf = async (model: Model<any>, options: CheckOptions = {}): Promise<ReadonlyArray<string | null>> => {
@@ -127,7 +127,7 @@ describe("in random models", () => {
       }),
       { numRuns: models(25), ...replay },
     )
-    expect(traces).toBeGreaterThan(25)
+    expect(traces).toBeGreaterThan(inFull(25))
   }, 3_600_000)
 
   const places = range(0, 6)

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Fairness, range, variables } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import { shortestLasso, type SmallAction } from "./by-definition.ts"
 
 const STATES = range(0, 3)
@@ -80,7 +80,7 @@ describe("a refinement that carries liveness over", () => {
       ),
       { numRuns: models(300), ...replay },
     )
-    expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(20)
+    expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(inFull(20))
   })
 
   it("is violated where what must happen in the abstract model does not, and says which promise is broken", () => {

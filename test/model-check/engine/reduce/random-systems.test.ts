@@ -4,7 +4,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { isLinearizable, type Model, NotSymmetric, register, system } from "../../../../src/index.ts"
 import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 /** The same where nobody is sent anything by his place: who has heard from somebody may answer. */
 const answering = (part: unknown, mayAnswer: boolean): unknown => {
@@ -72,7 +72,7 @@ it(
       }),
       { numRuns: models(12), ...replay },
     )
-    expect(counted).toBeGreaterThan(0)
+    expect(counted).toBeGreaterThan(inFull(0))
   },
   7_200_000,
 )

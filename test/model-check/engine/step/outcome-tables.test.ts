@@ -7,7 +7,7 @@ import { range, set, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { goThrough } from "../../../random-way.ts"
-import { replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.
 vi.hoisted(() => vi.resetModules())
@@ -64,9 +64,9 @@ it.each([
         })
       },
     ),
-    { numRuns: 200, ...replay },
+    { numRuns: models(200), ...replay },
   )
-  expect(known).toBeGreaterThan(100)
+  expect(known).toBeGreaterThan(inFull(100))
 })
 
 it("forgets that an instance was not enabled when an element turns up that it looked for", () => {

@@ -7,7 +7,7 @@ import { Successors } from "../../../../model-check/engine/step/successors.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.
 vi.hoisted(() => vi.resetModules())
@@ -103,7 +103,7 @@ it.each([
         }
       },
     ),
-    { numRuns: 200, ...replay },
+    { numRuns: models(200), ...replay },
   )
-  expect(listed).toBeGreaterThan(1_000)
+  expect(listed).toBeGreaterThan(inFull(1_000))
 })

@@ -6,7 +6,7 @@ import { type Walk, walks } from "../../../../model-check/engine/walk/walk.ts"
 import { encode, names, NoInitialState, range, record, variables, variant } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })
@@ -14,10 +14,10 @@ const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })
 describe("a guided walk", () => {
   it.each([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]])(
     "of %s is the walk of its segments, and no longer than it may be",
-    (_, models) => {
+    (_, described) => {
       let resumed = 0
       fc.assert(
-        fc.property(models, many, (model, choices) => {
+        fc.property(described, many, (model, choices) => {
           const [walk, again] = [guidedWalks(model), walks(model)]
           for (const segment of choices) {
             const walked = walk(segment)
@@ -33,9 +33,9 @@ describe("a guided walk", () => {
             if (isResumed) resumed++
           }
         }),
-        { numRuns: 100, ...replay },
+        { numRuns: models(100), ...replay },
       )
-      expect(resumed).toBeGreaterThan(10)
+      expect(resumed).toBeGreaterThan(inFull(10))
     },
   )
 
@@ -49,22 +49,22 @@ describe("a guided walk", () => {
         if (segments.some(([seed = 0]) => seed >= 2 ** 32)) slow++
       }
     })
-    fc.assert(walksAlike, { numRuns: 30, ...replay })
-    expect(slow).toBeGreaterThan(10)
+    fc.assert(walksAlike, { numRuns: models(30), ...replay })
+    expect(slow).toBeGreaterThan(inFull(10))
   })
 
   it.each([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]])(
     "in bursts of %s is the walk of its segments, also when these are asked for after other walks",
-    (_, models) => {
+    (_, described) => {
       const seen = ({ length, reached, trace, violation }: Walk) => [length, reached, encode(trace), violation]
-      const walksAlike = fc.property(models, many, (model, choices) => {
+      const walksAlike = fc.property(described, many, (model, choices) => {
         const [walk, again] = [guidedWalks(model, { bursts: true }), walks(model)]
         for (const [index, walked] of choices.map(walk).entries()) {
           expect(walked.length).toBeLessThanOrEqual(Math.max(0, choices[index]!.length - 1))
           expect(seen(again(...walked.segments))).toEqual(seen(walked))
         }
       })
-      fc.assert(walksAlike, { numRuns: 50, ...replay })
+      fc.assert(walksAlike, { numRuns: models(50), ...replay })
     },
   )
 

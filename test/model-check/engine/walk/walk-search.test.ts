@@ -10,7 +10,7 @@ import { encode, InvalidDefinition, type Model, type Trace, variables } from "..
 import { naiveReplay, naiveTrace, naiveTwin, type TakenStep } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 const walked = (model: Model<any>, options: WalkOptions = {}): Report => {
   const search = new WalkSearch(model, options)
@@ -101,9 +101,9 @@ describe("a search by walks", () => {
         wrong++
         if (walked(model, { walks: 100, depth: 20 }).verdict === "violated") found++
       }),
-      { numRuns: 60, ...replay },
+      { numRuns: models(60), ...replay },
     )
-    expect(wrong).toBeGreaterThan(5)
+    expect(wrong).toBeGreaterThan(inFull(5))
     expect(found / wrong).toBeGreaterThan(0.9)
   }, 600_000)
 

@@ -18,7 +18,7 @@ import {
 import { naiveTwin } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 
@@ -88,7 +88,7 @@ describe("a walk", () => {
       }),
       { numRuns: models(100), ...replay },
     )
-    expect(violations).toBeGreaterThan(50)
+    expect(violations).toBeGreaterThan(inFull(50))
   })
 
   it("is a behaviour of a system", () => {
@@ -102,7 +102,7 @@ describe("a walk", () => {
       }),
       { numRuns: models(100), ...replay },
     )
-    expect(steps).toBeGreaterThan(30)
+    expect(steps).toBeGreaterThan(inFull(30))
   })
 
   it("depends on the model and the numbers alone, not on what was learned on other walks", () => {

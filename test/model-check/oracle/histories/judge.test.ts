@@ -18,7 +18,7 @@ import {
   sharedCounter,
 } from "../../../../model-check/oracle/index.ts"
 import { encode, register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import {
   type Asked,
   bruteForce,
@@ -85,7 +85,7 @@ describe.each(subjects)("of $name", (subject) => {
       }),
       { numRuns: models(100), ...replay },
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(0)
+    expect(Math.min(yes, no)).toBeGreaterThan(inFull(0))
   })
 
   it.each(consistencies.filter((one) => one !== "convergent"))(

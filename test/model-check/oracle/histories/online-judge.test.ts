@@ -9,7 +9,7 @@ import {
   type RecordedOperation,
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
 /** What happened, in its order. */
@@ -38,7 +38,7 @@ describe("judging while it happens", () => {
       }),
       { numRuns: models(150), ...replay },
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(10)
+    expect(Math.min(yes, no)).toBeGreaterThan(inFull(10))
   })
 
   it("needs no more memory for a long history than for a short one", () => {

@@ -21,7 +21,7 @@ import {
   type RecordedOperation,
   unfairness,
 } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import { bruteForce, randomHistory, type Subject } from "./random-history.ts"
 
 type History = ReadonlyArray<RecordedOperation<any, any>>
@@ -128,7 +128,7 @@ describe.each(promised)("what $name promises", (subject) => {
       }),
       { numRuns: models(600), ...replay },
     )
-    expect(Math.min(kept, broken)).toBeGreaterThan(50)
+    expect(Math.min(kept, broken)).toBeGreaterThan(inFull(50))
   })
 
   it("can be read from a file", () => {

@@ -6,7 +6,7 @@ import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { add, fifo, type Model, record, remove, set, unordered, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
@@ -69,7 +69,7 @@ describe("the logs of several machines", () => {
       { numRuns: models(runs), ...replay },
     )
     console.log(seen)
-    expect(seen.inconsistent).toBeGreaterThan(0)
+    expect(seen.inconsistent).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 
   const { action, each, model } = variables({

@@ -6,7 +6,7 @@ import { ParikhBounds } from "../../../../model-check/oracle/traces/parikh-bound
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { fifo, unordered } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
@@ -74,7 +74,7 @@ describe("what names can still do", () => {
       { numRuns: models(60), ...replay },
     )
     console.log(`${inconsistent} traces are wrong, and ${givenUp} states were given up`)
-    expect(inconsistent).toBeGreaterThan(0)
+    expect(inconsistent).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 
   it("change no verdict on traces of two-phase commit", () => {
@@ -103,6 +103,6 @@ describe("what names can still do", () => {
       { numRuns: models(10), ...replay },
     )
     console.log(`${inconsistent} traces are wrong, and ${givenUp} states were given up`)
-    expect(Math.min(inconsistent, givenUp)).toBeGreaterThan(0)
+    expect(Math.min(inconsistent, givenUp)).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 })

@@ -14,7 +14,7 @@ import { add, bag, type Model, record, symmetric, variables } from "../../../../
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.
@@ -133,7 +133,7 @@ describe("interchangeable names", () => {
       { numRuns: models(runs), ...replay },
     )
     console.log(`${used} verdicts rest on interchangeable names`)
-    expect(used).toBeGreaterThanOrEqual(least)
+    expect(used).toBeGreaterThanOrEqual(inFull(least))
   }, 7_200_000)
 
   it("are told apart where one of them is treated differently in a few states", () => {
@@ -218,7 +218,7 @@ describe("interchangeable names", () => {
       { numRuns: models(100), ...replay },
     )
     console.log(`${used} verdicts rest on interchangeable names, ${special} traces are explained by special ones`)
-    expect(Math.min(used, special)).toBeGreaterThan(models(100) / 20)
+    expect(Math.min(used, special)).toBeGreaterThan(inFull(models(100) / 20))
   })
 
   it("may be in a bag more often than there was room for", () => {

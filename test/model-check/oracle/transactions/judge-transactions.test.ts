@@ -10,7 +10,7 @@ import {
   type TransactionStep,
   type TransactionValue,
 } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 import { dice } from "../../../src/balance/dice.ts"
 import { bruteForce } from "./brute-force.ts"
 import { record } from "./database.ts"
@@ -112,7 +112,7 @@ describe.each([{ of: "lists", isList: true }, { of: "registers", isList: false }
       }),
       { numRuns: models(1_000), ...replay },
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(50)
+    expect(Math.min(yes, no)).toBeGreaterThan(inFull(50))
   })
 })
 

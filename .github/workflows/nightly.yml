@@ -1,0 +1,33 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    runs-on: ubuntu-latest
+    # The conformance tests use Debian's servers, and .ci/run installs Debian's Chromium.
+    container: node:24-bookworm
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v4
+      - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
+      - run: npm ci
+      - run: npm run test:long
+
+  # The command uses unstable parts of effect. This job notices when a new release changes them.
+  newest-effect:
+    runs-on: ubuntu-latest
+    # The conformance tests use Debian's servers, and .ci/run installs Debian's Chromium.
+    container: node:24-bookworm
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm ci
+      - run: bash .ci/newest-effect

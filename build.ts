@@ -1,0 +1,52 @@
+/**
+ * `npm run build`: compiles the package into `dist`.
+ *
+ * Every module ships as JavaScript. Its declaration, declaration map and source ship only if the types of an entry
+ * point reach it: editors open no others, and each small file takes a block on the user's disk.
+ *
+ * @module
+ */
+import { execFileSync } from "node:child_process"
+import { chmodSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { posix, sep } from "node:path"
+
+process.chdir(import.meta.dirname)
+
+const { bin, exports } = JSON.parse(readFileSync("package.json", "utf8")) as {
+  readonly bin: { readonly touchstone: string }
+  readonly exports: { readonly [path: string]: { readonly types?: string } }
+}
+
+const compile = (...flags: ReadonlyArray<string>): void => {
+  const options = { stdio: "inherit", shell: process.platform === "win32" } as const
+  execFileSync("tsc", ["-p", "tsconfig.build.json", "--noCheck", ...flags], options)
+}
+
+/** The declaration files that one imports. */
+const importsOf = (declaration: string): ReadonlyArray<string> =>
+  Array.from(
+    readFileSync(declaration, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.[jt]s"/g),
+    ([, path = ""]) => posix.join(posix.dirname(declaration), `${path}.d.ts`),
+  )
+
+rmSync("dist", { recursive: true, force: true })
+compile("--emitDeclarationOnly")
+compile("--declaration", "false", "--declarationMap", "false", "--removeComments")
+chmodSync(bin.touchstone, 0o755)
+
+const reached = new Set(
+  Object.values(exports).flatMap(({ types }) => types === undefined ? [] : posix.normalize(types)),
+)
+// Iteration includes the elements that it adds.
+for (const declaration of reached) for (const imported of importsOf(declaration)) reached.add(imported)
+
+for (const folder of ["src", "spec", "model-check"]) {
+  const sources = globSync("**/*.ts", { cwd: folder }).map((path) => path.replaceAll(sep, "/")).toSorted()
+  const declarationOf = (source: string): string => `dist/${folder}/${source.replace(/\.ts$/, ".d.ts")}`
+  const unreached = sources.filter((source) => !reached.has(declarationOf(source)))
+  for (const source of unreached) {
+    for (const file of [declarationOf(source), `${declarationOf(source)}.map`]) rmSync(file, { force: true })
+  }
+  // npm reads an ignore file inside a folder of `files`; git ignores it.
+  writeFileSync(`${folder}/.npmignore`, unreached.map((source) => `/${source}\n`).join(""))
+}

@@ -1,0 +1,27 @@
+/**
+ * The reports of the suites' configurations, for the site and the slow tests.
+ *
+ * Checking them all takes minutes, so `.ci/run` does it once: it names a new folder in `TOUCHSTONE_RESULTS`, and loads
+ * `record-results.ts` into `npm run model-check`. Nothing checks that the folder matches the sources, so it is never a
+ * default. Without it, every report is computed afresh.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { deserialize } from "node:v8"
+import { check } from "../../model-check/check/check.ts"
+import type { Report } from "../../model-check/engine/report.ts"
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
+
+/** The report of a configuration with its own constants. */
+export const checked = async (
+  { name: suite }: Suite,
+  { constants, model, name }: Suite["configurations"][number],
+): Promise<Report> => {
+  const folder = process.env["TOUCHSTONE_RESULTS"]
+  return folder && existsSync(join(folder, suite, name))
+    ? deserialize(readFileSync(join(folder, suite, name))) as Report
+    : await Effect.runPromise(check(model(constants)))
+}

@@ -1,0 +1,178 @@
+import { Schema } from "effect"
+import { describe, expect, it } from "vitest"
+import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
+import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
+import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
+import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
+import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
+import { names, range, record, unordered, variables } from "../../../../src/index.ts"
+
+const named = (...actions: ReadonlyArray<string>) => actions.map((action): TraceEvent => ({ action }))
+const times = (count: number, action: string) => named(...Array<string>(count).fill(action))
+
+describe("a trace of two-phase commit with 16 participants and nothing but names", () => {
+  const voting = Array.from({ length: 16 }, () => named("rmPrepare", "tmRcvPrepared")).flat()
+  const trace = [...voting, ...named("tmCommit"), ...times(16, "rmRcvCommit")]
+  const judged = (events: ReadonlyArray<TraceEvent>) => new Oracle(TwoPhase({ rms: 16 })).judge(events)
+
+  it("is accepted, in whatever order they vote", () => {
+    expect(judged(trace).verdict).toBe("consistent")
+    expect(judged([...times(16, "rmPrepare"), ...times(16, "tmRcvPrepared"), ...trace.slice(32)]).verdict).toBe(
+      "consistent",
+    )
+  })
+
+  it.each([
+    ["an event changed", trace.with(20, { action: "rmChooseToAbort" }), 32],
+    ["an event dropped", trace.toSpliced(10, 1), 31],
+    ["the commit too early", trace.toSpliced(30, 0, { action: "tmCommit" }), 30],
+    ["an abort after the commit", trace.with(33, { action: "rmRcvAbort" }), 33],
+  ])("is refused with %s, by names that are interchangeable", (_, events, index) => {
+    const verdict = judged(events)
+    expect(verdict).toMatchObject({ verdict: "inconsistent", explained: index })
+    expect(verdict.verdict === "inconsistent" && verdict.interchangeable.map(({ length }) => length)).toEqual([16])
+  })
+
+  it("is refused where names are told apart at first, and matter no more", () => {
+    const prepared = Array.from(
+      { length: 16 },
+      (_, index) => ({ action: "rmPrepare", parameters: { rm: `rm${index + 1}` } }),
+    )
+    const early = [...prepared, ...times(15, "tmRcvPrepared"), { action: "tmCommit" }]
+    expect(judged(early)).toMatchObject({ verdict: "inconsistent", explained: 31 })
+  })
+
+  it("tells names apart once an event does", () => {
+    const oracle = new Oracle(TwoPhase({ rms: 16 }))
+    const verdicts = [
+      ...times(15, "rmPrepare"),
+      ...times(14, "tmRcvPrepared"),
+      // This is the one that has not prepared, so the manager has not heard of it.
+      { action: "rmChooseToAbort", parameters: { rm: "rm3" } },
+      { state: { tmPrepared: ["rm3"] } },
+    ].map((event) => oracle.record(event).verdict)
+    expect(verdicts).toEqual([...Array<string>(30).fill("consistent"), "inconsistent"])
+  })
+})
+
+describe("a trace of 12 processes that run two-phase commit, and nothing but names", () => {
+  const model = twoPhaseCommit({ participants: 12, maxDecisionRequests: 0, network: unordered() }).model()
+  const judged = (events: ReadonlyArray<TraceEvent>) => new Oracle(model).judge(events)
+  const votes = named(...Array.from({ length: 12 }, (_, index) => `p${(index * 5) % 12 + 1}.vote`))
+  const trace = [
+    ...times(5, "deliver"),
+    ...votes.flatMap((vote) => [vote, ...named("deliver", "deliver")]),
+    ...times(7, "deliver"),
+  ]
+
+  it("is accepted, whoever it was that was not named", () => {
+    expect(judged(trace).verdict).toBe("consistent")
+    expect(judged([...times(12, "deliver"), ...votes, ...times(24, "deliver")]).verdict).toBe("consistent")
+  })
+
+  it.each([
+    ["one event too many", [...trace, { action: "deliver" }], 48],
+    ["a vote before anybody can have been asked", trace.toSpliced(0, 5), 0],
+    ["a vote too many", trace.toSpliced(16, 0, votes[2] as TraceEvent), 16],
+    ["a second vote when all is over", [...trace, votes[2] as TraceEvent], 48],
+  ])("is refused with %s", (_, events, explained) => {
+    expect(judged(events)).toMatchObject({ verdict: "inconsistent", explained })
+  })
+
+  it("is decided where timers fire in between", () => {
+    // Each of them aborts before it is asked, and says so: that makes three messages for each.
+    const impatient = [
+      ...Array.from({ length: 12 }, () => named("timeout", "deliver", "deliver")).flat(),
+      ...times(12, "deliver"),
+    ]
+    expect(judged(impatient).verdict).toBe("consistent")
+    expect(judged([...impatient, { action: "deliver" }])).toMatchObject({ verdict: "inconsistent", explained: 48 })
+    // One of the timers may have been the coordinator's, so one of them can still have a vote.
+    const late = [...impatient.slice(0, 36), ...named("p3.vote", "p4.vote")]
+    expect(judged(late)).toMatchObject({ verdict: "inconsistent", explained: 37 })
+  })
+})
+
+describe("fourteen lamps, and a bell that rings when exactly the last six are on", () => {
+  const lamps = names("l", 14)
+  const { action, model } = variables({ on: record(lamps, [0, 1]), test: [0, 1], rung: [0, 1] })
+  const bell = model({
+    name: "bell",
+    initial: { on: () => 0, test: 0, rung: 0 },
+    actions: {
+      press: action({ lamp: lamps }, (s, { lamp }) => ({ on: { [lamp]: s.on[lamp] === 0 ? 1 : 0 } })),
+      ring: action((s) =>
+        s.rung === 0 && lamps.every((lamp, place) => s.on[lamp] === (place >= 8 ? 1 : 0)) && { rung: 1 }
+      ),
+      reset: action((s) =>
+        s.rung === 1 && { rung: 0, on: Object.fromEntries(lamps.map((lamp) => [lamp, 0 as const])) }
+      ),
+      test: action(() => ({ test: 1 })),
+      number: action(
+        { lamp: lamps, n: range(1, 14) },
+        (s, { lamp, n }) => s.test === 1 && s.on[lamp] === 1 && lamp === `l${n}` && {},
+      ),
+    },
+  })
+  const press = (...lamps: ReadonlyArray<string>) => lamps.map((lamp) => ({ action: "press", parameters: { lamp } }))
+
+  it("are not taken for interchangeable, though the bell tells one of 3,003 ways to have six on from the others", () => {
+    expect(new Oracle(bell).judge([...times(6, "press"), ...named("ring")]).verdict).toBe("consistent")
+  })
+
+  it("are judged whatever the same judge has judged before", () => {
+    const oracle = new Oracle(bell)
+    oracle.judge(named("test", "press", "number", "press", "press", "press", "reset"))
+    const events = [...press("l1", "l1"), ...times(6, "press"), ...named("ring", "reset")]
+    expect(oracle.judge(events).verdict).toBe("consistent")
+  })
+})
+
+describe("a door that opens for eight people if they have come in one of 40,320 orders", () => {
+  const people = names("p", 8)
+  const { action, model } = variables({
+    came: record(people, [0, 1]),
+    line: Schema.Array(Schema.String),
+    isOpen: [0, 1],
+  })
+  const order = [...people.slice(7), ...people.slice(0, 7)].join()
+  const door = model({
+    name: "door",
+    initial: { came: () => 0, line: [], isOpen: 0 },
+    actions: {
+      come: action({ p: people }, (s, { p }) => s.came[p] === 0 && { came: { [p]: 1 }, line: [...s.line, p] }),
+      open: action((s) => s.line.join() === order && { isOpen: 1 }),
+    },
+  })
+
+  it("may have opened, though nobody has logged who came when", () => {
+    const verdict = new Oracle(door, { bytes: 2 ** 25 }).judge([...times(8, "come"), ...named("open")])
+    expect(verdict).toMatchObject({ verdict: "unknown", reached: "memory" })
+    expect(explainTrace(door, verdict)).toContain(
+      "These had to be told apart, which takes longer: p1, p2, p3, p4, p5, p6, p7, p8 (action come: there are too many orders",
+    )
+  })
+})
+
+describe("a trace of 10 processes that run two-phase commit, and says to whom each message went", () => {
+  const model = twoPhaseCommit({ participants: 10, maxDecisionRequests: 0, network: unordered() }).model()
+  const all = names("p", 10)
+  const to = (to: string) => ({ action: "deliver", parameters: { envelope: { to } } })
+  const trace = [
+    ...all.map(to),
+    ...named(...all.map((name) => `${name}.vote`)),
+    ...all.map(() => to("coordinator")),
+    ...all.map(to),
+  ]
+
+  it("is judged by what it says less if that will do", () => {
+    const judge = new Oracle(model, { bytes: 2 ** 26 })
+    expect(judge.judge(trace).verdict).toBe("consistent")
+    expect(judge.judge([...trace, to("p3")])).toMatchObject({ verdict: "inconsistent", explained: 40 })
+  })
+
+  it("is judged by what it says of the one that got a message too many", () => {
+    const judge = new Oracle(model, { bytes: 2 ** 24 })
+    expect(judge.judge([...trace.slice(0, -1), to("p3")])).toMatchObject({ verdict: "inconsistent", explained: 39 })
+  })
+})

@@ -1,0 +1,19 @@
+/**
+ * What the tests of the suites share: the division into tiers, and a comparison that is independent of the command's.
+ *
+ * @module
+ */
+import type { Report } from "../../model-check/engine/report.ts"
+import type { Expected } from "../../model-check/suite-definition/suite.ts"
+
+/** `npm test` checks the configurations with at most this many states. */
+export const MOST_QUICK = 5_000
+/** The list of the others. A configuration that is missing from it is checked by `npm test`. */
+export const LARGE = new URL("large-configurations.txt", import.meta.url).pathname
+
+/** The part of a report that is expected: the counts, or the violated property and the length of its counterexample. */
+export const outcome = (report: Report, expected: Expected): object => {
+  if (expected.verdict === "holds") return report
+  const violated = report.properties.find(({ name, verdict }) => name === expected.property && verdict === "violated")
+  return { verdict: report.verdict, property: violated?.name, steps: (violated?.trace?.steps.length ?? 0) - 1 }
+}

@@ -1,0 +1,42 @@
+import { afterAll, describe, expect, it } from "vitest"
+import { checked } from "../../docs/generator/suite-results.ts"
+import type { Report } from "../../model-check/engine/report.ts"
+import { untested } from "../../model-check/report/untested.ts"
+import { suites } from "../../model-check/suites/index.ts"
+import { all } from "../replay.ts"
+import { LARGE, MOST_QUICK, outcome } from "./suite-tiers.ts"
+
+const large: Array<string> = []
+
+describe.each(suites)("the suite $name", (suite) => {
+  const reports = new Map<string, Promise<Report>>()
+  const reportOf = (configuration: typeof suite.configurations[number]): Promise<Report> => {
+    if (!reports.has(configuration.name)) reports.set(configuration.name, checked(suite, configuration))
+    return reports.get(configuration.name) as Promise<Report>
+  }
+  afterAll(() => reports.clear())
+
+  it.each(suite.configurations.filter(({ long = false }) => all || !long))("$name", async (configuration) => {
+    const { constants, expected } = configuration
+    expect(Object.keys(constants).toSorted()).toEqual(Object.keys(suite.constants).toSorted())
+    const report = await reportOf(configuration)
+    if (report.distinct > MOST_QUICK && configuration.long !== true) large.push(`${suite.name}/${configuration.name}\n`)
+    // What is not given is not compared.
+    expect(outcome(report, expected)).toMatchObject(expected)
+  })
+
+  it("puts to the test, in some configuration that holds, all that its models can do", async () => {
+    const hold = suite.configurations.filter(({ expected }) => expected.verdict === "holds")
+    const holding = hold.filter(({ long = false }) => all || !long)
+    const found: Array<Report> = []
+    for (const configuration of holding) found.push(await reportOf(configuration))
+    // Some reasons are for configurations that take long.
+    const isNamedElsewhere = (said: string): boolean =>
+      holding.length < hold.length && said.endsWith("there is nothing of that name")
+    expect(untested(suite, found).filter((said) => !isNamedElsewhere(said))).toEqual([])
+  })
+})
+
+it("lists the configurations that are too large for npm test (npm run test:slow -- suites.slow -u corrects the list)", async () => {
+  await expect(large.join("")).toMatchFileSnapshot(LARGE)
+})

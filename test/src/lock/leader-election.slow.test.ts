@@ -1,0 +1,30 @@
+import { describe, expect, it } from "vitest"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
+import { mutualExclusion } from "../../../spec/lock/index.ts"
+import { type Clock, unordered } from "../../../src/index.ts"
+import { leaderElection, type LeaderLease, leastDuration } from "../../../src/lock/index.ts"
+
+const network = unordered({ delay: { min: 0, max: 1 } })
+
+describe("leader election by lease", () => {
+  it.each<readonly [Clock, LeaderLease["judgedBy"], number]>([
+    [{}, "change", 4],
+    [{ rate: { min: 1, max: 2 } }, "change", 7],
+    [{ horizon: 7 }, "stamp", 5],
+  ])(
+    "has one leader where the clock is %j and a lease is judged by its %s of %i ticks, and two of one less",
+    (clock, judgedBy, least) => {
+      const times = { renewDeadline: 1, retryPeriod: 1, judgedBy } as const
+      expect(leastDuration(times, clock, network.delay)).toBe(least)
+      const verdict = (duration: number) => {
+        const lease = { ...times, duration, timeout: 9 }
+        const system = leaderElection({ candidates: 2, lease, mayOverlap: true, updates: 1, network, clock })
+        const { exclusive } = mutualExclusion(system)
+        const search = new ExplicitSearch(system.model({ exclusive }))
+        while (!search.run(1_000));
+        return search.report().verdict
+      }
+      expect([verdict(least), verdict(least - 1)]).toEqual(["holds", "violated"])
+    },
+  )
+})
