@@ -379,6 +379,7 @@ export const variant = <V extends Variables>(
     ...(boundOf !== undefined && { boundOf }),
     ...(assumes !== undefined && { assumes }),
     ...(processes !== undefined && { processes }),
+    ...(base.handlers !== undefined && { handlers: base.handlers }),
     ...(numbers !== undefined && { numbers }),
     ...(symmetric !== undefined && { symmetric }),
     ...(alike !== undefined && { alike }),

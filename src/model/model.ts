@@ -75,6 +75,8 @@ export interface Model<V extends Variables, A = any> {
   readonly assumes?: string
   /** The names of the processes, where it is a system that compiles into the model. */
   readonly processes?: ReadonlyArray<string>
+  /** Of a system: the functions that its actions call, by name. A checkpoint is rejected if their source text differs. */
+  readonly handlers?: { readonly [name: string]: Function }
   /** The lists of names that it treats alike: see {@link symmetric}. */
   readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
   /** The same of processes of a system: these count only where a check is told so, by `symmetry: true`. */

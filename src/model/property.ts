@@ -191,5 +191,6 @@ export const implies = <F extends (...asked: any) => boolean>(left: NoInfer<F>, 
     const premise: unknown = left(...asked)
     return premise === false || (premise === true ? right(...asked) : premise as boolean)
   }
-  return Object.assign(holds, { [PREMISE]: left }) as Function as F
+  // A checkpoint compares the source text of both sides.
+  return Object.assign(holds, { [PREMISE]: left, conclusion: right }) as Function as F
 }

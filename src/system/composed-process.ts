@@ -345,6 +345,7 @@ export const composedProcess = <const R extends ProcessRoles>(
         context,
       ),
     restart,
+    wrapped: { roles, wires },
     startAgain: all.some(([, { restart, startAgain }]) => restart === startAgain)
       ? restart as (state: any) => Next<any>
       : undefined,

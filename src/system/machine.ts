@@ -317,6 +317,7 @@ export const machine = <
       startAgain,
       observed,
       exhausted,
+      wrapped: { start, closed },
     }
   }
   return { ...untyped, process } as Machine<any, any, any, any, any, any>

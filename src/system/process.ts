@@ -212,6 +212,13 @@ export interface Process<
   readonly exhausted?: ((state: S) => boolean) | undefined
   /** The process for which each timer waits, if it waits for one. Unless given, a timer waits for the process after which it is named. */
   readonly awaits?: { readonly [timer: string]: string }
+  /** What it was defined with and only calls indirectly. A checkpoint compares the source text of these functions too. */
+  readonly wrapped?: {
+    readonly start?: Function | undefined
+    readonly closed?: Function | undefined
+    readonly wires?: object
+    readonly roles?: { readonly [role: string]: AnyProcess }
+  }
 }
 
 /** A process whose state is not known to the compiler. */

@@ -73,6 +73,7 @@ import type { Clock, Timer } from "./clock.ts"
 import { milestonesOf, remarksOf } from "./coverage-goals.ts"
 import type { BudgetName, Fault, Status } from "./fault.ts"
 import type { Ghosts } from "./ghost.ts"
+import { handlersOf } from "./handlers.ts"
 import { logged, withLoggedClocks } from "./logged-clocks.ts"
 import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./network.ts"
 import type {
@@ -311,6 +312,7 @@ export const system = <
     return other
   }
   const processes = definition.processes.map(({ name }) => name)
+  const handlers = handlersOf(plan.definition)
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
     const told = withLoggedClocks(plan)
@@ -336,6 +338,7 @@ export const system = <
         ...(constraint !== undefined && { constraint }),
       }),
       processes,
+      handlers,
       ...(alike.length > 0 && { alike }),
       ...bounds,
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
