@@ -124,14 +124,14 @@ export const STRUCTS = {
     steps: "Words",
   },
   /** One cluster of that table. `list` is scratch space for the successor list of the current state. */
-  Cluster: { runs: "Runs", cells: "Words", lists: "Words", list: "i32" },
+  Cluster: { runs: "List<i32>", cells: "Words", lists: "Words", list: "i32" },
   /** `step/joint-trees.ts`. */
   JointTrees: { pool: "Words", fields: "Words", children: "Children", waiting: "Words" },
   /** `step/gates.ts`. */
   Gates: { masks: "List<i32>", fields: "Words", behind: "List<List<i32>>" },
   /** `step/outcome-tables.ts`. */
   OutcomeTables: {
-    tables: "List<Runs>",
+    tables: "List<List<i32>>",
     rows: "Children",
     cells: "Words",
     stride: "i32",
@@ -153,13 +153,13 @@ export const STRUCTS = {
     /** Per predicate: the root of its tree, then the answer that decides its property. */
     predicates: "List<i32>",
     /** The table that caches that none of them is decisive, if there is one. */
-    runs: "Runs",
+    runs: "List<i32>",
     cells: "usize",
   },
   /** `check/step-table.ts`. */
-  StepTable: { groups: "List<Runs>", places: "Words" },
+  StepTable: { groups: "List<List<i32>>", places: "Words" },
   /** `check/refinement.ts`: all steps with the same writes to what the mapping reads. `bit` is 0 without a table. */
-  AbstractStep: { root: "i32", bit: "i32", runs: "Runs", cells: "i32" },
+  AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
 } as const
 
 /** The name of a struct. */

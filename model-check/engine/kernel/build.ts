@@ -25,9 +25,6 @@ export const [ASSEMBLY, BINARY] = ["model-check/engine/kernel/assembly/", "model
 /** The generated AssemblyScript module. */
 export const ABI = `${ASSEMBLY}abi.ts`
 
-/** Structs to which `assembly/images.ts` adds methods, in a subclass. Their generated class is named `…Fields`. */
-const EXTENDED = new Set(["Children", "Layout", "Outcome", "Search", "Trees"])
-
 /** The text of the generated AssemblyScript module: the constants and structs of `../abi.ts`. */
 export const abiModule = (): string =>
   [
@@ -36,7 +33,7 @@ export const abiModule = (): string =>
     " *",
     " * @module",
     " */",
-    `import { Children, Layout, List, Runs, Trees, Words } from "./images"`,
+    `import { List, Words } from "./arrays"`,
     "",
     ...Object.entries(abi).flatMap(([name, value]) =>
       typeof value === "number" ? `export const ${name} = ${value}` : []
@@ -44,7 +41,7 @@ export const abiModule = (): string =>
     ...Object.entries(abi.STRUCTS).flatMap(([name, fields]) => [
       "",
       "@unmanaged",
-      `export class ${name}${EXTENDED.has(name) ? "Fields" : ""} {`,
+      `export class ${name} {`,
       ...Object.entries(fields).map(([field, type]) => `  ${field}: ${type}`),
       "}",
     ]),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Children, Layout, List, Runs, Trees, Words } from "./images"
+import { List, Words } from "./arrays"
 
 export const ALLOWED = 0
 export const ARITY = 1
@@ -44,7 +44,7 @@ export const UNSEEN = 1
 export const VISITS = 0
 
 @unmanaged
-export class SearchFields {
+export class Search {
   layout: Layout
   trees: Trees
   page: Words
@@ -67,7 +67,7 @@ export class Results {
 }
 
 @unmanaged
-export class LayoutFields {
+export class Layout {
   word: Words
   shift: Words
   mask: Words
@@ -77,19 +77,19 @@ export class LayoutFields {
 }
 
 @unmanaged
-export class ChildrenFields {
+export class Children {
   entries: Words
   mask: i32
 }
 
 @unmanaged
-export class TreesFields {
+export class Trees {
   pool: Words
   others: Children
 }
 
 @unmanaged
-export class OutcomeFields {
+export class Outcome {
   isFault: i32
   length: i32
 }
@@ -107,7 +107,7 @@ export class TransitionTable {
 
 @unmanaged
 export class Cluster {
-  runs: Runs
+  runs: List<i32>
   cells: Words
   lists: Words
   list: i32
@@ -130,7 +130,7 @@ export class Gates {
 
 @unmanaged
 export class OutcomeTables {
-  tables: List<Runs>
+  tables: List<List<i32>>
   rows: Children
   cells: Words
   stride: i32
@@ -150,13 +150,13 @@ export class Ends {
 @unmanaged
 export class PredicateGroup {
   predicates: List<i32>
-  runs: Runs
+  runs: List<i32>
   cells: usize
 }
 
 @unmanaged
 export class StepTable {
-  groups: List<Runs>
+  groups: List<List<i32>>
   places: Words
 }
 
@@ -164,6 +164,6 @@ export class StepTable {
 export class AbstractStep {
   root: i32
   bit: i32
-  runs: Runs
+  runs: List<i32>
   cells: i32
 }

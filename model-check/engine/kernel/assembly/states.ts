@@ -3,17 +3,18 @@
  *
  * @module
  */
-import { DEPTH, FRESH, HEADER, HI, LO, NUMBER, PredicateGroup } from "./abi"
-import { ByOutcome, List, NONE, Outcome, results, Search, Words } from "./images"
+import { DEPTH, FRESH, HEADER, HI, LO, NUMBER, Outcome, PredicateGroup, Search } from "./abi"
+import { ByOutcome, List, NONE, Words } from "./arrays"
+import { gathered, recordOf, results, walk, writesOf } from "./images"
 
 /** Whether it is known that none of the predicates is decisive. */
 function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool {
   for (let index = 0; index < groups.length; index++) {
     const group = groups[index]
-    const cell = group.cells == NONE ? NONE : group.cells + group.runs.gathered(vector)
+    const cell = group.cells == NONE ? NONE : group.cells + gathered(group.runs, vector)
     if (cell != NONE && load<u8>(cell) == 1) continue
     for (let at = 0; at < group.predicates.length; at += 2) {
-      const answer = search.trees.walk(group.predicates[at], search.layout, vector)
+      const answer = walk(search.trees, group.predicates[at], search.layout, vector)
       if (answer < 0 || answer == group.predicates[at + 1]) return false
     }
     if (cell != NONE) store<u8>(cell, 1)
@@ -25,11 +26,11 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
 function apply(search: Search, outcome: Outcome, vector: Words): bool {
   const layout = search.layout
   for (let at = 0; at < outcome.length; at += 2) {
-    const field = outcome.writes[at]
+    const field = writesOf(outcome)[at]
     const word = vector.from(layout.word[field])
     const shift = layout.shift[field]
     const mask = layout.mask[field]
-    const written = outcome.writes[at + 1]
+    const written = writesOf(outcome)[at + 1]
     const number = written < 0 ? ((word[0] >>> shift) & mask) - written : written
     if ((number & ~mask) != 0) return false
     word[0] = (word[0] & ~(mask << shift)) | (number << shift)
@@ -66,7 +67,7 @@ export function build(
       results.wanted = outcome
       return index
     }
-    const parent = search.record(search.parents[index])
+    const parent = recordOf(search, search.parents[index])
     const record = built.from(results.count * stride)
     record[LO] = search.lo[index]
     record[HI] = search.hi[index]

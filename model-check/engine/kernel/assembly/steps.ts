@@ -3,8 +3,9 @@
  *
  * @module
  */
-import { AbstractStep, ALLOWED, HEADER, StepTable, UNSEEN } from "./abi"
-import { ByOutcome, results, Search, Trees, Words } from "./images"
+import { AbstractStep, ALLOWED, HEADER, Search, StepTable, Trees, UNSEEN } from "./abi"
+import { ByOutcome, Words } from "./arrays"
+import { gathered, recordOf, results, walk } from "./images"
 
 /** The first step, from a place on, of which it is not known that it satisfies the predicates of steps. Per outcome there is a table for each group. */
 export function firstUnknownStep(
@@ -25,8 +26,8 @@ export function firstUnknownStep(
     }
     if (search.parents[index] != record) {
       record = search.parents[index]
-      const vector = search.record(record).from(HEADER)
-      for (let group = 0; group < groups.length; group++) places[group] = groups[group].gathered(vector)
+      const vector = recordOf(search, record).from(HEADER)
+      for (let group = 0; group < groups.length; group++) places[group] = gathered(groups[group], vector)
     }
     for (let group = 0; group < groups.length; group++) {
       if (load<u8>(tables.get(outcome)[group] + places[group]) == 0) return index
@@ -55,16 +56,16 @@ export function firstUnknownRefined(
     }
     const step = steps.get(outcome)
     if (changetype<usize>(step) == usize(UNSEEN)) continue
-    const vector = search.record(search.parents[index]).from(HEADER)
+    const vector = recordOf(search, search.parents[index]).from(HEADER)
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {
         cells = step.cells
         record = search.parents[index]
-        cell = cells + 2 * step.runs.gathered(vector)
+        cell = cells + 2 * gathered(step.runs, vector)
       }
       if ((load<u16>(cell) & step.bit) != 0) continue
     }
-    if (trees.walk(step.root, search.layout, vector) != ALLOWED) return index
+    if (walk(trees, step.root, search.layout, vector) != ALLOWED) return index
     if (step.bit != 0) store<u16>(cell, load<u16>(cell) | step.bit)
   }
   return count

@@ -28,12 +28,15 @@ import {
   LISTED_OUTCOME,
   LO,
   NOTHING,
+  Outcome,
+  Search,
   STUTTER,
   TransitionTable,
   TRUE,
   VISITS,
 } from "./abi"
-import { ByOutcome, List, NONE, Outcome, results, Search, Words } from "./images"
+import { ByOutcome, List, NONE, Words } from "./arrays"
+import { childOf, gathered, recordOf, results, valueOf, walk, writesOf } from "./images"
 
 /** What is returned in place of a count where something is not known. */
 const UNKNOWN = -1
@@ -61,7 +64,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
       steps[to + 1] = node[at + 1]
     }
     for (let left = node[JOINT_BRANCHES]; left > 0; left--, at++) {
-      const child = joint.children.get(node[at], search.layout.get(vector, joint.fields[node[at]]))
+      const child = childOf(joint.children, node[at], valueOf(search.layout, vector, joint.fields[node[at]]))
       if (child == 0) return UNKNOWN
       if (child != NOTHING) joint.waiting[length++] = child
     }
@@ -75,7 +78,7 @@ function gatedOutcome(search: Search, table: TransitionTable, instance: i32, cop
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
   const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
   if (cell > 0) return cell - 1
-  const outcome = search.trees.walk(table.roots[instance], search.layout, vector)
+  const outcome = walk(search.trees, table.roots[instance], search.layout, vector)
   return row != 0 && (outcome == DISABLED || tables.isWhole[instance] != 0) ? UNKNOWN : outcome
 }
 
@@ -86,7 +89,7 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
   const entered = tables.entered
   const last = tables.tables.length
   for (let number = 1; number <= last; number++) {
-    entered[number] = tables.rows.get(number, tables.tables[number - 1].gathered(vector))
+    entered[number] = childOf(tables.rows, number, gathered(tables.tables[number - 1], vector))
     if (entered[number] == 0) return UNKNOWN
   }
   for (let word = 0; word < gates.masks.length; word++) {
@@ -121,7 +124,7 @@ let kinds = 0
 
 /** Lists what the clusters say; false if one of them does not know. */
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
-  const record = search.record(number)
+  const record = recordOf(search, number)
   const parentLo = record[LO]
   const parentHi = record[HI]
   const instances = search.instances
@@ -134,7 +137,7 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
   let all = 0
   for (let index = 0; index < clusters.length; index++) {
     const cluster = clusters[index]
-    const at = cluster.list = cluster.cells[cluster.runs.gathered(record.from(HEADER))]
+    const at = cluster.list = cluster.cells[gathered(cluster.runs, record.from(HEADER))]
     if (at == EMPTY) continue
     if (at == 0) return false
     const list = cluster.lists.from(at)
@@ -156,7 +159,7 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
 
 /** Lists the steps that were noted; false if something is new. */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
-  const record = search.record(number)
+  const record = recordOf(search, number)
   const layout = search.layout
   const keyLo = layout.keyLo
   const keyHi = layout.keyHi
@@ -170,10 +173,10 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
     let hi = record[HI]
     let changed = 0
     for (let at = 0; at < outcome.length; at += 2) {
-      const field = outcome.writes[at]
+      const field = writesOf(outcome)[at]
       const keys = layout.keyBase[field]
-      const before = layout.get(record.from(HEADER), field)
-      let after = outcome.writes[at + 1]
+      const before = valueOf(layout, record.from(HEADER), field)
+      let after = writesOf(outcome)[at + 1]
       if (after < 0) {
         after = before - after
         // So many copies have no room yet, or no key.
@@ -198,7 +201,7 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
 /** Whether it is known that a behaviour may end in a state, for all who take it for the last one. */
 function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   for (let at = 0; at < ends.length; at += 2) {
-    if ((kinds & ends[at]) == 0 && search.trees.walk(ends[at + 1], search.layout, vector) != TRUE) return false
+    if ((kinds & ends[at]) == 0 && walk(search.trees, ends[at + 1], search.layout, vector) != TRUE) return false
   }
   return true
 }
@@ -212,9 +215,9 @@ function listRecord(
   outcomes: ByOutcome<Outcome>,
   number: i32,
 ): bool {
-  const vector = search.record(number).from(HEADER)
+  const vector = recordOf(search, number).from(HEADER)
   if (ends.constraint.length > 0) {
-    const within = search.trees.walk(ends.constraint[0], search.layout, vector)
+    const within = walk(search.trees, ends.constraint[0], search.layout, vector)
     if (within == 0) results.outside++
     if (within != TRUE) return within == 0
   }
@@ -254,7 +257,7 @@ export function list(
 ): i32 {
   let number = from
   while (
-    number < to && results.count < enough && search.record(number)[DEPTH] < tooDeep &&
+    number < to && results.count < enough && recordOf(search, number)[DEPTH] < tooDeep &&
     listRecord(search, table, root, ends, outcomes, number)
   ) number++
   return number

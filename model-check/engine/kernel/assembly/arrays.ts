@@ -1,0 +1,60 @@
+/**
+ * Arrays in the kernel's heap.
+ *
+ * This folder is AssemblyScript, which `npm run build:kernel` compiles into `../binary.ts`. Nothing here checks a bound.
+ *
+ * @module
+ */
+
+/** What stands for no address. */
+export const NONE: usize = 0
+
+/** An array of numbers, or of addresses. */
+@unmanaged
+export class Words {
+  @inline
+  @operator("[]")
+  get(at: i32): i32 {
+    return load<i32>(changetype<usize>(this) + (at << 2))
+  }
+
+  @inline
+  @operator("[]=")
+  set(at: i32, word: i32): void {
+    store<i32>(changetype<usize>(this) + (at << 2), word)
+  }
+
+  /** What begins at a place. */
+  @inline
+  from(at: i32): Words {
+    return changetype<Words>(changetype<usize>(this) + (at << 2))
+  }
+}
+
+/** An array that begins with its length. */
+@unmanaged
+export class List<Item> {
+  length: i32
+
+  @inline
+  @operator("[]")
+  get(at: i32): Item {
+    return changetype<Item>(load<i32>(changetype<usize>(this) + (at << 2), 4))
+  }
+}
+
+/** Per outcome: an image, where it has been asked for. There is no step of the outcome 0, so the length is in its place. */
+@unmanaged
+export class ByOutcome<Image> {
+  length: i32
+
+  @inline
+  has(outcome: i32): bool {
+    return outcome < this.length && changetype<Words>(this)[outcome] != 0
+  }
+
+  @inline
+  get(outcome: i32): Image {
+    return changetype<Image>(changetype<Words>(this)[outcome])
+  }
+}
