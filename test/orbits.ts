@@ -59,8 +59,9 @@ export const isRefused = (
 ): boolean | undefined => {
   const all = bruteForce(model, processes)
   if (all === undefined) return undefined
-  const reduced = new ExplicitSearch(model, { keepGoing: true, search })
+  let reduced: ExplicitSearch
   try {
+    reduced = new ExplicitSearch(model, { keepGoing: true, search })
     while (!reduced.run(60_000));
   } catch (error) {
     if (error instanceof NotSymmetric) return true

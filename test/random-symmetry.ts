@@ -129,6 +129,27 @@ export const nearlySymmetricDescription = fc.record({
   }
 })
 
+/**
+ * A model in which one message at a time is sent, and a rule ranges over the messages in flight. Its parameters are
+ * symmetric (`inbox`, `answer`), or single out the last process.
+ */
+export const overMembersDescription = fc.record({
+  description: symmetricDescription,
+  over: fc.constantFrom("inbox", "answer", "toLast", "toOthers", "ifToLast"),
+  effect,
+}).map(({ description, effect, over }): Description => ({
+  ...description,
+  processes: Math.min(3, description.processes),
+  rules: [
+    {
+      over: "value",
+      guard: [{ kind: "read", who: "p", level: 0, isNot: false }],
+      effects: [{ kind: "send", who: "p", level: 0 }],
+    },
+    { over, guard: [], effects: [effect] },
+  ],
+}))
+
 /** A random model, as plain data, whatever is special in it. */
 export interface Description {
   readonly processes: number
@@ -301,6 +322,16 @@ export const symmetricModel = (description: Description): Model<any> => {
         return { p: some, v: V }
       case "message":
         return { m: language.each("mail") }
+      case "inbox":
+        return { to: P, m: ({ to }: any) => language.each("mail", { to }) }
+      case "answer":
+        return { m: language.each("mail"), by: ({ m }: any) => P.filter((p) => p !== m.to) }
+      case "toLast":
+        return { m: language.each("mail", { to: P.at(-1) }) }
+      case "toOthers":
+        return { to: P.slice(1), m: ({ to }: any) => language.each("mail", { to }) }
+      case "ifToLast":
+        return { m: language.each("mail"), by: ({ m }: any) => m.to === P.at(-1) ? ["anybody"] : [] }
       default:
         return {}
     }

@@ -383,5 +383,6 @@ export const variant = <V extends Variables>(
     ...(numbers !== undefined && { numbers }),
     ...(symmetric !== undefined && { symmetric }),
     ...(alike !== undefined && { alike }),
+    ...(base.nameEncoding !== undefined && { nameEncoding: base.nameEncoding }),
   }
 }

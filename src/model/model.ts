@@ -8,6 +8,7 @@ import type { Action, AnyState } from "./action.ts"
 import { ModelTypeId } from "./definition.ts"
 import type { Liveness } from "./liveness.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
+import type { NameEncoding } from "./name-encoding.ts"
 import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./property.ts"
 import type { Numbers } from "./renumbering.ts"
 import type { Initial, Plain, Variables } from "./variable.ts"
@@ -81,6 +82,8 @@ export interface Model<V extends Variables, A = any> {
   readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
   /** The same of processes of a system: these count only where a check is told so, by `symmetry: true`. */
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
+  /** Where its representation of states singles out one of those names. */
+  readonly nameEncoding?: NameEncoding
   /** What matters of numbers that grow: see {@link view}. All does, unless given. */
   readonly numbers?: Numbers
   /** The same model of a system whose time-outs are too early while a message can arrive. See {@link eventuallySynchronous}. */

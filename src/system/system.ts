@@ -65,7 +65,7 @@ import { type Language, variables as languageOf } from "../model/language.ts"
 import type { Model, Properties } from "../model/model.ts"
 import type { BagOf, Initial, RecordOf, SetOf, State, StructOf, Variables } from "../model/variable.ts"
 import { SystemActions } from "./actions.ts"
-import { alikeIn } from "./alike.ts"
+import { alikeIn, nameEncodingOf } from "./alike.ts"
 import { askForEnd, keepsArrived } from "./arrival.ts"
 import { type Blueprint, blueprint, type Named, type Processes, type SystemDefinition } from "./blueprint.ts"
 import type { Budget } from "./budget.ts"
@@ -339,7 +339,7 @@ export const system = <
       }),
       processes,
       handlers,
-      ...(alike.length > 0 && { alike }),
+      ...(alike.length > 0 && { alike, nameEncoding: nameEncodingOf(plan) }),
       ...bounds,
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {

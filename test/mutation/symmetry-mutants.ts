@@ -72,6 +72,12 @@ export const symmetryMutants = [
     to: "return",
   },
   {
+    name: "symmetry: the instances over a set need not be closed under permutation",
+    file: "reduce/instance-closure.ts",
+    from: "if (isOverSet) this.#checkIndependent(name)",
+    to: "",
+  },
+  {
     name: "symmetry: an initial state may be special",
     file: "reduce/symmetry.ts",
     from: "if (known.has(text(image))) return",

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import type { DependentParameters } from "../../../src/model/action.ts"
 import {
   type Asked,
   FunctionThrew,
@@ -67,11 +68,20 @@ export interface Says {
   readonly writes: (answer: number) => ReadonlyArray<number>
 }
 
+/** Actions or properties, by name. */
+export type Parameterised = { readonly [name: string]: { readonly parameters: DependentParameters } }
+
 /** Vouches for answers before they are learned. */
 export interface Prover {
   readonly names: SymmetricNames
   /** A question may be asked from now on. */
   add(question: Question): void
+  /**
+   * Checks the instances that may never be asked. Call it once the parameters are bound.
+   *
+   * @throws a ModelError.
+   */
+  assertClosed(kind: "action" | "property", definitions: Parameterised): void
   /**
    * Looks at an answer that a function has just given about the states that are loaded. What had to be read for that is added to the log.
    *

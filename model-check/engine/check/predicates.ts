@@ -327,5 +327,6 @@ export class Predicates implements KnownByOutcome {
       ;(this[about] as Array<Predicate>).push({ property: name, kind, sought, parameters, question, decisive })
       this.#shape = -1
     })
+    this.#questions.prover?.assertClosed("property", { [name]: property })
   }
 }

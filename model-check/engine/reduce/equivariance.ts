@@ -30,12 +30,13 @@
  */
 import { encode } from "../../../src/model/encoding.ts"
 import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
-import type { Prover, Question, Questions } from "../ask/question.ts"
+import type { Parameterised, Prover, Question, Questions } from "../ask/question.ts"
 import type { Recorder, Shown, Side } from "../ask/recorder.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symmetric-names.ts"
 import { Backtracking } from "./backtracking.ts"
 import { FactPermutation } from "./fact-permutation.ts"
+import { InstanceClosure } from "./instance-closure.ts"
 import { PermutedWitness } from "./permuted-witness.ts"
 
 /** The overhead of a cache entry beyond its text, in bytes. */
@@ -92,10 +93,14 @@ export class Equivariance implements Prover, Shown {
   }
 
   add(question: Question): void {
-    const { parameters } = question.asked
-    for (const [name, value] of Object.entries(parameters)) this.names.noteOrder(value, name)
+    const { name, parameters } = question.asked
+    this.names.noteArguments(name, parameters)
     const { permutable, fixed } = this.#partsOf(question)
     this.#byKey.set(encode([question.asked.kind, fixed, permutable, parameters]), question)
+  }
+
+  assertClosed(kind: "action" | "property", definitions: Parameterised): void {
+    new InstanceClosure(this.#facts.layout, this.names, kind, definitions).assert()
   }
 
   prove(question: Question, answer: number): void {
@@ -434,7 +439,7 @@ export class Equivariance implements Prover, Shown {
     const known = images.get(key)
     if (known !== undefined) return known
     const { permutable, fixed, parameters } = this.#partsOf(question)
-    const permuted = this.names.permutedArguments(parameters, permutation)
+    const permuted = this.names.permutedArguments(question.asked.name, parameters, permutation)
     const name = encode([question.asked.kind, fixed, this.names.permuted(permutable, permutation, ""), permuted])
     this.#facts.layout.memory.take(ENTRY + 2 * name.length)
     images.set(key, name)

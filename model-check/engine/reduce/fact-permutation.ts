@@ -8,7 +8,7 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Key } from "../state/fingerprint.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
-import type { Permutation, SymmetricNames } from "../state/symmetric-names.ts"
+import { BIPARTITION, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
 
 /** The size of an entry, in bytes. */
 const ENTRY = 600
@@ -59,9 +59,12 @@ export class FactPermutation {
     return this.#isValue(field) ? this.#valueEntry(field, number).names : []
   }
 
-  /** All names that occur in a fact. */
+  /** All names that a fact is about. A bipartition lists one side only, but is about the names on both. */
   namesInFact(field: number, number: number): ReadonlyArray<number> {
     const [inField, inValue] = [this.namesInField(field), this.namesInValue(field, number)]
+    if (inValue.length > 0 && this.#listKey(this.layout.slotOf[field] as number) === BIPARTITION) {
+      return [...this.names.names.keys()]
+    }
     return inValue.length === 0 ? inField : inField.length === 0 ? inValue : [...new Set([...inField, ...inValue])]
   }
 
@@ -157,9 +160,8 @@ export class FactPermutation {
     return (this.layout.slots[slot] as Slot).path.map(String)
   }
 
-  /** The key that decides whether a slot's lists are sets: the last part of its path that is not a name. */
   #listKey(slot: number): string {
-    return this.#path(slot).findLast((part) => !this.names.indices.has(part)) as string
+    return this.names.keyOfVariable(this.#path(slot))
   }
 
   #permuted(field: number, value: unknown, permutation: Permutation): unknown {

@@ -31,7 +31,7 @@ export const permutedTrace = (
   const taken: Array<CompiledStep> = []
   for (const step of steps.slice(1)) {
     const action = names.permuted(step.action, permutation, "") as string
-    const parameters = names.permutedArguments(step.parameters, permutation)
+    const parameters = names.permutedArguments(step.action as string, step.parameters, permutation)
     const state = compiled.step(taken.at(-1)?.state ?? start, action, parameters)
     if (state === undefined) throw new Error(`a mistake of Touchstone: ${action} is not enabled for other names`)
     taken.push({ action, parameters, state })

@@ -47,7 +47,7 @@ export const symmetricNamesOf = (
   if (groups.length === 0) return { remarks: [] }
   const reason = obstacleTo(model, lookup)
   return reason === undefined
-    ? { names: new SymmetricNames(groups), remarks: [] }
+    ? { names: new SymmetricNames(groups, undefined, model.nameEncoding), remarks: [] }
     : { remarks: [`states that differ only in who is who were told apart: ${reason}`] }
 }
 
@@ -77,7 +77,7 @@ export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => 
  * @throws NotSymmetric
  */
 export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<Int32Array>, name: string): void => {
-  const { layout, names: { group, names } } = facts
+  const { layout, names } = facts
   const valuesOf = (words: Int32Array) =>
     Array.from({ length: layout.fieldCount }, (_, field) => [field, layout.get(words, 0, field)] as const)
       .filter(([field, number]) => number > 0 || (layout.valueField[layout.slotOf[field] as number] as number) >= 0)
@@ -110,13 +110,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
     })
   )
   const known = new Set(all.map(text))
-  for (const [one, members] of group.entries()) {
-    const other = one + 1
-    if (members.at(-1) === one) continue
-    const transposition = Int32Array.from(names.keys())
-    transposition[one] = other
-    transposition[other] = one
-    const pair = [names[one] as string, names[other] as string]
+  for (const { pair, transposition } of names.generators) {
     all.forEach((values, index) => {
       const image = guarded(
         index,

@@ -10,6 +10,7 @@
 import { encode } from "../../../src/model/encoding.ts"
 import type { Asked } from "../../../src/model/errors.ts"
 import { type Instances, knownInstances } from "../../../src/model/instance.ts"
+import type { Bipartition, NameEncoding } from "../../../src/model/name-encoding.ts"
 
 /** Per name, the index of its image; {@link UNASSIGNED} where a partial permutation has none yet. */
 export type Permutation = Int32Array<ArrayBuffer>
@@ -20,6 +21,9 @@ export const UNASSIGNED = -1
 /** Placeholders in a signature for the name itself and for other names, followed by the first index of the group. */
 const SELF = "\u0000self "
 const OTHER = "\u0000other "
+
+/** The list key of a {@link Bipartition}. No variable or parameter has this name. */
+export const BIPARTITION = "\u0000bipartition"
 
 /** An unsorted list of names appeared under a key whose lists were already treated as sets. */
 export class OrderMatters extends Error {
@@ -45,6 +49,26 @@ export interface PermutationBudget {
   readonly isExhaustive: boolean
 }
 
+/**
+ * Merges lists that share a name: permutations of overlapping lists generate all permutations of their union. A merged
+ * list keeps the order of its parts where they agree, because a list in that order may represent a set.
+ */
+const disjoint = (lists: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<ReadonlyArray<string>> => {
+  const overlaps = (one: ReadonlyArray<string>, other: ReadonlyArray<string>) =>
+    one.some((name) => other.includes(name))
+  const later = lists.findIndex((list, at) => lists.slice(0, at).some((earlier) => overlaps(earlier, list)))
+  if (later < 0) return lists
+  const list = lists[later] as ReadonlyArray<string>
+  const earlier = lists.findIndex((other) => overlaps(other, list))
+  const merged = [...lists[earlier] as ReadonlyArray<string>]
+  let next = merged.length
+  for (const name of list.toReversed()) {
+    if (merged.includes(name)) next = merged.indexOf(name)
+    else merged.splice(next, 0, name)
+  }
+  return disjoint(lists.with(earlier, merged).toSpliced(later, 1))
+}
+
 /** Disjoint groups of names, each of which is permuted within itself. */
 export class SymmetricNames {
   readonly lists: ReadonlyArray<ReadonlyArray<string>>
@@ -54,15 +78,22 @@ export class SymmetricNames {
   readonly indices: ReadonlyMap<string, number>
   /** Per name: the indices of its group. */
   readonly group: ReadonlyArray<ReadonlyArray<number>>
+  /** The transpositions of adjacent names, which generate all permutations. */
+  readonly generators: ReadonlyArray<{ readonly pair: ReadonlyArray<string>; readonly transposition: Permutation }>
   readonly #word: RegExp
+  readonly #labels: ReadonlySet<string>
+  /** Absent if permuting a side as an ordinary set already gives the representation of its image. */
+  readonly #bipartition: Bipartition | undefined
   /** Per key: whether its lists of names represent sets. Undecided until it makes a difference. */
   areSets = new Map<string, boolean>()
 
+  /** @param declared - lists of names, which may overlap. */
   constructor(
-    lists: ReadonlyArray<ReadonlyArray<string>>,
+    declared: ReadonlyArray<ReadonlyArray<string>>,
     budget: PermutationBudget = { most: 50_000, isExhaustive: true },
+    { bipartition, labels = [] }: NameEncoding = {},
   ) {
-    this.lists = lists
+    const lists = this.lists = disjoint(declared)
     this.budget = budget
     this.names = lists.flat()
     this.indices = new Map(this.names.map((name, index) => [name, index]))
@@ -70,10 +101,34 @@ export class SymmetricNames {
       const indices = list.map((name) => this.indices.get(name) as number)
       return list.map(() => indices)
     })
+    this.generators = this.group.flatMap((group, name) =>
+      name === group.at(-1) ? [] : [{
+        pair: this.names.slice(name, name + 2),
+        transposition: Int32Array.from(this.names.keys()).with(name, name + 1).with(name + 1, name),
+      }]
+    )
+    this.#labels = new Set(labels)
+    // Where sides are ordinary sets they must remain so: checkpoints store the fingerprints of orbits.
+    const sides = bipartition?.of.slice(1) ?? []
+    const isRun = (list: ReadonlyArray<string>) =>
+      !list.some((name) => bipartition?.of.includes(name)) ||
+      list.every((name, at) => sides[sides.indexOf(list[0] as string) + at] === name)
+    this.#bipartition = lists.every(isRun) ? undefined : bipartition
     // Longest first, so that a name does not match a prefix of another.
     const words = this.names.toSorted((one, other) => other.length - one.length)
       .map((name) => name.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`))
     this.#word = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${words.join("|")})(?![\\p{L}\\p{N}_])`, "gu")
+  }
+
+  /** The list key of a variable: the last part of its path that is not a name. */
+  keyOfVariable(path: ReadonlyArray<string>): string {
+    const isBipartition = path.length === 1 && path[0] === this.#bipartition?.variable
+    return isBipartition ? BIPARTITION : path.findLast((part) => !this.indices.has(part)) as string
+  }
+
+  /** The list key of a parameter of an action or property. */
+  keyOfParameter(owner: string, parameter: string): string {
+    return owner === this.#bipartition?.action && parameter === this.#bipartition.parameter ? BIPARTITION : parameter
   }
 
   /** The names that occur in a value, in order of first occurrence. */
@@ -112,9 +167,11 @@ export class SymmetricNames {
   }
 
   /** The image of the arguments of an action or property. */
-  permutedArguments(given: Asked["parameters"], permutation: Permutation): Asked["parameters"] {
+  permutedArguments(owner: string, given: Asked["parameters"], permutation: Permutation): Asked["parameters"] {
     return Object.fromEntries(
-      Object.entries(given).map(([name, value]) => [name, this.permuted(value, permutation, name)]),
+      Object.entries(given).map((
+        [name, value],
+      ) => [name, this.permuted(value, permutation, this.keyOfParameter(owner, name))]),
     )
   }
 
@@ -133,6 +190,7 @@ export class SymmetricNames {
     // Sorted, because a permutation may reorder the parts.
     const sorted = (parts: ReadonlyArray<string>) => `{${parts.toSorted().join()}}`
     if (Array.isArray(value)) {
+      if (listKey === BIPARTITION) return sorted(this.#sides(value).map((side) => sorted(all(side))))
       return this.areSets.get(listKey) === false || !this.#isList(value) ? `[${all(value).join()}]` : sorted(all(value))
     }
     if (value instanceof Set) return sorted(all(value))
@@ -148,13 +206,25 @@ export class SymmetricNames {
   }
 
   /**
+   * Calls {@link noteOrder} on the arguments of an action or property.
+   *
+   * @throws {@link OrderMatters}
+   */
+  noteArguments(owner: string, given: Asked["parameters"]): void {
+    for (const [name, value] of Object.entries(given)) this.noteOrder(value, this.keyOfParameter(owner, name))
+  }
+
+  /**
    * Records whether the lists of names in a value are sorted. Call it on each value before permuting it.
    *
    * @throws {@link OrderMatters}
    */
   noteOrder(value: unknown, listKey: string, instances: Instances = knownInstances): void {
     if (typeof value !== "object" || value === null) return
-    if (Array.isArray(value)) {
+    if (Array.isArray(value) && listKey === BIPARTITION) {
+      // Permutations act as a group only on the lists that represent a bipartition.
+      if (encode(this.#sides(value)[1]) !== encode(value)) throw new OrderMatters(value)
+    } else if (Array.isArray(value)) {
       for (const item of value) this.noteOrder(item, listKey, instances)
       if (this.areSets.get(listKey) === false || !this.#isList(value)) return
       const isSet = new Set(value).size === value.length && this.#sorted(value).every((item, at) => item === value[at])
@@ -180,6 +250,7 @@ export class SymmetricNames {
     const part = (part: unknown) => this.#substitute(part, listKey, instances, substitution)
     if (Array.isArray(value)) {
       const items: ReadonlyArray<unknown> = Array.from(value, part)
+      if (listKey === BIPARTITION) return this.#sides(items)[1]
       if (listKey === undefined || this.areSets.get(listKey) === false || !this.#isList(value)) return items
       const sorted = this.#sorted(items as ReadonlyArray<string>)
       if (sorted.every((item, at) => item === items[at])) return items
@@ -200,7 +271,15 @@ export class SymmetricNames {
     )
   }
 
+  /** Both sides of the bipartition of which one side is given; first the side that has the first name. */
+  #sides(side: ReadonlyArray<unknown>): readonly [ReadonlyArray<string>, ReadonlyArray<string>] {
+    const { of } = this.#bipartition as Bipartition
+    const isWithFirst = (name: string) => side.includes(name) === side.includes(of[0])
+    return [of.filter(isWithFirst), of.filter((name) => !isWithFirst(name))]
+  }
+
   #substituteText(text: string, substitution: Substitution): string {
+    if (this.#labels.has(text)) return text
     const index = this.indices.get(text)
     return index !== undefined
       ? substitution(index)

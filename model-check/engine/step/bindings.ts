@@ -137,7 +137,7 @@ const ask = (what: string, domainOf: (others: Bound) => unknown, others: Bound):
 }
 
 /** The domain of a dependent parameter: the values of it, or the set that it ranges over. */
-const domainOf = (
+export const domainOf = (
   of: string,
   name: string,
   dependent: (others: Bound) => unknown,

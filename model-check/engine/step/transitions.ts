@@ -153,6 +153,7 @@ export class Transitions implements KnownByOutcome {
         this.instances.push({ action, isFair: fairness !== undefined, members, writes, question })
       }, (parameter, admit) => samples.set(parameter, admit))
     })
+    questions.prover?.assertClosed("action", model.actions)
   }
 
   /** Binds an action to other arguments than samples, as far as these stand for them. */

@@ -55,12 +55,19 @@ export class AlikeNames {
   model(isProof: boolean): SymmetricModel | undefined {
     const lists = this.#lists
     if (lists.length === 0) return undefined
-    return isProof ? this.#proving ??= this.#make(lists, ALL) : this.#guessing ??= this.#make(lists, SAMPLED)
+    try {
+      return isProof ? this.#proving ??= this.#make(lists, ALL) : this.#guessing ??= this.#make(lists, SAMPLED)
+    } catch (error) {
+      // Compiling already checks that the instances are closed under permutation.
+      if (!isAsymmetry(error)) throw error
+      this.refuse(error)
+      return this.model(isProof)
+    }
   }
 
-  #make(lists: Lists, trials: PermutationBudget): SymmetricModel {
+  #make(lists: Lists, budget: PermutationBudget): SymmetricModel {
     const { layout: { memory }, model, transitions } = this.#compiled
-    const made = new SymmetricModel(model, lists, trials, memory)
+    const made = new SymmetricModel(model, lists, budget, memory)
     for (const { question: { asked } } of transitions.instances) made.compiled.admit(asked.name, asked.parameters)
     return made
   }

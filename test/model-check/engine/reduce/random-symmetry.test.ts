@@ -4,6 +4,7 @@ import { isRefused } from "../../../orbits.ts"
 import {
   type Description,
   nearlySymmetricDescription,
+  overMembersDescription,
   processesOf,
   symmetricDescription,
   symmetricModel,
@@ -43,4 +44,15 @@ it("refuses models in which a name is special, unless that makes no difference",
     { numRuns: models(100), ...replay },
   )
   expect(refused).toBeGreaterThan(0)
+}, 7_200_000)
+
+it("rejects parameters over the members of a set exactly if they single out a name", () => {
+  fc.assert(
+    fc.property(overMembersDescription, order, (description, order) => {
+      const refused = isRefused(symmetricModel(description), processesOf(description), order)
+      fc.pre(refused !== undefined)
+      expect(refused).toBe(!["inbox", "answer"].includes(description.rules[1]?.over as string))
+    }),
+    { numRuns: models(30), ...replay },
+  )
 }, 7_200_000)

@@ -152,6 +152,88 @@ describe("who is special is named", () => {
   })
 })
 
+describe("instances over the members of a set", () => {
+  const { action, always, each, model } = variables({
+    sent: set(Schema.Struct({ to: Schema.String })),
+    inbox: record(P, set(Schema.String)),
+    dropped: [false, true],
+  })
+  const send = action(
+    { to: P },
+    (s, { to }) => s.sent.size === 0 && { sent: { add: [{ to }] }, inbox: { [to]: { add: ["job"] } } },
+  )
+  const dropping = (parameters: { readonly [action: string]: any }) =>
+    model({
+      name: "jobs",
+      initial: { sent: [], inbox: () => [], dropped: false },
+      actions: {
+        send,
+        ...Object.fromEntries(
+          Object.entries(parameters).map(([name, of]) => [name, action(of as {}, () => ({ dropped: true }))]),
+        ),
+      },
+      properties: { kept: always((s) => !s.dropped) },
+    })
+  const inboxOf = ({ p }: { readonly p: "p1" }) => each(["inbox", p])
+
+  it.each<readonly [string, Model<any>, string]>([
+    [
+      "a pattern",
+      dropping({ drop: { m: each("sent", { to: "p3" }) } }),
+      "action drop does not treat p2, p3 alike, which are declared symmetric: once they are exchanged, " +
+      `m should range over the members of sent that match {"to":"p2"}, not the members of sent that match {"to":"p3"}`,
+    ],
+    [
+      "a path",
+      dropping({ drop: { m: each(["inbox", "p3"]) } }),
+      "the members of inbox.p2, not the members of inbox.p3",
+    ],
+    [
+      "another parameter",
+      dropping({ drop: { p: P.slice(1), m: inboxOf } }),
+      `p should range over ["p1","p3"], not ["p2","p3"]`,
+    ],
+    ["the name of the action", dropping({ "p3.drop": { m: each(["inbox", "p3"]) } }), "there is no action p2.drop"],
+    [
+      "a domain that depends on the member",
+      dropping({ drop: { m: each("sent"), n: ({ m }: any) => m.to === "p3" ? [1] : [] } }),
+      "n should range over [], not [1]",
+    ],
+  ])("must not single out a name by %s", (_, special, message) => {
+    expect(explored(special, { symmetry: false }).verdict).toBe("violated")
+    expect(() => explored(special)).toThrow(NotSymmetric)
+    expect(() => explored(special)).toThrow(message)
+  })
+
+  it("must not single out a name in a property", () => {
+    const properties = { none: always({ m: each("sent", { to: "p3" }) }, () => false) }
+    const special = { ...dropping({}), properties }
+    expect(explored(special, { symmetry: false }).verdict).toBe("violated")
+    expect(() => explored(special)).toThrow("property none does not treat p2, p3 alike")
+  })
+
+  it.each([
+    { drop: { p: P, m: inboxOf } },
+    { drop: { m: each("sent"), by: ({ m }: any) => P.filter((p) => p !== m.to) } },
+    Object.fromEntries(P.map((to) => [`${to}.drop`, { m: each("sent", { to }) }])),
+  ])("may name each process in turn: %#", (parameters) => {
+    expect(explored(dropping(parameters))).toMatchObject({ verdict: "violated", distinct: 3, symmetric: [P] })
+  })
+})
+
+it.each([
+  { lists: [["a", "b", "c"], ["a", "b", "c"]], merged: [["a", "b", "c"]], distinct: 16 },
+  { lists: [["b", "c"], ["a", "b"]], merged: [["a", "b", "c"]], distinct: 16 },
+  { lists: [["a", "b"], ["d", "e"], ["a", "b"]], merged: [["a", "b"], ["d", "e"]], distinct: 18 },
+  { lists: [["a", "b"], ["c", "d"], ["b", "c"]], merged: [["a", "b", "c", "d"]], distinct: 10 },
+])("merges declarations that overlap: $lists", ({ distinct, lists, merged }) => {
+  const all = ["a", "b", "c", "d", "e"]
+  const { action, model } = variables({ done: set(all) })
+  const work = action({ w: all }, (_, { w }) => ({ done: { add: [w] } }))
+  const workers = model({ name: "workers", initial: { done: [] }, actions: { work } })
+  expect(explored(upTo(workers, ...lists))).toMatchObject({ distinct, symmetric: merged })
+})
+
 it("finds an example that is about one of them, whichever state stands for it", () => {
   const properties = Object.fromEntries(P.map((p) => [p, reachable((s) => s.leader === p && s.up.size === 1)]))
   const never = reachable((s) => s.leader === "p2" && s.term.p1 < 0)

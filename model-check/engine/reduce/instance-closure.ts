@@ -1,0 +1,204 @@
+/**
+ * Checks that the instances of actions and properties are closed under permutation.
+ *
+ * The proof of equivariance examines an instance only when it is evaluated. An instance over `each(…)` is evaluated
+ * only where its element is present, and may not exist before the element is first seen. So `each("sent", { to: "s3" })`
+ * escapes that proof if the explored state of every orbit has its messages addressed to `s1`.
+ *
+ * This check therefore compares the domains of the parameters instead of the instances: each adjacent transposition must
+ * map every domain onto the corresponding domain of the permuted action. Those transpositions generate the whole group.
+ *
+ * @module
+ */
+import type { DependentParameters, Each, Parameters } from "../../../src/model/action.ts"
+import { isEach, isParameter } from "../../../src/model/definition.ts"
+import { enumerate } from "../../../src/model/domain.ts"
+import { encode } from "../../../src/model/encoding.ts"
+import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
+import { show } from "../../../src/model/show.ts"
+import type { Parameterised } from "../ask/question.ts"
+import type { Layout } from "../state/layout.ts"
+import { OrderMatters, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
+import { bind, type Bound, domainOf } from "../step/bindings.ts"
+
+/** The overhead of a checked binding beyond its text, in bytes. */
+const ENTRY = 60
+
+type Domain = ReadonlyArray<unknown> | Each<unknown>
+type Domains = ReadonlyMap<string, Domain>
+
+/** An action or property, with arguments for those of its parameters that depend on no others. */
+interface Binding {
+  readonly name: string
+  readonly args: Bound
+}
+
+const independentOf = (parameters: DependentParameters): Parameters =>
+  Object.fromEntries(Object.entries(parameters).filter(([, domain]) => isParameter(domain))) as Parameters
+
+const hasEach = (domains: Domains): boolean => domains.values().some(isEach)
+
+const pathOf = ({ keys = [], variable }: Each<unknown>): ReadonlyArray<string> => [variable, ...keys.map(String)]
+
+const showDomain = (domain: Domain): string => {
+  if (!isEach(domain)) return show(domain)
+  const isAll = encode(domain.pattern) === encode({})
+  return `the members of ${pathOf(domain).join(".")}${isAll ? "" : ` that match ${show(domain.pattern)}`}`
+}
+
+/** Checks the actions of one model, or one of its properties. */
+export class InstanceClosure {
+  readonly #layout: Layout
+  readonly #names: SymmetricNames
+  readonly #kind: "action" | "property"
+  readonly #definitions: Parameterised
+  /** The definitions whose independent domains were checked, and the bindings whose dependent domains were. */
+  readonly #checkedNames = new Set<string>()
+  readonly #checkedBindings = new Set<string>()
+
+  constructor(layout: Layout, names: SymmetricNames, kind: "action" | "property", definitions: Parameterised) {
+    this.#layout = layout
+    this.#names = names
+    this.#kind = kind
+    this.#definitions = definitions
+  }
+
+  /**
+   * Checks the domains now, and again whenever a domain depends on an element that is new.
+   *
+   * @throws NotSymmetric
+   */
+  assert(): void {
+    for (const [name, { parameters }] of Object.entries(this.#definitions)) {
+      const independent = independentOf(parameters)
+      const isOverSet = Object.values(independent).some(isEach)
+      if (isOverSet) this.#checkIndependent(name)
+      if (Object.keys(independent).length === Object.keys(parameters).length) continue
+      bind(this.#layout, `${this.#kind} ${name}`, independent, (args) => {
+        if (!isOverSet && !hasEach(this.#dependent({ name, args }))) return
+        this.#checkIndependent(name)
+        this.#checkOrbit({ name, args })
+      })
+    }
+  }
+
+  #checkIndependent(name: string): void {
+    if (this.#checkedNames.has(name)) return
+    this.#checkedNames.add(name)
+    const domains = this.#independent(name)
+    this.#forTranspositions(
+      { name, args: {} },
+      (transposition, image) => this.#difference(name, domains, this.#independent(image.name), transposition),
+    )
+  }
+
+  /** Visits the whole orbit of a binding, because the search may never see the permuted elements. */
+  #checkOrbit(start: Binding): void {
+    const { isExhaustive, most } = this.#names.budget
+    const orbit: Array<Binding> = []
+    const add = (binding: Binding): void => {
+      const key = encode(binding)
+      if (this.#checkedBindings.has(key)) return
+      this.#layout.memory.take(ENTRY + 2 * key.length)
+      this.#checkedBindings.add(key)
+      orbit.push(binding)
+    }
+    add(start)
+    for (const [index, binding] of orbit.entries()) {
+      if (index === most) {
+        if (!isExhaustive) return
+        throw this.#asymmetry(start, this.#names.names, `its arguments have more than ${most} permutations to check`)
+      }
+      const domains = this.#dependent(binding)
+      this.#forTranspositions(binding, (transposition, image) => {
+        add(image)
+        return this.#difference(binding.name, domains, this.#dependent(image), transposition)
+      })
+    }
+  }
+
+  /** Compares a binding with its image under each generator. `compare` returns the difference, if there is one. */
+  #forTranspositions(
+    binding: Binding,
+    compare: (transposition: Permutation, image: Binding) => string | undefined,
+  ): void {
+    const names = this.#names
+    for (const { pair, transposition } of names.generators) {
+      // As in the proof of equivariance, each property must be symmetric on its own.
+      const name = this.#kind === "action" ? names.permuted(binding.name, transposition, "") as string : binding.name
+      if (!Object.hasOwn(this.#definitions, name)) throw this.#asymmetry(binding, pair, `there is no action ${name}`)
+      let difference: string | undefined
+      try {
+        names.noteArguments(binding.name, binding.args)
+        difference = compare(transposition, {
+          name,
+          args: names.permutedArguments(binding.name, binding.args, transposition),
+        })
+      } catch (cause) {
+        if (!(cause instanceof OrderMatters || isModelError(cause))) throw cause
+        difference = `once they are exchanged, ${cause.message}`
+      }
+      if (difference !== undefined) throw this.#asymmetry(binding, pair, difference)
+    }
+  }
+
+  /** Describes a domain that the transposition does not map onto its counterpart. */
+  #difference(name: string, domains: Domains, images: Domains, transposition: Permutation): string | undefined {
+    if (domains.size !== images.size) return "once they are exchanged, it has other parameters"
+    for (const [parameter, domain] of domains) {
+      const permuted = this.#permuted(name, parameter, domain, transposition)
+      const image = images.get(parameter) ?? []
+      if (this.#encoded(permuted) === this.#encoded(image)) continue
+      return `once they are exchanged, ${parameter} should range over ${showDomain(permuted)}, not ${showDomain(image)}`
+    }
+    return undefined
+  }
+
+  #permuted(name: string, parameter: string, domain: Domain, transposition: Permutation): Domain {
+    const names = this.#names
+    const listKey = names.keyOfParameter(name, parameter)
+    if (isEach(domain)) {
+      const [variable = "", ...keys] = pathOf(domain).map((part) => names.permuted(part, transposition, "") as string)
+      return { kind: "each", variable, keys, pattern: names.permuted(domain.pattern, transposition, listKey) }
+    }
+    for (const value of domain) names.noteOrder(value, listKey)
+    return domain.map((value) => names.permuted(value, transposition, listKey))
+  }
+
+  #encoded(domain: Domain): string {
+    return encode(isEach(domain) ? { path: pathOf(domain), pattern: domain.pattern } : domain.map(encode).toSorted())
+  }
+
+  #parameters(name: string): DependentParameters {
+    return (this.#definitions[name] as Parameterised[string]).parameters
+  }
+
+  #independent(name: string): Domains {
+    return new Map(
+      Object.entries(independentOf(this.#parameters(name))).map(([parameter, domain]) => [
+        parameter,
+        isEach(domain)
+          ? domain
+          : enumerate(domain as ReadonlyArray<unknown>, `parameter ${parameter} of ${this.#kind} ${name}`),
+      ]),
+    )
+  }
+
+  #dependent({ args, name }: Binding): Domains {
+    return new Map(
+      Object.entries(this.#parameters(name)).filter(([, domain]) => !isParameter(domain)).map(([parameter, domain]) => [
+        parameter,
+        domainOf(`${this.#kind} ${name}`, parameter, domain as (others: Bound) => unknown, args),
+      ]),
+    )
+  }
+
+  #asymmetry({ args, name }: Binding, names: ReadonlyArray<string>, reason: string): NotSymmetric {
+    return new NotSymmetric({
+      asked: { kind: this.#kind, name, parameters: args },
+      names,
+      reason,
+      trace: { steps: [] },
+    })
+  }
+}
