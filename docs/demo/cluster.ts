@@ -123,11 +123,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Starts a process that does not run: with what it has on its disk, if it has run before. */
-  async begin(name: string): Promise<void> {
+  async begin(name: string, acceptDataLoss = false): Promise<void> {
     if (this.#isOver || this.#children.has(name)) return
     const life = (this.#lives.get(name) ?? 0) + 1
     this.#lives.set(name, life)
-    const settings: Settings = { ...this.settings(name), life }
+    const settings: Settings = { ...this.settings(name), life, acceptDataLoss }
     const child = fork(this.#program, [JSON.stringify(settings)], {
       execArgv: ["--disable-warning=ExperimentalWarning"],
       stdio: ["ignore", "ignore", "pipe", "ipc"],
@@ -155,7 +155,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Removes what a process that does not run has on its disk. */
   wipe(name: string): void {
-    for (const end of ["", "-wal", "-shm"]) {
+    for (const end of ["", "-wal", "-marker"]) {
       rmSync(join(this.#folder, "data", `${encodeURIComponent(name)}.sqlite${end}`), { force: true })
     }
   }

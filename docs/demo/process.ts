@@ -9,7 +9,9 @@ import { HistoryFile } from "../../model-check/testing/experiment/history-file.t
 import { run, type RunningNode } from "../../src/runtime/index.ts"
 import { type Settings, wholeOf } from "./settings.ts"
 
-const { chosen, directory, history: path, life, name, peers, seed } = JSON.parse(process.argv[2] as string) as Settings
+const { acceptDataLoss, chosen, directory, history: path, life, name, peers, seed } = JSON.parse(
+  process.argv[2] as string,
+) as Settings
 const whole = wholeOf(chosen)
 
 const own: { node?: RunningNode } = {}
@@ -18,6 +20,7 @@ const node: RunningNode = await run(whole.system, {
   peers,
   directory,
   trace: false,
+  acceptDataLoss,
   ...whole.options(name, () => own.node as RunningNode),
 })
 own.node = node

@@ -25,6 +25,8 @@ export interface Settings {
   readonly name: string
   /** How often it has started. */
   readonly life: number
+  /** Whether it has lost its disk, and is to run all the same. */
+  readonly acceptDataLoss?: boolean
   readonly peers: { readonly [process: string]: string }
   readonly directory: string
   /** The file of the history. */

@@ -64,7 +64,7 @@ export const troubles = async (
       open.push(
         cluster.kill(who).then(() => pause(milliseconds)).then(() => {
           if (what === "without its disk") cluster.wipe(who)
-          return cluster.begin(who)
+          return cluster.begin(who, what === "without its disk")
         }),
       )
     }

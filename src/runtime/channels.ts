@@ -8,16 +8,16 @@
  *
  * @module
  */
-import { Effect, Metric, Schedule, Schema } from "effect"
+import { Effect, Metric, Schedule } from "effect"
 import type { Envelope } from "../system/network.ts"
 import type { AnyProcess } from "../system/process.ts"
+import { type Frame, writeFrame } from "./frame.ts"
+import { describeObjection, type Objection, type Stamp, succession } from "./incarnation.ts"
 import type { Journal } from "./journal.ts"
 import { messagesOf } from "./log.ts"
 import type { RunnableSystem } from "./options.ts"
 import type { Transport } from "./ports.ts"
 
-/** So many characters may the name of an instance have. */
-export const LONGEST_NAME = 200
 /** After how many milliseconds a message that was not taken is sent again. */
 const AGAIN = 200
 /** So many are sent again at a time. */
@@ -26,25 +26,6 @@ const WINDOW = 1_000
 const MOST_KEPT = 100_000
 
 const sent = Metric.counter("touchstone_messages_sent", { description: "Messages that were sent", incremental: true })
-
-const count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
-
-/** What goes over a transport: a message of an instance; or up to which one the receiver has taken those of an epoch. */
-export const Frame = Schema.fromJsonString(Schema.Union([
-  Schema.TaggedStruct("Message", {
-    instance: Schema.String.check(Schema.isMinLength(1), Schema.isMaxLength(LONGEST_NAME)),
-    epoch: count,
-    number: count,
-    /** The receiver has taken all before this one, even if it has forgotten that. */
-    since: count,
-    message: Schema.Unknown,
-  }),
-  Schema.TaggedStruct("Taken", { epoch: count, number: count }),
-]))
-/** The type of {@link Frame}. */
-export type Frame = typeof Frame.Type
-
-const write = Schema.encodeSync(Frame)
 
 /** A message in its place among all from one process to another. */
 interface Place {
@@ -77,6 +58,10 @@ export class Channels {
   readonly #outboxes: ReadonlyMap<string, Outbox>
   /** The last message that was taken of each process. */
   readonly #taken: Map<string, Place>
+  /** The latest stamp that was accepted from each process. */
+  readonly #stamps: Map<string, Stamp>
+  /** Per process, the last run about which a warning was logged. */
+  readonly #warned = new Map<string, number>()
 
   constructor(
     { network, processes }: RunnableSystem["definition"],
@@ -84,6 +69,7 @@ export class Channels {
     journal: Journal,
     transport: Transport["Service"],
     taken: ReadonlyArray<readonly [from: string, place: string]>,
+    stamps: ReadonlyArray<readonly [from: string, stamp: string]>,
   ) {
     this.#name = name
     this.#journal = journal
@@ -92,19 +78,66 @@ export class Channels {
     this.#codecs = new Map(processes.map(({ name, process }) => [name, messagesOf(process as AnyProcess)]))
     this.#outboxes = new Map(processes.map(({ name }) => [name, { last: 0, kept: [] }]))
     this.#taken = new Map(taken.map(([from, place]) => [from, JSON.parse(place)]))
+    this.#stamps = new Map(stamps.map(([from, stamp]) => [from, JSON.parse(stamp)]))
   }
 
   /** Sends a message when all is durable that was noted until now, and gives its identifier in traces. */
   send(instance: string, { message, to }: Envelope): string {
     const outbox = this.#outboxes.get(to) as Outbox
-    const numbered = { instance, number: ++outbox.last, message: this.#codecs.get(to)?.write(message) }
+    // Encoding may throw, and must not leave a gap in the numbers then.
+    const json = this.#codecs.get(to)?.write(message)
+    const numbered = { instance, number: ++outbox.last, message: json }
     this.#journal.afterwards(Effect.suspend(() => {
       // What is kept may be sent again at any time.
       if (this.#isLossless) outbox.kept.push(numbered)
       return this.#post(to, outbox, numbered)
     }))
     this.#journal.afterwards(Metric.update(sent, 1))
-    return this.#idOf(this.#name, to, { epoch: this.#journal.epoch, number: numbered.number })
+    return this.#idOf(this.#name, to, { epoch: this.#journal.stamp.epoch, number: numbered.number })
+  }
+
+  /** Why a process must not run with a stamp, as far as this one knows. */
+  objection(from: string, stamp: Stamp): Objection | undefined {
+    const relation = succession(this.#stamps.get(from), stamp)
+    return relation === "continues" || relation === "replaces" ? undefined : relation
+  }
+
+  /** Checks the stamp of a frame and remembers it. Says whether the frame counts. */
+  #admits(from: string, stamp: Stamp | undefined): boolean {
+    if (stamp === undefined) return true
+    const known = this.#stamps.get(from)
+    // A log of a release without stamps has only the epoch of the last message to go by.
+    const wasReset = known === undefined && stamp.epoch < (this.#taken.get(from)?.epoch ?? 0)
+    const relation = wasReset ? (stamp.replaces ? "replaces" : "missing") : succession(known, stamp)
+    // A network that loses messages may also deliver them after their sender has restarted.
+    if (relation === "late" && !this.#isLossless) return true
+    if (relation !== "continues" && relation !== "replaces") {
+      if (relation !== "late") {
+        this.#warn(
+          from,
+          stamp.run,
+          `rejects the messages of ${from}, whose store ${describeObjection(this.#name, relation)}`,
+        )
+      }
+      const rejection = writeFrame({ _tag: "Rejected", run: stamp.run, objection: relation })
+      this.#journal.afterwards(this.#transport.send(this.#name, from, rejection))
+      return false
+    }
+    if (relation === "replaces") {
+      this.#warn(from, stamp.run, `accepts that ${from} has started with another log`)
+      this.#taken.delete(from)
+      this.#journal.keep("taken", from, null)
+    }
+    if (known?.run !== stamp.run) this.#journal.keep("stamp", from, JSON.stringify(stamp))
+    else if (stamp.writes > known.writes) this.#journal.keepLazily("stamp", from, JSON.stringify(stamp))
+    else return true
+    this.#stamps.set(from, stamp)
+    return true
+  }
+
+  #warn(about: string, run: number, text: string): void {
+    if (this.#warned.get(about) !== run) this.#journal.afterwards(Effect.logWarning(`${this.#name} ${text}`))
+    this.#warned.set(about, run)
   }
 
   /**
@@ -114,13 +147,16 @@ export class Channels {
    */
   take(
     from: string,
-    { epoch, number, since }: Place & { readonly since: number },
+    { epoch, number, since, stamp }: Extract<Frame, { readonly _tag: "Message" }>,
     arrive: (id: string) => boolean,
   ): void {
+    if (!this.#admits(from, stamp)) return
     const id = this.#idOf(from, this.#name, { epoch, number })
     if (!this.#isLossless) return void arrive(id)
     const taken = this.#taken.get(from)
-    if (taken !== undefined && epoch < taken.epoch) return
+    if (taken !== undefined && epoch < taken.epoch) {
+      return this.#warn(from, epoch, `drops messages from an earlier start of ${from}; has ${from} lost its log?`)
+    }
     const last = Math.max(taken?.epoch === epoch ? taken.number : 0, since - 1)
     // Those between are sent again, and so is this one.
     if (number > last + 1 || (number === last + 1 && !arrive(id))) return
@@ -129,14 +165,22 @@ export class Channels {
       this.#taken.set(from, place)
       this.#journal.keep("taken", from, JSON.stringify(place))
     }
-    this.#journal.afterwards(this.#transport.send(this.#name, from, write({ _tag: "Taken", ...place })))
+    const acknowledgement = { _tag: "Taken", ...place, ...stamp && { of: stamp.log } } as const
+    this.#journal.afterwards(
+      Effect.suspend(() =>
+        this.#transport.send(this.#name, from, writeFrame({ ...acknowledgement, stamp: this.#journal.stamp }))
+      ),
+    )
   }
 
   /** A process has taken all messages up to a place. */
-  taken(by: string, { epoch, number }: Place): void {
+  taken(by: string, { epoch, number, of, stamp }: Extract<Frame, { readonly _tag: "Taken" }>): void {
+    const own = this.#journal.stamp
+    // Another log of this process had the same epochs and numbers.
+    if (!this.#admits(by, stamp) || epoch !== own.epoch || (of ?? own.log) !== own.log) return
     const kept = this.#outboxes.get(by)?.kept ?? []
     // There is no gap between those that are kept.
-    if (kept[0] !== undefined && epoch === this.#journal.epoch) kept.splice(0, Math.max(0, number - kept[0].number + 1))
+    if (kept[0] !== undefined) kept.splice(0, Math.max(0, number - kept[0].number + 1))
   }
 
   /** Sends again what was not taken, for ever. It dies where too much is kept: then the process must stop, and may lose it. */
@@ -149,11 +193,9 @@ export class Channels {
 
   #post(to: string, { kept }: Outbox, numbered: Numbered): Effect.Effect<void> {
     const since = kept[0]?.number ?? numbered.number
-    return this.#transport.send(
-      this.#name,
-      to,
-      write({ _tag: "Message", ...numbered, epoch: this.#journal.epoch, since }),
-    )
+    const { stamp } = this.#journal
+    const frame = { _tag: "Message", ...numbered, epoch: stamp.epoch, since, stamp } as const
+    return this.#transport.send(this.#name, to, writeFrame(frame))
   }
 
   #idOf(from: string, to: string, { epoch, number }: Place): string {

@@ -8,9 +8,10 @@ export type { RecordedEvent } from "./instances.ts"
 export { recordedTrace } from "./journal.ts"
 export { StoreMismatch } from "./log.ts"
 export { inMemoryNetwork, inMemoryStore } from "./memory.ts"
-export { InputIgnored, NodeStopped, type ProcessNode, start } from "./node.ts"
+export { NodeStopped, type ProcessNode, start } from "./node.ts"
 export type { Milliseconds, NodeOptions, RunnableSystem } from "./options.ts"
 export {
+  type Answer,
   type Changes,
   Environment,
   ListenFailed,
@@ -23,3 +24,5 @@ export {
 export { run, type RunningNode, type RunOptions } from "./run.ts"
 export { sqliteStore } from "./sqlite.ts"
 export { type TcpOptions, tcpTransport } from "./tcp.ts"
+export type { Certificates, SecurityOptions } from "./tls.ts"
+export { InputIgnored } from "./waiters.ts"

@@ -67,6 +67,8 @@ export interface World {
   readonly changed: (instance: string, state: unknown) => void
   /** Asks the application for the arguments of an input. */
   readonly ask: (instance: string, input: string, state: unknown) => void
+  /** Reports a message that is dropped because it makes the process throw. */
+  readonly dropped: (from: string, cause: unknown) => void
 }
 
 interface Instance {
@@ -126,6 +128,9 @@ export class Instances {
   readonly #log: ReturnType<typeof logOf>
   readonly #message: ReturnType<typeof messagesOf>
   readonly #known = new Map<string, Instance>()
+  /** For instances with steps that are not written yet: the state before these; `undefined` if they did not exist. */
+  readonly #lastWritten = new Map<string, unknown>()
+  #isDelivering = false
 
   /** @throws InvalidDefinition when the application would choose an input that is never due. */
   constructor(
@@ -166,14 +171,23 @@ export class Instances {
     return this.#known.has(name)
   }
 
+  /** The state of an instance as of the last write that succeeded. */
   stateOf(name: string): unknown {
-    return this.#known.get(name)?.state
+    return this.#lastWritten.has(name) ? this.#lastWritten.get(name) : this.#known.get(name)?.state
+  }
+
+  /** All steps until now are written. */
+  readonly written = (): void => this.#lastWritten.clear()
+
+  #willChange(name: string): void {
+    if (!this.#lastWritten.has(name)) this.#lastWritten.set(name, this.#known.get(name)?.state)
   }
 
   /** Begins an instance: it does what the process does at the start. That it exists is forced to the disk. */
   begin(name: string): void {
     const { start } = this.#process
     const instance: Instance = { state: start.state, kept: undefined, timers: new Map(), waiting: [], asked: new Set() }
+    this.#willChange(name)
     this.#known.set(name, instance)
     const now = this.#world.now()
     const sends = this.#goesOn(name, instance, realStep(this.#processes, this.#name, start.state, start), now)
@@ -210,6 +224,7 @@ export class Instances {
     const instance = this.#known.get(name)
     if (instance === undefined) return
     for (const timer of instance.timers.keys()) this.#world.cancel(name, timer)
+    this.#willChange(name)
     this.#known.delete(name)
     this.#world.keep(name, this.#log.changes(instance.kept, undefined, []), false)
   }
@@ -222,10 +237,13 @@ export class Instances {
   read(from: string, json: unknown): Tagged | string {
     const { peers, receive } = this.#process
     if (peers?.includes(from) === false) return `${this.#name} does not listen to ${from}`
-    const read = this.#message.read(json)
-    return read._tag === "Some" && Object.hasOwn(receive, read.value._tag)
-      ? read.value
-      : `${show(json)} is no message that ${this.#name} understands`
+    try {
+      const read = this.#message.read(json)
+      if (read._tag === "Some" && Object.hasOwn(receive, read.value._tag)) return read.value
+    } catch {
+      // A check or a transformation in the user's Schema has thrown.
+    }
+    return `${show(json)} is no message that ${this.#name} understands`
   }
 
   /** A message arrives. It begins its instance, where there is none. */
@@ -268,10 +286,25 @@ export class Instances {
     return instance !== undefined && this.#happens(name, instance, { _tag: "Input", input, args }) === "Next"
   }
 
-  /** @returns whether a message has arrived: one that is deferred has not. */
+  /** @returns whether a message is consumed: one that is deferred is not, one that makes the process throw is. */
   #arrives(name: string, instance: Instance, { from, id, message }: Waiting, waited = false): boolean {
     const receives = { receives: [id], ...waited && this.#clock !== undefined && { waited } }
-    return this.#happens(name, instance, { _tag: "Message", message }, from, receives) !== "Deferred"
+    try {
+      return this.#happens(name, instance, { _tag: "Message", message }, from, receives) !== "Deferred"
+    } catch (cause) {
+      // No input from a peer stops a node; nor one that has waited, and arrives with a timer or a restart.
+      this.#world.dropped(from, cause)
+      return true
+    }
+  }
+
+  #isDeferred(instance: Instance, { from, message }: Waiting): boolean {
+    try {
+      return this.#reaction(instance, { _tag: "Message", message }, from)._tag === "Deferred"
+    } catch {
+      // It throws again when it arrives, and is dropped there.
+      return false
+    }
   }
 
   /** Whether the process may read its clock. */
@@ -304,6 +337,8 @@ export class Instances {
     const reaction = this.#reaction(instance, event, from, now)
     if (reaction._tag === "Deferred") return reaction._tag
     const step = reaction._tag === "Next" ? realStep(this.#processes, this.#name, before, reaction) : undefined
+    // Encoding may throw. It comes first, so that no step is taken, and nothing is sent, that is not written.
+    if (step?.isWritten) this.#keep(name, instance, step.isForced, step.state)
     const sends = step === undefined ? [] : this.#goesOn(name, instance, step, now)
     // A restart and a timer are steps whatever comes of them; and where messages keep their order, one that is ignored lets those behind it pass.
     const isPassed = event._tag === "Message" && this.#isOrdered
@@ -311,11 +346,10 @@ export class Instances {
       this.#record(name, instance, event, { sends, ...received, ...this.#clock !== undefined && { ticks: now } }, from)
     }
     if (step === undefined) return reaction._tag
-    if (step.isWritten) this.#keep(name, instance, step.isForced)
-    if (instance.state !== before) {
-      this.#world.changed(name, instance.state)
-      this.#deliverWhatWaited(name, instance)
-    }
+    if (instance.state !== before) this.#world.changed(name, instance.state)
+    // The step that has released the deferred messages goes on with them, and then asks what is due.
+    if (this.#isDelivering) return reaction._tag
+    if (instance.state !== before) this.#deliverWhatWaited(name, instance)
     this.#askWhatIsDue(name, instance)
     return reaction._tag
   }
@@ -347,6 +381,7 @@ export class Instances {
     { replies, sent, state, timers }: RealStep,
     now: number,
   ): ReadonlyArray<string> {
+    this.#willChange(name)
     instance.state = state
     for (const [timer, after] of timers) {
       if (after === null) {
@@ -361,29 +396,27 @@ export class Instances {
     return sent.map((envelope) => this.#world.send(name, envelope))
   }
 
-  #keep(name: string, instance: Instance, isForced: boolean): void {
-    const { kept, state, waiting } = instance
+  #keep(name: string, instance: Instance, isForced: boolean, state = instance.state): void {
+    const { kept, waiting } = instance
     this.#world.keep(name, this.#log.changes(kept, state, waiting), isForced)
     instance.kept = state
   }
 
-  /** In another state, a message that was deferred may arrive: the first that can, and then, by the step that it leads to, the others. */
+  /** In a new state, deferred messages may arrive: always the first that can. A loop, since a peer decides how many. */
   #deliverWhatWaited(name: string, instance: Instance): void {
-    for (const [index, message] of instance.waiting.entries()) {
-      const isHeldUp = this.#isOrdered && instance.waiting.slice(0, index).some(({ from }) => from === message.from)
-      if (
-        isHeldUp ||
-        this.#reaction(instance, { _tag: "Message", message: message.message }, message.from)._tag === "Deferred"
-      ) {
-        continue
+    const isNext = (message: Waiting, index: number, waiting: ReadonlyArray<Waiting>): boolean =>
+      !(this.#isOrdered && waiting.findIndex(({ from }) => from === message.from) < index) &&
+      !this.#isDeferred(instance, message)
+    this.#isDelivering = true
+    try {
+      for (let index = instance.waiting.findIndex(isNext); index >= 0; index = instance.waiting.findIndex(isNext)) {
+        const message = instance.waiting[index] as Waiting
+        instance.waiting = instance.waiting.toSpliced(index, 1)
+        this.#keep(name, instance, false)
+        this.#arrives(name, instance, message, true)
       }
-      instance.waiting = instance.waiting.toSpliced(index, 1)
-      this.#keep(name, instance, false)
-      const { state } = instance
-      this.#arrives(name, instance, message, true)
-      // Where it has changed nothing, those behind it may still come.
-      if (instance.state === state) this.#deliverWhatWaited(name, instance)
-      return
+    } finally {
+      this.#isDelivering = false
     }
   }
 

@@ -4,6 +4,7 @@
  * @module
  */
 import { Effect, Metric } from "effect"
+import { newRun, REMEDY, type Stamp } from "./incarnation.ts"
 import type { RecordedEvent } from "./instances.ts"
 import { type Places, StoreMismatch } from "./log.ts"
 import { Store, type StoreFailed } from "./ports.ts"
@@ -17,8 +18,20 @@ const forced = Metric.counter("touchstone_forced_writes", {
   incremental: true,
 })
 
-/** What is kept: the `state` of each instance, which have `ended`, what was `taken` of other processes, and the `trace` of each instance. */
-type Kind = "state" | "ended" | "taken" | "trace"
+/** The records with one text per name: instances that have `ended`; per peer, the last message `taken` and `stamp` seen. */
+type Note = "ended" | "taken" | "stamp"
+type Kind = Note | "state" | "trace"
+
+const IDENTITY = "identity"
+
+/** What a store holds about itself. Stores of releases up to 0.3.0 have no such record, and get one. */
+interface Identity extends Pick<Stamp, "log" | "replaces" | "writes"> {
+  /** Why a peer has rejected this log. It is remembered, since that peer may be down at the next start. */
+  readonly rejected?: string
+}
+
+const identityOf = ({ log, replaces, writes }: Stamp, rejected?: string): string =>
+  JSON.stringify({ log, replaces, writes, ...rejected !== undefined && { rejected } } satisfies Identity)
 
 const keyOf = (kind: Kind, name: string): string => `${kind}/${encodeURIComponent(name)}`
 
@@ -41,31 +54,50 @@ export const recordedTrace = (
   instance: string = "main",
 ): Effect.Effect<ReadonlyArray<RecordedEvent>, StoreFailed, Store> =>
   Effect.map(
-    Store.use(({ read }) => read(`${keyOf("trace", instance)}/`)),
+    Store.use(({ read }) =>
+      String(instance).isWellFormed() ? read(`${keyOf("trace", instance)}/`) : Effect.succeed([])
+    ),
     (lines) => lines.map(([, text]) => JSON.parse(text)),
   )
 
 /** Notes what steps change, and what is to be done when that is durable. */
 export class Journal {
-  /** How often the process has started. */
-  readonly epoch: number
   readonly #process: string
   readonly #store: Store["Service"]
+  #stamp: Stamp
   #changes = new Map<string, string | null>()
+  /** Changes that are not worth a write of their own. */
+  readonly #lazy = new Map<string, string>()
   #isForced = false
   #steps = 0
   #recorded = 0
   #afterwards: Array<Effect.Effect<unknown>> = []
 
-  constructor(process: string, epoch: number, store: Store["Service"]) {
+  constructor(process: string, stamp: Stamp, store: Store["Service"]) {
     this.#process = process
-    this.epoch = epoch
+    this.#stamp = stamp
     this.#store = store
   }
 
-  /** Keeps a text. */
-  keep(kind: "ended" | "taken", name: string, text: string): void {
+  /** The stamp for frames. It counts only writes that are on the disk. */
+  get stamp(): Stamp {
+    return this.#stamp
+  }
+
+  /** Keeps a text, or removes it. */
+  keep(kind: Note, name: string, text: string | null): void {
+    this.#lazy.delete(keyOf(kind, name))
     this.#changes.set(keyOf(kind, name), text)
+  }
+
+  /** Keeps a text with the next write, whenever that is. */
+  keepLazily(kind: Note, name: string, text: string): void {
+    this.#lazy.set(keyOf(kind, name), text)
+  }
+
+  /** Records that a peer has rejected this log, so that the process does not start with it again. */
+  reject(reason: string): Effect.Effect<void, StoreFailed> {
+    return this.#store.write(new Map([[IDENTITY, identityOf(this.#stamp, reason)]]), true)
   }
 
   /** Keeps some places of an instance: see {@link Places}. If that is forced, what others see waits until it is on the disk. */
@@ -90,7 +122,7 @@ export class Journal {
   }
 
   /** All that is kept of a kind, by name. */
-  kept(kind: "ended" | "taken"): Effect.Effect<ReadonlyArray<readonly [name: string, text: string]>, StoreFailed> {
+  kept(kind: Note): Effect.Effect<ReadonlyArray<readonly [name: string, text: string]>, StoreFailed> {
     return Effect.map(
       this.#store.read(`${kind}/`),
       (all) => all.map(([key, text]) => [decodeURIComponent(key.slice(kind.length + 1)), text] as const),
@@ -104,7 +136,7 @@ export class Journal {
 
   /** Adds an event to the trace of an instance. */
   record(instance: string, event: RecordedEvent): void {
-    const place = [this.epoch, this.#recorded++].map((number) => String(number).padStart(12, "0"))
+    const place = [this.#stamp.epoch, this.#recorded++].map((number) => String(number).padStart(12, "0"))
     this.#changes.set(`${keyOf("trace", instance)}/${place.join(".")}`, JSON.stringify(event, toJson))
   }
 
@@ -122,29 +154,63 @@ export class Journal {
     this.#afterwards.push(effect)
   }
 
-  /** Writes what was noted, and does what waits for that. */
-  readonly settle: Effect.Effect<void, StoreFailed> = Effect.suspend(() => {
-    const [changes, isForced, count, afterwards] = [this.#changes, this.#isForced, this.#steps, this.#afterwards]
-    this.#changes = new Map()
-    this.#isForced = false
-    this.#steps = 0
-    this.#afterwards = []
-    const write = changes.size === 0
-      ? Effect.void
-      : Effect.withSpan(this.#store.write(changes, isForced), "touchstone.write", {
-        attributes: { process: this.#process, steps: count, forced: isForced },
-        captureStackTrace: false,
+  /**
+   * Writes what was noted, and does what waits for that.
+   *
+   * @param written - is called as soon as the write has succeeded, before anything else.
+   */
+  readonly settle = (written: () => void): Effect.Effect<void, StoreFailed> =>
+    Effect.suspend(() => {
+      const [changes, isForced, count, afterwards] = [this.#changes, this.#isForced, this.#steps, this.#afterwards]
+      this.#changes = new Map()
+      this.#isForced = false
+      this.#steps = 0
+      this.#afterwards = []
+      const stamp = isForced ? { ...this.#stamp, writes: this.#stamp.writes + 1 } : this.#stamp
+      if (isForced) changes.set(IDENTITY, identityOf(stamp))
+      if (changes.size > 0) {
+        for (const [key, text] of this.#lazy) changes.set(key, text)
+        this.#lazy.clear()
+      }
+      const publish = Effect.sync(() => {
+        this.#stamp = stamp
+        written()
       })
-    const measure = Effect.andThen(Metric.update(steps, count), Metric.update(forced, Number(isForced)))
-    return Effect.andThen(
-      Effect.andThen(write, measure),
-      Effect.forEach(afterwards, (effect) => effect, { discard: true }),
-    )
-  })
+      const write = changes.size === 0
+        ? Effect.void
+        : Effect.withSpan(this.#store.write(changes, isForced), "touchstone.write", {
+          attributes: { process: this.#process, steps: count, forced: isForced },
+          captureStackTrace: false,
+        })
+      const measure = Effect.andThen(Metric.update(steps, count), Metric.update(forced, Number(isForced)))
+      return Effect.andThen(
+        Effect.andThen(Effect.andThen(write, publish), measure),
+        Effect.forEach(afterwards, (effect) => effect, { discard: true }),
+      )
+    })
 }
 
-/** Opens the journal of a process, in which nothing else may be, and begins another epoch. */
-export const openJournal = Effect.fnUntraced(function*(system: string, process: string) {
+/** Which losses of its log a process survives. */
+export interface Tolerance {
+  /** A new, empty log may take the place of an earlier one. */
+  readonly mayBeReplaced: boolean
+  /** Any log will do: the process has nothing to remember. */
+  readonly isStateless: boolean
+  /** The operator has accepted whatever was lost. */
+  readonly acceptsLoss: boolean
+}
+
+/**
+ * Opens the journal of a process, in which nothing else may be, and starts another epoch.
+ *
+ * @param objection - why a peer rejects the stamp with which the process is about to run, if one does.
+ */
+export const openJournal = Effect.fnUntraced(function*(
+  system: string,
+  process: string,
+  { acceptsLoss, isStateless, mayBeReplaced }: Tolerance,
+  objection: (stamp: Stamp) => Effect.Effect<string | undefined>,
+) {
   const store = yield* Store
   const own = JSON.stringify({ format: FORMAT, system, process })
   const [[, text] = []] = yield* store.read("node")
@@ -152,6 +218,19 @@ export const openJournal = Effect.fnUntraced(function*(system: string, process: 
   if (JSON.stringify({ ...kept, format: kept.format === 1 ? FORMAT : kept.format }) !== own) {
     return yield* new StoreMismatch({ reason: `is that of ${JSON.stringify(kept)}, and not of ${own}` })
   }
-  yield* store.write(new Map([["node", JSON.stringify({ ...kept, format: FORMAT, epoch: epoch + 1 })]]), true)
-  return new Journal(process, epoch + 1, store)
+
+  const run = newRun()
+  const [[, stored] = []] = yield* store.read(IDENTITY)
+  const { log, rejected, replaces, writes }: Identity = stored === undefined
+    ? { log: run, replaces: mayBeReplaced || isStateless, writes: 0 }
+    : JSON.parse(stored)
+  let stamp: Stamp = { log, replaces, epoch: epoch + 1, run, base: writes, writes }
+  // Nothing is written before the peers have answered: a rejected start leaves the store as it was.
+  const loss = acceptsLoss ? undefined : rejected ?? (yield* objection(stamp))
+  if (acceptsLoss || (isStateless && loss !== undefined)) stamp = { ...stamp, log: run, replaces: true }
+  else if (loss !== undefined) return yield* new StoreMismatch({ reason: `of ${process} ${loss}; ${REMEDY}` })
+
+  const node = JSON.stringify({ ...kept, format: FORMAT, epoch: stamp.epoch })
+  yield* store.write(new Map([["node", node], [IDENTITY, identityOf(stamp)]]), true)
+  return new Journal(process, stamp, store)
 })

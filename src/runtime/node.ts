@@ -6,18 +6,22 @@
  *
  * @module
  */
-import { Cause, Clock, Data, Deferred, Effect, FiberMap, Option, Queue, Schema, type Scope } from "effect"
+import { Cause, Clock, Data, Deferred, Effect, FiberMap, Queue, type Scope } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { show } from "../model/show.ts"
 import type { Processes } from "../system/blueprint.ts"
 import type { ReplyOf, SendReply, StateOf, Tagged } from "../system/process.ts"
-import { Channels, Frame, LONGEST_NAME } from "./channels.ts"
+import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
+import { Channels } from "./channels.ts"
 import { insistence } from "./environment.ts"
+import { invalidName, readFrame } from "./frame.ts"
+import { describeObjection, REMEDY } from "./incarnation.ts"
 import { Instances, type RecordedEvent, type World } from "./instances.ts"
 import { openJournal, recordedTrace } from "./journal.ts"
-import type { StoreMismatch } from "./log.ts"
+import { StoreMismatch } from "./log.ts"
 import { type NodeOptions, type ProcessNamed, type RunnableSystem, timingOf } from "./options.ts"
-import { Environment, type ListenFailed, Nonsense, type Receive, Store, type StoreFailed, Transport } from "./ports.ts"
+import { Environment, type ListenFailed, Nonsense, type Receive, Store, StoreFailed, Transport } from "./ports.ts"
+import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
 
 /** A node has stopped: it was closed, or it goes on no more after a failure, as after a crash. */
 export class NodeStopped extends Data.TaggedError("NodeStopped")<{
@@ -30,23 +34,12 @@ export class NodeStopped extends Data.TaggedError("NodeStopped")<{
   }
 }
 
-/** A process does not answer an input: it ignores it now, or the instance has ended. */
-export class InputIgnored extends Data.TaggedError("InputIgnored")<{
-  readonly node: string
-  readonly input: string
-  readonly instance: string
-}> {
-  override get message(): string {
-    return `${this.node} does not answer the input ${this.input} in ${this.instance}: it ignores it now, or has ended`
-  }
-}
-
 type Values = { readonly [name: string]: unknown }
 
 /** A process that runs, with the state `S` and the replies `R`. Where no instance is named, it is `main`. */
 export interface ProcessNode<S = any, R = any> {
   readonly name: string
-  /** Begins an instance, unless there is one, or has been. Fails with InvalidDefinition where its name is too long. */
+  /** Begins an instance, unless there is one, or has been. Fails with InvalidDefinition where its name is invalid. */
   readonly begin: (instance?: string) => Effect.Effect<void, NodeStopped | InvalidDefinition>
   /**
    * Chooses an input, and says whether the process has taken it: it may ignore it.
@@ -67,7 +60,7 @@ export interface ProcessNode<S = any, R = any> {
     args?: Values,
     instance?: string,
   ) => Effect.Effect<R, NodeStopped | InvalidDefinition | InputIgnored>
-  /** The state of an instance; `undefined` where there is none. */
+  /** The state of an instance after its last step that is in the log; `undefined` where there is no instance. */
   readonly state: (instance?: string) => Effect.Effect<S | undefined>
   /** What has happened to the process in an instance, over all its crashes. The model of the system can judge it. */
   readonly trace: (instance?: string) => Effect.Effect<ReadonlyArray<RecordedEvent>, StoreFailed | InvalidDefinition>
@@ -76,6 +69,8 @@ export interface ProcessNode<S = any, R = any> {
    * nobody asks any more.
    */
   readonly end: (instance?: string) => Effect.Effect<void, NodeStopped | StoreFailed>
+  /** Writes a consistent copy of the log to a new file, while the node runs. Only a SQLite store can. */
+  readonly backup: (file: string) => Effect.Effect<void, StoreFailed>
   /** Fails when the node stops. */
   readonly stopped: Effect.Effect<never, NodeStopped>
 }
@@ -84,43 +79,14 @@ const MAIN = "main"
 /** How much may happen before those who bring more have to wait. */
 const ROOM = 1_000
 
+const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => {
+  const reason = invalidName(instance)
+  return reason === undefined ? Effect.void : new InvalidDefinition({ reason })
+}
+
 /** Does what throws an error of which the type is known. */
 const attempt = <E>() => <A>(call: () => A): Effect.Effect<A, E> =>
   Effect.try({ try: call, catch: (cause) => cause as E })
-
-/** Somebody who waits for the reply to an input. */
-interface Waiter {
-  readonly input: string
-  /** Which request it is, where the process tells several apart. */
-  readonly request: unknown
-  readonly done: Deferred.Deferred<any, InputIgnored | InvalidDefinition>
-}
-
-/** Those who wait for replies, in the order in which they have asked. */
-class Waiters {
-  readonly #of = new Map<string, ReadonlyArray<Waiter>>()
-
-  add(instance: string, waiter: Waiter): void {
-    this.#of.set(instance, [...this.#of.get(instance) ?? [], waiter])
-  }
-
-  /** Removes those whom something concerns, and gives them. */
-  take(instance: string, concerns: (waiter: Waiter) => boolean = () => true): ReadonlyArray<Waiter> {
-    const { false: left = [], true: taken = [] } = Object.groupBy(
-      this.#of.get(instance) ?? [],
-      (waiter) => `${concerns(waiter)}`,
-    )
-    if (left.length > 0) this.#of.set(instance, left)
-    else this.#of.delete(instance)
-    return taken
-  }
-
-  /** Whom a reply answers: the one whose request it names, or the one who has waited longest. */
-  answered(instance: string, request?: string | number): Waiter | undefined {
-    const first = this.#of.get(instance)?.find((waiter) => request === undefined || waiter.request === request)
-    return this.take(instance, (waiter) => waiter === first)[0]
-  }
-}
 
 /**
  * Runs a process of a system, until the scope ends. What it asks of the world are services: {@link Transport}, {@link Store}, {@link Environment}, and
@@ -154,12 +120,23 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
 > {
   const { instances: most = 100_000, name, trace: isTraced = process.env["NODE_ENV"] === "test" } = options
   const timing = yield* attempt<InvalidDefinition>()(() => timingOf(definition, options))
+  const tolerance = toleranceOf(definition, options)
   const store = yield* Store
   const transport = yield* Transport
   const environment = yield* Environment
   const clock = yield* Clock.Clock
-  const journal = yield* openJournal(definition.name, name)
-  const channels = new Channels(definition, name, journal, transport, yield* journal.kept("taken"))
+  const journal = yield* openJournal(definition.name, name, tolerance, askPeers(definition, name, transport))
+  if (tolerance.acceptsLoss) {
+    yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
+  }
+  const channels = new Channels(
+    definition,
+    name,
+    journal,
+    transport,
+    yield* journal.kept("taken"),
+    yield* journal.kept("stamp"),
+  )
   const ended = new Set((yield* journal.kept("ended")).map(([instance]) => instance))
   const waiters = new Waiters()
   const { ask, tell } = yield* insistence(name)
@@ -200,6 +177,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         const args = yield* attempt()(() => instances.argumentsOf(input, chosen))
         yield* Queue.offer(inbox, () => instances.choose(instance, input, args))
       }))),
+    dropped: (from, cause) =>
+      journal.afterwards(Effect.logError(`${name} has dropped a message of ${from}, which makes it throw`, cause)),
   }
   const instances: Instances = yield* attempt<InvalidDefinition>()(() =>
     new Instances(definition, name, environment.inputs, world)
@@ -215,17 +194,24 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     try {
       instances.receive(instance, { from, id, message })
     } catch (cause) {
-      // Nobody stops another one by what he says.
-      journal.afterwards(Effect.logError(`${name} has dropped a message of ${from}, which makes it throw`, cause))
+      world.dropped(from, cause)
     }
     return true
   }
 
+  /** Why a peer has rejected the log of this run, if one has. */
+  let rejection: string | undefined
+
   const receive: Receive = (from, text) =>
     Effect.suspend(() => {
-      const frame = Option.getOrUndefined(Schema.decodeUnknownOption(Frame)(text))
-      if (frame === undefined) return new Nonsense({ from, reason: `${show(text)} is no message` })
-      if (frame._tag === "Taken") return Effect.sync(() => channels.taken(from, frame))
+      const frame = readFrame(text)
+      if (typeof frame === "string") return new Nonsense({ from, reason: frame })
+      if (frame._tag === "Taken") return Queue.offer(inbox, () => channels.taken(from, frame))
+      if (frame._tag === "Rejected") {
+        return Queue.offer(inbox, () => {
+          if (frame.run === journal.stamp.run) rejection ??= describeObjection(from, frame.objection)
+        })
+      }
       const message = instances.read(from, frame.message)
       return typeof message === "string"
         ? new Nonsense({ from, reason: message })
@@ -234,13 +220,19 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
 
   const work = Effect.forever(Effect.gen(function*() {
     for (const happen of yield* Queue.takeAll(inbox)) happen()
-    yield* journal.settle
+    if (rejection !== undefined) {
+      yield* journal.reject(rejection)
+      return yield* new StoreMismatch({ reason: `of ${name} ${rejection}; ${REMEDY}` })
+    }
+    yield* journal.settle(instances.written)
   }))
 
-  const stop = (reason: string, cause?: unknown) =>
-    Deferred.fail(stopped, new NodeStopped({ node: name, reason, cause }))
-  const orStop = (running: Effect.Effect<unknown, unknown>) =>
-    Effect.forkScoped(Effect.catchCause(running, (cause) => stop(String(Cause.squash(cause)), Cause.squash(cause))))
+  /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */
+  const live = Effect.catchCause(Effect.raceFirst(work, channels.sendAgain), (failure) => {
+    const cause = Cause.squash(failure)
+    const error = new NodeStopped({ node: name, reason: String(cause), cause })
+    return Effect.andThen(Effect.logError(error.message), Deferred.fail(stopped, error))
+  })
 
   /** Does something between the steps, and gives what comes of it when that is durable. */
   const between = <A, E = never>(happen: (done: Deferred.Deferred<A, E>) => void): Effect.Effect<A, E | NodeStopped> =>
@@ -274,26 +266,24 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     }
   }
 
-  yield* transport.listen(name, receive)
+  yield* transport.listen(name, receive, answerPeers((from, stamp) => channels.objection(from, stamp)))
   for (const [instance, places] of yield* journal.instances) {
     yield* attempt<StoreMismatch>()(() => instances.restart(instance, places))
   }
-  yield* journal.settle
-  yield* orStop(work)
-  yield* orStop(channels.sendAgain)
-  yield* Effect.addFinalizer(() => stop("it was closed"))
+  yield* journal.settle(instances.written)
+  yield* Effect.forkScoped(live)
+  yield* Effect.addFinalizer(() => Deferred.fail(stopped, new NodeStopped({ node: name, reason: "it was closed" })))
 
   return {
     name,
     begin: (instance = MAIN) =>
-      instance === "" || instance.length > LONGEST_NAME
-        ? new InvalidDefinition({
-          reason: `the name of an instance has ${instance.length} characters; give it 1 to ${LONGEST_NAME}`,
-        })
-        : between<void>((done) => {
+      Effect.andThen(
+        validName(instance),
+        between<void>((done) => {
           if (!instances.has(instance) && !ended.has(instance)) instances.begin(instance)
           journal.afterwards(Deferred.succeed(done, undefined))
         }),
+      ),
     choose: (input, args = {}, instance = MAIN) =>
       Effect.flatMap(
         known(input, args, instance),
@@ -316,7 +306,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         ? Effect.provideService(recordedTrace(instance), Store, store)
         : new InvalidDefinition({ reason: `${name} records no trace; run it with trace: true` }),
     end: (instance = MAIN) =>
-      Effect.andThen(
+      // No instance has a name that cannot be written.
+      !String(instance).isWellFormed() ? Effect.void : Effect.andThen(
         between<void>((done) => {
           ended.add(instance)
           journal.keep("ended", instance, "")
@@ -327,6 +318,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         // Nothing is recorded of it any more.
         journal.forget(instance),
       ),
+    backup: (file) =>
+      store.backup?.(file) ?? new StoreFailed({ doing: "write", reason: "this kind of store makes no backups" }),
     stopped: Deferred.await(stopped),
   }
 })

@@ -24,11 +24,16 @@ export interface NodeOptions<N extends string = string> {
   readonly trace?: boolean
   /** How many instances there may be at a time; 100,000 unless given. A message that would begin one more is refused. */
   readonly instances?: number
+  /**
+   * Start although the log is missing, damaged or older than it was, with whatever is left of it; peers accept that.
+   * The process may then contradict what it did before. Set it for one start only: while it is set, no loss is detected.
+   */
+  readonly acceptDataLoss?: boolean | undefined
 }
 
 /** A system as `system` makes it. */
 export interface RunnableSystem<L extends Processes = Processes> {
-  readonly definition: Pick<SystemDefinition<L>, "name" | "processes" | "network" | "clock" | "detector">
+  readonly definition: Pick<SystemDefinition<L>, "name" | "processes" | "network" | "clock" | "detector" | "faults">
 }
 
 /** The process of a system that has this name. */
@@ -37,7 +42,7 @@ export type ProcessNamed<L extends Processes, N extends string> = L[number] exte
   : never
 
 /** The names of all {@link NodeOptions}. */
-export const NODE_OPTIONS = ["name", "milliseconds", "trace", "instances"] as const
+export const NODE_OPTIONS = ["name", "milliseconds", "trace", "instances", "acceptDataLoss"] as const
 
 /** How long things take. */
 export interface Timing {
@@ -63,6 +68,9 @@ export const timingOf = (
 ): Timing => {
   const { milliseconds, name } = withKnownKeys("how a process runs", options, NODE_OPTIONS)
   const refuse = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
+  if (![undefined, true, false].includes(options.acceptDataLoss)) {
+    throw refuse(`acceptDataLoss of ${name} is ${show(options.acceptDataLoss)}; give true or false`)
+  }
   const process = processes.find((one) => one.name === name)?.process
   if (process === undefined) {
     throw refuse(

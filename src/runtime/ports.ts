@@ -26,18 +26,21 @@ export class ListenFailed extends Data.TaggedError("ListenFailed")<{
   }
 }
 
-/** Somebody has said what the process does not understand. Nothing comes of it. */
+/** A peer has sent something that the process does not understand. It has no effect. */
 export class Nonsense extends Data.TaggedError("Nonsense")<{
   readonly from: string
   readonly reason: string
 }> {
   override get message(): string {
-    return `${this.from} talks nonsense: ${this.reason}`
+    return `invalid input from ${this.from}: ${this.reason}`
   }
 }
 
-/** Takes what has arrived from a process; over when there is room for more. Who talks nonsense need not be listened to any longer. */
+/** Takes a text from a process, and completes when there is room for more. After a failure the peer may be disconnected. */
 export type Receive = (from: string, text: string) => Effect.Effect<void, Nonsense>
+
+/** Answers the question of another process immediately, or not at all. */
+export type Answer = (from: string, question: string) => string | undefined
 
 /**
  * Carries texts between processes. What two of them send each other over one connection arrives in order; a text may be lost, and its sender is
@@ -45,9 +48,14 @@ export type Receive = (from: string, text: string) => Effect.Effect<void, Nonsen
  */
 export class Transport extends Context.Service<Transport, {
   /** Lets others reach the process `name`, until the scope ends. */
-  readonly listen: (name: string, receive: Receive) => Effect.Effect<void, ListenFailed, Scope.Scope>
+  readonly listen: (name: string, receive: Receive, answer?: Answer) => Effect.Effect<void, ListenFailed, Scope.Scope>
   /** Sends at once, or not at all. */
   readonly send: (from: string, to: string, text: string) => Effect.Effect<void>
+  /**
+   * Asks another process a question, and waits briefly for its answer. A process that starts asks its peers whether they
+   * accept its log. Without this function, it finds out with its first message.
+   */
+  readonly ask?: (from: string, to: string, question: string) => Effect.Effect<string | undefined>
 }>()("touchstone/runtime/Transport") {}
 
 /** Changes of a store: a text for each key, or `null` where there is to be none. */
@@ -62,6 +70,8 @@ export class Store extends Context.Service<Store, {
    * the machine.
    */
   readonly write: (changes: Changes, forced: boolean) => Effect.Effect<void, StoreFailed>
+  /** Writes a consistent copy of the store to a new file, if this kind of store can. */
+  readonly backup?: (file: string) => Effect.Effect<void, StoreFailed>
 }>()("touchstone/runtime/Store") {}
 
 /** The environment of a process: the application around it. Where it fails, it is asked again, a little later each time. */

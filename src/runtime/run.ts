@@ -6,6 +6,7 @@
 import { Effect, Exit, Layer, Scope } from "effect"
 import { join } from "node:path"
 import { withKnownKeys } from "../model/definition.ts"
+import { InvalidDefinition } from "../model/errors.ts"
 import type { Processes } from "../system/blueprint.ts"
 import type { ReplyOf, StateOf } from "../system/process.ts"
 import { type Application, environment } from "./environment.ts"
@@ -13,6 +14,7 @@ import { type NodeStopped, type ProcessNode, start } from "./node.ts"
 import { NODE_OPTIONS, type NodeOptions, type ProcessNamed, type RunnableSystem } from "./options.ts"
 import { sqliteStore } from "./sqlite.ts"
 import { type TcpOptions, tcpTransport } from "./tcp.ts"
+import { SECURITY_OPTIONS } from "./tls.ts"
 
 /** How a process runs, where it is, and what its application does for it. */
 export interface RunOptions<N extends string = string, S = any, R = any>
@@ -28,10 +30,30 @@ const OTHER_OPTIONS = [
   "listen",
   "messageBytes",
   "connections",
+  "peerTimeout",
+  ...SECURITY_OPTIONS,
   "inputs",
   "reply",
   "changed",
 ] as const
+
+/**
+ * Rejects a misspelt name in `peers`: an unknown one, while a process has no address. Either alone is legitimate, since
+ * one table may serve several systems, and a process needs no address for those to which it never sends.
+ */
+const checkPeers = (
+  { name, processes }: RunnableSystem["definition"],
+  peers: TcpOptions["peers"],
+): Effect.Effect<void, InvalidDefinition> => {
+  const names = processes.map(({ name }) => name)
+  const unknown = Object.keys(peers).filter((peer) => !names.includes(peer))
+  if (unknown.length === 0) return Effect.void
+  const problem = `peers names ${unknown.join(", ")}, and the system ${name} has no such process`
+  const missing = names.filter((process) => !Object.hasOwn(peers, process))
+  return missing.length === 0
+    ? Effect.logWarning(problem)
+    : new InvalidDefinition({ reason: `${problem}; these have no address: ${missing.join(", ")}` })
+}
 
 type Promised<F> = F extends (...args: infer A) => Effect.Effect<infer B, any> ? (...args: A) => Promise<B> : never
 
@@ -98,11 +120,14 @@ export const run = async <const L extends Processes, const N extends L[number]["
   const scope = Scope.makeUnsafe()
   const within = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>) =>
     Effect.runPromise(Effect.provideService(effect, Scope.Scope, scope))
-  const close = () => Effect.runPromise(Scope.close(scope, Exit.void))
+  // A second caller must wait too, until the address and the log are free.
+  let closing: Promise<void> | undefined
+  const close = () => closing ??= Effect.runPromise(Scope.close(scope, Exit.void))
   const started = Effect.gen(function*() {
+    yield* checkPeers(system.definition, options.peers)
     const ports = Layer.mergeAll(
       tcpTransport({ ...options, system: system.definition.name }),
-      sqliteStore(join(directory, `${encodeURIComponent(name)}.sqlite`)),
+      sqliteStore(join(directory, `${encodeURIComponent(name)}.sqlite`), { acceptDataLoss: options.acceptDataLoss }),
       environment(options),
     )
     return yield* Effect.provideContext(
@@ -125,6 +150,7 @@ export const run = async <const L extends Processes, const N extends L[number]["
       state: promised(node.state),
       trace: promised(node.trace),
       end: promised(node.end),
+      backup: promised(node.backup),
       stopped,
       close,
     }

@@ -1,44 +1,44 @@
 /**
- * Processes that reach each other over TCP. Each text is a line. A process opens a connection to each to whom it speaks, and says first who it is.
+ * Processes that reach each other over TCP. Each text is a line. A process opens a connection to each peer to which it
+ * sends, and starts with a greeting that names both.
  *
- * Nothing is encrypted, and no peer proves which it is: every one that can connect is believed. So a process listens on loopback, unless it is told otherwise; in a
- * network that others can reach, it needs a tunnel that does both.
+ * With a secret or certificates, every connection is TLS. Without, anyone who can connect is trusted; so a process
+ * listens on loopback unless it is told otherwise.
  *
  * @module
  */
 import { Effect, FiberSet, Layer } from "effect"
-import { connect, createServer, type Socket } from "node:net"
 import { InvalidDefinition } from "../model/errors.ts"
 import { show } from "../model/show.ts"
-import { ListenFailed, Nonsense, type Receive, Transport } from "./ports.ts"
+import { ListenFailed, Transport } from "./ports.ts"
+import { type Address, type Ending, openConnection, Sender } from "./tcp/client.ts"
+import { HEARTBEAT, writeGreeting } from "./tcp/handshake.ts"
+import { serve } from "./tcp/server.ts"
+import { exposureWarning, type SecurityOptions, tlsSettings } from "./tls.ts"
 
-/** Where processes are, and what they put up with. */
-export interface TcpOptions {
-  /** What they run: they do not listen to those who run something else. */
+/** Where processes are, how they authenticate, and their limits. */
+export interface TcpOptions extends SecurityOptions {
+  /** The name of the system. Connections from processes of another one are rejected. */
   readonly system: string
   /** The address of each process: `host:port`. */
   readonly peers: { readonly [process: string]: string }
   /** On which address of this machine to listen, at the port that `peers` says; 127.0.0.1 unless given. */
   readonly listen?: string | undefined
-  /** The most bytes of a message; 1 MiB unless given. Who sends more is disconnected. */
+  /** The most bytes of a message; 1 MiB unless given. A peer that sends more is disconnected. */
   readonly messageBytes?: number | undefined
-  /** The most connections that others may have at a time; 100 unless given. */
+  /** The most incoming connections at a time; 100 unless given. */
   readonly connections?: number | undefined
+  /**
+   * After how many milliseconds a peer counts as unreachable, if it does not accept a connection or sends no heartbeat
+   * on one; 10,000 unless given, and at least 2,000.
+   */
+  readonly peerTimeout?: number | undefined
 }
 
-/** The version of what processes say to each other. */
-const VERSION = 1
-/** How long somebody may take to say who he is. */
-const GREETING = 5_000
-/** After how long a process that could not be reached is tried again. */
-const AGAIN = 100
-/** So many messages of the largest size may wait until they can leave; others are lost then. */
-const MOST_WAITING = 16
-
-interface Address {
-  readonly host: string
-  readonly port: number
-}
+/** So many messages of the largest size may wait to be sent to a peer; further ones are dropped. */
+const MOST_BUFFERED = 16
+/** Milliseconds to wait for the answer to a question. A paused peer delays the start of a process by this much. */
+const ANSWER = 1_000
 
 const addressOf = (process: string, address: string): Address => {
   const [, host = "", port = ""] = /^\[?([^\]]+)\]?:(\d+)$/.exec(address) ?? []
@@ -46,113 +46,10 @@ const addressOf = (process: string, address: string): Address => {
   throw new InvalidDefinition({ reason: `the address of ${process} is ${show(address)}; give host:port` })
 }
 
-/** The lines of what arrives in pieces. */
-class Lines {
-  readonly #most: number
-  #pieces: Array<Buffer> = []
-  #size = 0
-
-  constructor(most: number) {
-    this.#most = most
-  }
-
-  /** @returns the lines that are whole now; nothing where one is too long, or is no text. */
-  take(piece: Buffer): ReadonlyArray<string> | undefined {
-    this.#pieces.push(piece)
-    this.#size += piece.length
-    const end = piece.lastIndexOf(10)
-    if (end < 0) return this.#size > this.#most ? undefined : []
-    const all = Buffer.concat(this.#pieces)
-    const length = this.#size - piece.length + end
-    this.#pieces = [all.subarray(length + 1)]
-    this.#size -= length + 1
-    try {
-      const lines = new TextDecoder("utf-8", { fatal: true }).decode(all.subarray(0, length)).split("\n")
-      return this.#size > this.#most || lines.some((line) => Buffer.byteLength(line) > this.#most) ? undefined : lines
-    } catch {
-      return undefined
-    }
-  }
-}
-
-/** How one process speaks to another: it connects when it has something to say. */
-class Speaker {
-  readonly #address: Address
-  readonly #greeting: string
-  readonly #mostWaiting: number
-  #socket: Socket | undefined
-  /** Until then it is of no use to try again. */
-  #after = 0
-
-  constructor(address: Address, greeting: string, mostWaiting: number) {
-    this.#address = address
-    this.#greeting = greeting
-    this.#mostWaiting = mostWaiting
-  }
-
-  /** Says something, unless the other cannot be reached, or does not listen any more. */
-  say(text: string): void {
-    if (this.#socket === undefined && performance.now() >= this.#after) this.#connect()
-    if (this.#socket !== undefined && this.#socket.writableLength < this.#mostWaiting) this.#socket.write(`${text}\n`)
-  }
-
-  close(): void {
-    this.#socket?.destroy()
-  }
-
-  #connect(): void {
-    const socket = connect({ ...this.#address, noDelay: true, keepAlive: true })
-    const close = () => {
-      this.#socket = undefined
-      this.#after = performance.now() + AGAIN
-    }
-    socket.on("error", () => socket.destroy()).on("close", close).resume()
-    socket.write(`${this.#greeting}\n`)
-    this.#socket = socket
-  }
-}
-
 /**
- * Listens to what comes over a connection, until it ends or makes no sense.
+ * A network of TCP. What is sent to a process that cannot be reached is lost, and a warning is logged.
  *
- * @param greeted - who it is that greets so; the first line is a greeting.
- */
-const converse = (
-  socket: Socket,
-  messageBytes: number,
-  greeted: (line: string) => Effect.Effect<string, Nonsense>,
-  receive: Receive,
-): Effect.Effect<void, Nonsense> =>
-  Effect.gen(function*() {
-    const lines = new Lines(messageBytes)
-    const pieces: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]()
-    const next = Effect.promise(() => pieces.next().catch(() => ({ done: true, value: undefined } as const)))
-    const refuse = (reason: string) => new Nonsense({ from: "somebody", reason })
-    /** The next lines; none where the connection has ended. */
-    const more = Effect.gen(function*() {
-      while (true) {
-        const piece = yield* next
-        if (piece.done === true) return []
-        const whole = lines.take(piece.value)
-        if (whole === undefined) return yield* refuse(`a message has more than ${messageBytes} bytes, or is no text`)
-        if (whole.length > 0) return whole
-      }
-    })
-    const late = () => refuse("he does not say who he is")
-    const [first, ...others] = yield* Effect.timeoutOrElse(more, { duration: GREETING, orElse: late })
-    if (first === undefined) return
-    const from = yield* greeted(first)
-    let told: ReadonlyArray<string> = others
-    do {
-      for (const line of told) yield* receive(from, line)
-      told = yield* more
-    } while (told.length > 0)
-  })
-
-/**
- * A network of TCP. What is sent to a process that cannot be reached is lost.
- *
- * @throws InvalidDefinition when an address is none.
+ * @throws InvalidDefinition when an address, the secret or the certificates are invalid.
  *
  * @example
  * ```ts
@@ -170,62 +67,73 @@ const converse = (
  * await Effect.runPromise(Effect.provide(Effect.scoped(told), tcpTransport({ system: "greetings", peers }))) // => "a: hello"
  * ```
  */
-export const tcpTransport = (
-  { connections = 100, listen: host = "127.0.0.1", messageBytes = 2 ** 20, peers, system }: TcpOptions,
-): Layer.Layer<Transport> => {
+export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
+  const { connections = 100, listen: host = "127.0.0.1", messageBytes = 2 ** 20, peers, system } = options
+  const { peerTimeout: timeout = 10_000 } = options
+  if (!Number.isInteger(timeout) || timeout < 2 * HEARTBEAT || timeout >= 2 ** 31) {
+    const reason = `peerTimeout is ${show(timeout)}; give whole milliseconds, from ${2 * HEARTBEAT} to 2^31 - 1`
+    throw new InvalidDefinition({ reason })
+  }
   const addresses = new Map(Object.entries(peers).map(([name, address]) => [name, addressOf(name, address)]))
-  const greeting = (from: string, to: string) => JSON.stringify({ touchstone: VERSION, system, from, to })
+  const tls = tlsSettings("runtime", options)
+  const unreachable = (from: string, to: string, reason: string) =>
+    Effect.logWarning(`${from} cannot reach ${to} at ${peers[to]}: ${reason}`)
 
-  const listen: Transport["Service"]["listen"] = Effect.fnUntraced(function*(name, receive) {
-    const address = addresses.get(name)
-    if (address === undefined) {
+  const listen: Transport["Service"]["listen"] = Effect.fnUntraced(function*(name, receive, answer) {
+    // Node takes an empty host for all interfaces.
+    const exposure = exposureWarning(tls, host || "::")
+    if (exposure !== undefined) yield* Effect.logWarning(`${name} ${exposure}`)
+    const port = addresses.get(name)?.port
+    if (port === undefined) {
       return yield* new ListenFailed({ address: name, reason: "its peers do not have its own address" })
     }
-    const { port } = address
-    const heard = new Map<string, Socket>()
-    const run = yield* FiberSet.makeRuntime<never>()
-    const server = createServer({ noDelay: true, keepAlive: true }, (socket) => {
-      const greeted = (line: string) =>
-        Effect.suspend(() => {
-          const from = [...addresses.keys()].find((from) => line === greeting(from, name))
-          if (from === undefined) {
-            return new Nonsense({ from: "somebody", reason: `${show(line)} is no greeting to ${name} of ${system}` })
-          }
-          // Who connects anew has given up the old connection.
-          heard.get(from)?.destroy()
-          heard.set(from, socket)
-          return Effect.succeed(from)
-        })
-      socket.on("error", () => socket.destroy())
-      run(
-        converse(socket, messageBytes, greeted, receive).pipe(
-          Effect.catch(({ message }) => Effect.logWarning(`${name} closes a connection: ${message}`)),
-          Effect.ensuring(Effect.sync(() => socket.destroy())),
-        ),
-      )
+    const accepted = { peers: [...addresses.keys()], tls, messageBytes, connections }
+    yield* serve({ system, name, address: { host, port }, ...accepted, receive, answer })
+  })
+
+  const ask: Transport["Service"]["ask"] = Effect.fnUntraced(function*(from, to, question) {
+    const address = addresses.get(to)
+    if (address === undefined) return undefined
+    const { answer, failure = "", isRejection } = yield* Effect.callback<Ending>((resume) => {
+      const socket = openConnection({ address, tls, timeout }, writeGreeting({ system, from, to, question }), {
+        ended: (ending) => {
+          clearInterval(patience)
+          resume(Effect.succeed(ending))
+        },
+      })
+      // Counted in steps, so that a stall of this process itself uses up only one.
+      let steps = 20
+      const patience = setInterval(() => --steps === 0 && socket.destroy(), ANSWER / steps)
+      return Effect.sync(() => void socket.destroy())
     })
-    server.maxConnections = connections
-    const listening = Effect.callback<void, ListenFailed>((resume) => {
-      const fail = ({ message }: Error) =>
-        resume(Effect.fail(new ListenFailed({ address: `${host}:${port}`, reason: message })))
-      server.on("error", fail).listen({ host, port }, () => resume(Effect.void))
-    })
-    yield* Effect.acquireRelease(listening, () => Effect.sync(() => server.close()))
+    // That a peer is not up yet is normal at the start.
+    if (isRejection === true) yield* unreachable(from, to, failure)
+    return answer
   })
 
   return Layer.effect(Transport)(Effect.gen(function*() {
-    const speakers = new Map<string, Speaker>()
-    yield* Effect.addFinalizer(() => Effect.sync(() => speakers.forEach((speaker) => speaker.close())))
+    const log = yield* FiberSet.makeRuntime<never>()
+    /** By greeting; `undefined` for a process without an address. */
+    const senders = new Map<string, Sender | undefined>()
+    yield* Effect.addFinalizer(() => Effect.sync(() => senders.forEach((sender) => sender?.close())))
+    const newSender = (from: string, to: string, greeting: string): Sender | undefined => {
+      const address = addresses.get(to)
+      if (address === undefined) {
+        return void log(Effect.logWarning(`${from} cannot reach ${to}: peers has no address for it`))
+      }
+      return new Sender({ address, tls, timeout }, greeting, MOST_BUFFERED * messageBytes, {
+        failed: (reason) => log(unreachable(from, to, reason)),
+        recovered: () => log(Effect.logInfo(`${from} reaches ${to} again`)),
+      })
+    }
     return {
       listen,
+      ask,
       send: (from, to, text) =>
         Effect.sync(() => {
-          const address = addresses.get(to)
-          if (address === undefined) return
-          const key = greeting(from, to)
-          const speaker = speakers.get(key) ?? new Speaker(address, key, MOST_WAITING * messageBytes)
-          speakers.set(key, speaker)
-          speaker.say(text)
+          const greeting = writeGreeting({ system, from, to })
+          if (!senders.has(greeting)) senders.set(greeting, newSender(from, to, greeting))
+          senders.get(greeting)?.send(text)
         }),
     }
   }))

@@ -45,7 +45,7 @@ class MovedClock implements Clock.Clock {
 const say = (said: Said): void => void process.send?.(said)
 
 /** Runs a process of a schedule, and gives what can be done with it. */
-const play = async ({ directory, isBroken, name, schedule }: ProcessSettings) => {
+const play = async ({ acceptDataLoss, directory, isBroken, name, schedule }: ProcessSettings) => {
   const clock = new MovedClock()
   const scope = Scope.makeUnsafe()
   let receive: Receive = () => Effect.void
@@ -62,7 +62,7 @@ const play = async ({ directory, isBroken, name, schedule }: ProcessSettings) =>
   )
   const started = Effect.gen(function*() {
     const { system } = schedules[schedule]!
-    const own = start(system(isBroken), { name, milliseconds: TICK, trace: false })
+    const own = start(system(isBroken), { name, milliseconds: TICK, trace: false, acceptDataLoss })
     return yield* Effect.provideContext(own, yield* Layer.build(ports))
   })
   const services = Context.make(Scope.Scope, scope).pipe(Context.add(Clock.Clock, clock))

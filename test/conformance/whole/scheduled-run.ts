@@ -17,6 +17,8 @@ export interface ProcessSettings {
   readonly isBroken: boolean
   readonly name: string
   readonly directory: string
+  /** Whether it has lost its disk, and is to run all the same. */
+  readonly acceptDataLoss?: boolean
 }
 
 /** A message on its way. */
@@ -72,12 +74,12 @@ export class ScheduledRun implements AsyncDisposable {
   }
 
   /** Starts a process, with what it has on its disk. */
-  async begin(name: string): Promise<void> {
+  async begin(name: string, acceptDataLoss = false): Promise<void> {
     this.#lives.set(name, (this.#lives.get(name) ?? 0) + 1)
     const player = this.#players.take()
     this.#running.set(name, player)
     player.sent = (to, text) => this.#carry(name, to, text)
-    await player.call("play", { ...this.#settings, name } satisfies ProcessSettings)
+    await player.call("play", { ...this.#settings, name, acceptDataLoss } satisfies ProcessSettings)
   }
 
   /** Kills a process. What it has sent is still on its way. */
@@ -91,11 +93,11 @@ export class ScheduledRun implements AsyncDisposable {
   async restart(name: string, { losesDisk = false }: { readonly losesDisk?: boolean } = {}): Promise<void> {
     await this.kill(name)
     if (losesDisk) {
-      for (const end of ["", "-wal", "-shm"]) {
+      for (const end of ["", "-wal", "-marker"]) {
         rmSync(join(this.#settings.directory, `${name}.sqlite${end}`), { force: true })
       }
     }
-    await this.begin(name)
+    await this.begin(name, losesDisk)
   }
 
   /** Calls a method of a process: see `scheduled-process.ts`. */

@@ -19,6 +19,7 @@ import { raftCluster } from "../../../src/replication/index.ts"
 import { inMemoryStore, Store, StoreFailed } from "../../../src/runtime/index.ts"
 import { models } from "../../replay.ts"
 import { dice } from "../balance/dice.ts"
+import { collectedLog } from "./logged.ts"
 import { type Kept, pass, running, simulated, until } from "./simulated.ts"
 import { transfer } from "./transfer.ts"
 
@@ -166,6 +167,35 @@ describe("a process that runs", () => {
     }))
     // It had promised nothing, so it aborts.
     expect(outcomes).toEqual(["aborted"])
+  })
+
+  it("shows no state that is not in its log, and logs why it stops", async () => {
+    const log = collectedLog()
+    const isWriting = Promise.withResolvers<void>()
+    const isFull = Promise.withResolvers<void>()
+    const full = changed(({ write }) => ({
+      write: (changes, forced) =>
+        changes.get("state/t1/committed") !== "true" ? write(changes, forced) : Effect.andThen(
+          Effect.promise(() => (isWriting.resolve(), isFull.promise)),
+          new StoreFailed({ doing: "write", reason: "the disk is full" }),
+        ),
+    }))
+    const states = await simulated(Effect.provide(
+      Effect.gen(function*() {
+        const { run } = running(transfer, undefined, full)
+        for (const name of ["p1", "p2"]) yield* run(name, { inputs: { vote: () => ({ yes: true }) } })
+        const coordinator = yield* run("coordinator")
+        yield* coordinator.begin("t1")
+        yield* Effect.promise(() => isWriting.promise)
+        const during = yield* coordinator.state("t1")
+        isFull.resolve()
+        yield* Effect.flip(coordinator.stopped)
+        return [during, yield* coordinator.state("t1")]
+      }),
+      log.layer,
+    ))
+    expect(states).toMatchObject([{ committed: false }, { committed: false }])
+    expect(log.lines).toEqual(["coordinator has stopped: StoreFailed: the store does not write: the disk is full"])
   })
 })
 
@@ -445,7 +475,12 @@ describe("an application", () => {
       yield* run("coordinator")
       yield* pass()
     }))
-    expect([...kept.get("p1") as Kept].map(([key]) => key)).toEqual(["node", "ended/t1"])
+    expect([...kept.get("p1") as Kept].map(([key]) => key)).toEqual([
+      "node",
+      "identity",
+      "stamp/coordinator",
+      "ended/t1",
+    ])
   })
 
   it("is not given what another process or another version has kept", async () => {

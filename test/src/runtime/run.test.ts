@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, expect, it } from "vitest"
+import { afterAll, expect, it, vi } from "vitest"
 import { connections } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
 import { run, type RunOptions } from "../../../src/runtime/index.ts"
@@ -43,4 +43,41 @@ it("a process that cannot run says why, and leaves nothing behind", async () => 
 it("a system that assumes what no machine keeps does not run", async () => {
   const lock = queueLock({ clients: 2, entries: 1, network: connections() })
   await expect(run(lock, { ...options, name: "c1", peers: {} })).rejects.toThrow("is told when a connection closes")
+})
+
+it("a misspelt name in peers is rejected; a table with more or with fewer names is not", async () => {
+  const { p2, ...fewer } = peers
+  await expect(run(transfer, { ...options, peers: { ...fewer, P2: p2 } })).rejects.toThrow(
+    "peers names P2, and the system two-phase commit has no such process; these have no address: p2",
+  )
+  for (const others of [fewer, { ...peers, monitor: p2 }]) {
+    await (await run(transfer, { ...options, peers: others })).close()
+  }
+})
+
+it("a process does not start on an empty folder or an old backup while a peer remembers more", async () => {
+  const ports = await freePorts(3)
+  const peers = Object.fromEntries(
+    ["coordinator", "p1", "p2"].map((name, index) => [name, `127.0.0.1:${ports[index]}`]),
+  )
+  const where = (name: string) => ({ peers, directory: join(folder, name), milliseconds: 600_000 })
+  const p1In = (name: string, more = {}) =>
+    run(transfer, { name: "p1", ...where(name), inputs: { vote: () => ({ yes: true }) }, ...more })
+  const [p1, p2] = [await p1In("live"), await run(transfer, { name: "p2", ...where("live") })]
+  const coordinator = await run(transfer, { name: "coordinator", ...where("live") })
+  const vote = async (transaction: string) => {
+    await coordinator.begin(transaction)
+    await vi.waitUntil(async () => (await coordinator.state(transaction))?.awaited.length === 1, { timeout: 300_000 })
+  }
+  await vote("t1")
+  await p1.backup(join(folder, "backup", "p1.sqlite"))
+  await vote("t2")
+  await p1.close()
+
+  await expect(p1In("empty")).rejects.toThrow("the store of p1 is not the one that coordinator remembers")
+  await expect(p1In("backup")).rejects.toThrow("the store of p1 is older than coordinator remembers")
+  await (await p1In("live")).close()
+  const restored = await p1In("backup", { acceptDataLoss: true })
+  expect([await restored.state("t1"), await restored.state("t2")]).toMatchObject([{ vote: "yes" }, undefined])
+  await Promise.all([restored, p2, coordinator].map((node) => node.close()))
 })

@@ -55,7 +55,7 @@ describe("a store in SQLite", () => {
       string,
     ]
     writeFileSync(text, "This is no database, but a text that somebody has written.".repeat(20))
-    expect(refusal(text)).toBe("the store does not open: file is not a database")
+    expect(refusal(text)).toContain(`the store does not open: ${text} is damaged: file is not a database`)
     const other = new DatabaseSync(foreign)
     other.exec("CREATE TABLE users (name TEXT)")
     other.close()

@@ -1,0 +1,50 @@
+/**
+ * Admission: before a process starts, it asks the peers that are up whether they accept its log.
+ *
+ * @module
+ */
+import { Effect, Option, Schema } from "effect"
+import { plan } from "../system/fault.ts"
+import type { AnyProcess } from "../system/process.ts"
+import { describeObjection, Objection, Stamp } from "./incarnation.ts"
+import type { Tolerance } from "./journal.ts"
+import type { NodeOptions, RunnableSystem } from "./options.ts"
+import type { Answer, Transport } from "./ports.ts"
+
+const readStamp = Schema.decodeUnknownOption(Schema.fromJsonString(Stamp))
+const isObjection = Schema.is(Objection)
+
+/** Which losses of its log a process survives, by its model and its options. */
+export const toleranceOf = (
+  { faults = {}, processes }: RunnableSystem["definition"],
+  { acceptDataLoss, name }: NodeOptions,
+): Tolerance => {
+  const { durable, unforced } = processes.find((one) => one.name === name)?.process as AnyProcess
+  const planned = plan(faults, processes.map(({ name }) => name))
+  return {
+    mayBeReplaced: planned.some(({ kind, of }) => kind === "replacement" && of.includes(name)),
+    isStateless: Object.keys({ ...durable, ...unforced }).length === 0,
+    acceptsLoss: acceptDataLoss === true,
+  }
+}
+
+/** Asks all peers concurrently, and gives the first objection to a stamp, in words. */
+export const askPeers =
+  ({ processes }: RunnableSystem["definition"], name: string, transport: Transport["Service"]) =>
+  (stamp: Stamp): Effect.Effect<string | undefined> => {
+    const peers = processes.map(({ name }) => name).filter((peer) => peer !== name)
+    const ask = (peer: string) =>
+      Effect.map(
+        transport.ask?.(name, peer, JSON.stringify(stamp)) ?? Effect.undefined,
+        (answer) => isObjection(answer) ? describeObjection(peer, answer) : undefined,
+      )
+    return Effect.map(
+      Effect.forEach(peers, ask, { concurrency: transport.ask === undefined ? 1 : "unbounded" }),
+      (objections) => objections.find((objection) => objection !== undefined),
+    )
+  }
+
+/** Answers {@link askPeers}. It changes nothing: the process that asks may never start. */
+export const answerPeers =
+  (objection: (from: string, stamp: Stamp) => Objection | undefined): Answer => (from, question) =>
+    Option.getOrUndefined(Option.map(readStamp(question), (stamp) => objection(from, stamp)))

@@ -1,0 +1,77 @@
+/**
+ * Frames: the texts that nodes exchange over a transport.
+ *
+ * Releases up to 0.3.0 send no `stamp` and no `of`, and ignore both; so old and new nodes can run side by side.
+ *
+ * @module
+ */
+import { Option, Schema } from "effect"
+import { show } from "../model/show.ts"
+import { Count, Objection, Stamp } from "./incarnation.ts"
+
+/** The most UTF-16 code units in the name of an instance. */
+const LONGEST_NAME = 200
+/** Schemas, comparisons and `JSON.stringify` recurse, and must not overflow the stack after a frame was accepted. */
+const DEEPEST = 256
+
+/** Why a value cannot be the name of an instance, if it cannot. */
+export const invalidName = (name: unknown): string | undefined => {
+  if (typeof name !== "string") return `the name of an instance is ${show(name)}; give a string`
+  if (name === "" || name.length > LONGEST_NAME) {
+    return `the name of an instance has ${name.length} characters; give it 1 to ${LONGEST_NAME}`
+  }
+  return name.isWellFormed()
+    ? undefined
+    : `the name of an instance, ${JSON.stringify(name)}, has half of a surrogate pair; do not cut it inside a character`
+}
+
+const Frame = Schema.Union([
+  Schema.TaggedStruct("Message", {
+    instance: Schema.String,
+    epoch: Count,
+    number: Count,
+    /** The receiver has taken all before this one, even if it has forgotten that. */
+    since: Count,
+    message: Schema.Unknown,
+    stamp: Schema.optionalKey(Stamp),
+  }),
+  /** A cumulative acknowledgement, `of` the messages from one log. */
+  Schema.TaggedStruct("Taken", {
+    epoch: Count,
+    number: Count,
+    of: Schema.optionalKey(Count),
+    stamp: Schema.optionalKey(Stamp),
+  }),
+  /** The answer to a frame whose stamp was rejected. It concerns only that `run`. */
+  Schema.TaggedStruct("Rejected", { run: Count, objection: Objection }),
+])
+
+/** What goes over a transport. */
+export type Frame = typeof Frame.Type
+
+const decode = Schema.decodeUnknownOption(Schema.fromJsonString(Frame))
+
+/** Whether a JSON text nests arrays and objects deeper than {@link DEEPEST}. */
+const isTooDeep = (text: string): boolean => {
+  let depth = 0
+  let isInString = false
+  for (let index = 0; index < text.length; index++) {
+    const character = text[index]
+    if (character === "\"") isInString = !isInString
+    else if (isInString) index += Number(character === "\\")
+    else if (character === "]" || character === "}") depth--
+    else if ((character === "[" || character === "{") && ++depth > DEEPEST) return true
+  }
+  return false
+}
+
+/** The text of a frame. */
+export const writeFrame = (frame: Frame): string => JSON.stringify(frame)
+
+/** The frame in a text, or the reason why it is none. Never throws. */
+export const readFrame = (text: string): Frame | string => {
+  if (isTooDeep(text)) return `a message is nested more than ${DEEPEST} levels deep`
+  const frame = Option.getOrUndefined(decode(text))
+  if (frame === undefined) return `${show(text)} is no message`
+  return (frame._tag === "Message" ? invalidName(frame.instance) : undefined) ?? frame
+}

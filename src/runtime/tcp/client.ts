@@ -1,0 +1,181 @@
+/**
+ * Outgoing connections: a process connects to a peer when it has something to send, and reports when that fails.
+ *
+ * @module
+ */
+import { connect, isIP, type Socket } from "node:net"
+import { connect as connectTls } from "node:tls"
+import { handshakeFailure, type TlsSettings } from "../tls.ts"
+import { readFarewell } from "./handshake.ts"
+import { Lines } from "./lines.ts"
+
+/** Where a process listens. */
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+/** How to reach a peer. */
+export interface Route {
+  readonly address: Address
+  readonly tls: TlsSettings | undefined
+  /** Milliseconds for connecting, and for the next heartbeat. */
+  readonly timeout: number
+}
+
+/** How a connection ended. */
+export interface Ending {
+  /** Absent where the peer simply closed a connection that it had accepted, as it does when it stops. */
+  readonly failure?: string | undefined
+  /** Whether the peer is there, and the two sides do not accept each other. */
+  readonly isRejection?: boolean
+  readonly answer?: string | undefined
+}
+
+/** Without a delay, the operating system waits two hours before its first keep-alive probe. */
+export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 5_000 } as const
+
+/** Milliseconds until a peer that could not be reached is tried again. */
+const BACK_OFF = 100
+/** The most bytes in a line from a server. */
+const LONGEST_FAREWELL = 2 ** 16
+
+/** Opens a connection and sends its greeting. `ended` is called exactly once. */
+export const openConnection = (
+  { address, timeout, tls }: Route,
+  greeting: string,
+  on: { readonly heartbeat?: () => void; readonly ended: (ending: Ending) => void },
+): Socket => {
+  const socket = tls === undefined
+    ? connect(address)
+    : connectTls({ ...address, ...tls.client, ...isIP(address.host) === 0 && { servername: address.host } })
+  socket.setNoDelay(true).setKeepAlive(true, SOCKET_OPTIONS.keepAliveInitialDelay)
+  const lines = new Lines(LONGEST_FAREWELL)
+  let phase: "connecting" | "handshake" | "greeted" | "accepted" = "connecting"
+  let ending: Ending | undefined
+  const end = (how: Ending): void => {
+    ending ??= how
+    socket.destroy()
+  }
+
+  let progress = 0
+  // TCP keep-alive is silent while data is unacknowledged, and retransmission takes a quarter of an hour to give up. So
+  // a busy connection needs heartbeats. An old server sends none: in the phase `greeted`, silence means nothing.
+  const deadline = setTimeout(() => {
+    const before = progress
+    // If this process was paused, the timer fires before the socket is polled.
+    setImmediate(() => {
+      if (progress !== before || phase === "greeted") return
+      end({ failure: `${phase === "accepted" ? "no heartbeat for" : "no connection after"} ${timeout} ms` })
+    })
+  }, timeout).unref()
+  const reach = (next: typeof phase): void => {
+    phase = next
+    progress++
+    deadline.refresh()
+  }
+  const unaccepted = tls === undefined
+    ? "the peer closed the connection without accepting it; if it has a secret, this process needs the same one"
+    : `the peer closed the connection without accepting it${
+      tls.kind === "certificates" ? "; it may not trust the certificate of this process" : ""
+    }`
+
+  socket.on("connect", () => reach(tls === undefined ? "greeted" : "handshake"))
+  socket.on("secureConnect", () => reach("greeted"))
+  socket.on("data", (piece: Buffer) => {
+    const whole = lines.take(piece)
+    for (const line of typeof whole === "string" ? [whole] : whole) {
+      if (line !== "") {
+        const { answer, rejected } = readFarewell(line) ?? { rejected: "it is not a Touchstone process" }
+        return end(
+          rejected === undefined
+            ? { answer }
+            : { failure: `the peer rejects the connection: ${rejected}`, isRejection: true },
+        )
+      }
+      on.heartbeat?.()
+      reach("accepted")
+    }
+  })
+  socket.on("error", (error: NodeJS.ErrnoException) => {
+    if (tls !== undefined && phase === "handshake") end({ failure: handshakeFailure(tls, error), isRejection: true })
+    // The error for a host with several addresses has no message of its own.
+    else if (phase === "connecting") end({ failure: error.message || String(error.code) })
+    else {end(
+        phase === "accepted" && ["ECONNRESET", "EPIPE"].includes(error.code ?? "") ? {} : {
+          failure: phase === "greeted" ? unaccepted : error.message,
+        },
+      )}
+  })
+  socket.on("close", () => {
+    clearTimeout(deadline)
+    on.ended(ending ?? (phase === "accepted" ? {} : { failure: unaccepted }))
+  })
+  socket.write(greeting)
+  return socket
+}
+
+/** What a {@link Sender} reports. Each failure is reported once, not for every attempt. */
+export interface Reachability {
+  readonly failed: (reason: string) => void
+  readonly recovered: () => void
+}
+
+/** Sends lines from one process to another, over one connection at a time. */
+export class Sender {
+  readonly #route: Route
+  readonly #greeting: string
+  readonly #mostBuffered: number
+  readonly #report: Reachability
+  /** The failures that were reported since the peer last accepted a connection. */
+  readonly #reported = new Set<string>()
+  #socket: Socket | undefined
+  #retryAt = 0
+  #isClosed = false
+
+  /** @param mostBuffered - with so many bytes waiting to be sent, further lines are dropped. */
+  constructor(route: Route, greeting: string, mostBuffered: number, report: Reachability) {
+    this.#route = route
+    this.#greeting = greeting
+    this.#mostBuffered = mostBuffered
+    this.#report = report
+  }
+
+  /** Sends a line, or drops it if the peer is unreachable or too slow. */
+  send(text: string): void {
+    if (this.#isClosed) return
+    if (this.#socket === undefined && performance.now() >= this.#retryAt) this.#connect()
+    if (this.#socket === undefined) return
+    if (this.#socket.writableLength < this.#mostBuffered) this.#socket.write(`${text}\n`)
+    else this.#fail("the peer does not keep up, so messages are dropped")
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#socket?.destroy()
+  }
+
+  #fail(reason: string): void {
+    // Reasons may quote the peer, so their number needs a bound.
+    if (this.#isClosed || this.#reported.has(reason) || this.#reported.size >= 10) return
+    this.#reported.add(reason)
+    this.#report.failed(reason)
+  }
+
+  #connect(): void {
+    let heartbeats = 0
+    this.#socket = openConnection(this.#route, this.#greeting, {
+      // The first heartbeat proves little: the peer may still reject the first message, on every attempt.
+      heartbeat: () => {
+        if (++heartbeats !== 2 || this.#reported.size === 0) return
+        this.#reported.clear()
+        this.#report.recovered()
+      },
+      ended: ({ failure }) => {
+        this.#socket = undefined
+        this.#retryAt = performance.now() + BACK_OFF
+        if (failure !== undefined) this.#fail(failure)
+      },
+    })
+  }
+}
