@@ -39,6 +39,7 @@ export {
 export { type ComposedProcesses, composedSystem } from "./system/composed-system.ts"
 export { type Detector, type DetectorKind } from "./system/detector.ts"
 export * from "./system/fault.ts"
+export { forgetful, type ForgetfulState } from "./system/forgetful.ts"
 export { type Ghost, ghost, type Ghosts, type GhostStep } from "./system/ghost.ts"
 export { type LoggedAction, loggedAction } from "./system/logged-action.ts"
 export { type Behaviour, type Machine, machine, type MachineCommand, type MachineState } from "./system/machine.ts"

@@ -9,7 +9,12 @@
  * @module
  */
 import { Schema } from "effect"
-import { Decision, type presumedAbort, type presumedAbortParticipant } from "../../src/commit/index.ts"
+import {
+  Decision,
+  type forgetfulPresumedAbort,
+  type presumedAbort,
+  type presumedAbortParticipant,
+} from "../../src/commit/index.ts"
 import {
   type DeadlockFree,
   ghost,
@@ -34,26 +39,31 @@ const decided = (decision: Decision, { before, reaction: { state } }: Step): Dec
  * Presumed abort with what each participant was asked, has voted and has decided remembered, as {@link atomicCommitment} and
  * {@link forgetting} want it.
  */
-export const withDecisions = ({ definition }: Pick<ReturnType<typeof presumedAbort>, "definition">) => {
-  const of = definition.processes.map(({ name }) => name).filter((name) => name !== "coordinator")
-  return system({
-    ...definition,
-    ghosts: {
-      asked: ghost({
-        of,
-        schema: Schema.Boolean,
-        initial: false,
-        next: (asked, { reaction }: Step) => asked || reaction.state.phase === "asked",
-      }),
-      vote: ghost({
-        of,
-        schema: Schema.Literals(["none", "yes", "no", "readOnly"]),
-        initial: "none",
-        next: (vote, { event }: Step) => event._tag === "Input" ? event.args["vote"] as typeof vote : vote,
-      }),
-      decision: ghost({ of, schema: Decision, initial: "none", next: decided }),
-    },
-  })
+export const withDecisions = ({ definition }: Pick<ReturnType<typeof presumedAbort>, "definition">) =>
+  system({ ...definition, ghosts: ghostsOf(definition.processes.map(({ name }) => name)) })
+
+/** The same as {@link withDecisions} for processes that erase their records. */
+export const withErasedDecisions = ({ definition }: Pick<ReturnType<typeof forgetfulPresumedAbort>, "definition">) =>
+  system({ ...definition, ghosts: ghostsOf(definition.processes.map(({ name }) => name)) })
+
+const ghostsOf = <N extends string>(processes: ReadonlyArray<N>) => {
+  const of = processes.filter((name): name is Exclude<N, "coordinator"> => name !== "coordinator")
+  return {
+    asked: ghost({
+      of,
+      schema: Schema.Boolean,
+      initial: false,
+      next: (asked, { reaction }: Step) => asked || reaction.state.phase === "asked",
+    }),
+    vote: ghost({
+      of,
+      schema: Schema.Literals(["none", "yes", "no", "readOnly"]),
+      initial: "none",
+      next: (vote, { event }: Step) =>
+        event._tag === "Input" && event.input === "vote" ? event.args["vote"] as typeof vote : vote,
+    }),
+    decision: ghost({ of, schema: Decision, initial: "none", next: decided }),
+  }
 }
 
 /** Presumed abort {@link withDecisions}. */
@@ -152,3 +162,28 @@ export const nobodyGivesUp = ({ deadlockFree, definition }: RememberedPresumedAb
       s.phase[name] === "forgotten" || s.status[name] !== "up" || s.state[name].patience === 0
     )
   )
+
+/**
+ * What holds of processes that erase their records, beside {@link atomicCommitment}.
+ *
+ * | property | meaning |
+ * |---|---|
+ * | `erasesOnlyDecided` | a participant that has erased its records has decided, or has only read |
+ * | `allErase` | eventually, and from then on, no process has the transaction open |
+ * | `mayEraseCommit` | some behaviour leads to a commit of which no process has a record |
+ */
+export const erasing = (system: ReturnType<typeof withErasedDecisions>): Properties => {
+  const { always, definition, eventuallyAlways, reachable } = system
+  const Participant = participantsOf(system) as ReadonlyArray<ParticipantName>
+  const all = definition.processes.map(({ name }) => name)
+  return {
+    erasesOnlyDecided: always(
+      { p: Participant },
+      (s, { p }) => s.life[p] !== "forgotten" || s.decision[p] !== "none" || s.vote[p] === "readOnly",
+    ),
+    allErase: eventuallyAlways((s) => all.every((name) => s.life[name] !== "open")),
+    mayEraseCommit: reachable((s) =>
+      all.every((name) => s.life[name] === "forgotten") && Participant.every((p) => s.decision[p] === "committed")
+    ),
+  }
+}

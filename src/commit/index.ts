@@ -4,6 +4,7 @@
  * @module touchstone/commit
  */
 export * from "./decision.ts"
+export * from "./forgetful-presumed-abort.ts"
 export * from "./paxos-commit.ts"
 export * from "./presumed-abort.ts"
 export * from "./three-phase-commit.ts"

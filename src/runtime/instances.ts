@@ -1,7 +1,10 @@
 /**
  * Instances: a process runs as often as there are things to do, such as a transaction each. All messages of an instance have its name.
  *
- * An instance begins when the application says so, or with its first message. What is known of it here is what the process itself knows; the
+ * An instance begins when the application says so, or with its first message. A forgetful process has an instance only
+ * while that is open; a message for any other is answered from the initial state, which is not stored.
+ *
+ * What is known of it here is what the process itself knows; the
  * world outside is given as functions, which note what is to be done when the step is durable.
  *
  * @module
@@ -16,6 +19,7 @@ import { show } from "../model/show.ts"
 import { bindings, type Processes, type SystemDefinition } from "../system/blueprint.ts"
 import { clock as clockOf, type PlannedClock } from "../system/clock.ts"
 import { refuseTime } from "../system/conformance.ts"
+import { isForgetful } from "../system/forgetful.ts"
 import { loggedAction } from "../system/logged-action.ts"
 import type { Envelope } from "../system/network.ts"
 import {
@@ -67,6 +71,8 @@ export interface World {
   readonly changed: (instance: string, state: unknown) => void
   /** Asks the application for the arguments of an input. */
   readonly ask: (instance: string, input: string, state: unknown) => void
+  /** Reports that a forgetful process has forgotten an instance. */
+  readonly forgotten: (instance: string) => void
   /** Reports a message that is dropped because it makes the process throw. */
   readonly dropped: (from: string, cause: unknown) => void
 }
@@ -116,6 +122,7 @@ const knownArguments = (name: string, input: string, parameters: Parameters): Kn
 
 /** All instances of one process. */
 export class Instances {
+  readonly isForgetful: boolean
   readonly #name: string
   readonly #definition: SystemDefinition<Processes>
   readonly #processes: ReadonlyMap<string, AnyProcess>
@@ -154,6 +161,16 @@ export class Instances {
       const reason = `no input ${other} of ${name} is ever due; there are: ${dues.join(", ") || "none"}`
       throw new InvalidDefinition({ reason })
     }
+    this.isForgetful = isForgetful(this.#process)
+    if (this.isForgetful && !inputs.includes("forget")) {
+      const reason =
+        `${name} is forgetful; give it inputs.forget, which applies the outcome of an instance and returns {}`
+      throw new InvalidDefinition({ reason })
+    }
+    if (this.isForgetful && this.#clock !== undefined) {
+      // A trace with clocks must start with the process's `begin`, and nothing remembers whether that was recorded.
+      throw new InvalidDefinition({ reason: `${name} is forgetful, which the runtime does not support with a clock` })
+    }
     this.#dues = inputs
     this.#arguments = new Map(all.map(([input, { parameters }]) => [input, knownArguments(name, input, parameters)]))
   }
@@ -183,12 +200,34 @@ export class Instances {
     if (!this.#lastWritten.has(name)) this.#lastWritten.set(name, this.#known.get(name)?.state)
   }
 
+  #create(name: string): Instance {
+    const { state } = this.#process.start
+    const instance: Instance = { state, kept: undefined, timers: new Map(), waiting: [], asked: new Set() }
+    this.#willChange(name)
+    this.#known.set(name, instance)
+    return instance
+  }
+
+  /** Whether an instance is one that the runtime need not store. */
+  #isBlank({ state }: Instance): boolean {
+    return this.isForgetful && state.life !== "open"
+  }
+
+  /** Lets something happen to an instance of a forgetful process, and removes the instance unless it is open then. */
+  #transiently<A>(name: string, happen: (instance: Instance) => A): A {
+    const instance = this.#known.get(name) ?? this.#create(name)
+    try {
+      return happen(instance)
+    } finally {
+      if (this.#isBlank(instance)) this.end(name)
+      if (instance.state.life === "forgotten") this.#world.forgotten(name)
+    }
+  }
+
   /** Begins an instance: it does what the process does at the start. That it exists is forced to the disk. */
   begin(name: string): void {
     const { start } = this.#process
-    const instance: Instance = { state: start.state, kept: undefined, timers: new Map(), waiting: [], asked: new Set() }
-    this.#willChange(name)
-    this.#known.set(name, instance)
+    const instance = this.#create(name)
     const now = this.#world.now()
     const sends = this.#goesOn(name, instance, realStep(this.#processes, this.#name, start.state, start), now)
     // Elsewhere it does not matter when a process begins.
@@ -226,6 +265,7 @@ export class Instances {
     for (const timer of instance.timers.keys()) this.#world.cancel(name, timer)
     this.#willChange(name)
     this.#known.delete(name)
+    if (this.isForgetful && instance.kept === undefined) return
     this.#world.keep(name, this.#log.changes(instance.kept, undefined, []), false)
   }
 
@@ -248,6 +288,9 @@ export class Instances {
 
   /** A message arrives. It begins its instance, where there is none. */
   receive(name: string, message: Waiting): void {
+    if (this.isForgetful && !this.#known.has(name)) {
+      return void this.#transiently(name, (instance) => this.#arrives(name, instance, message))
+    }
     if (!this.#known.has(name)) this.begin(name)
     const instance = this.#known.get(name) as Instance
     const isHeldUp = this.#isOrdered && instance.waiting.some(({ from }) => from === message.from)
@@ -281,9 +324,16 @@ export class Instances {
 
   /** The application chooses an input. Says whether the process has taken it. */
   choose(name: string, input: string, args: Arguments): boolean {
+    const happen = (instance: Instance): boolean => {
+      instance.asked.delete(input)
+      const isTaken = this.#happens(name, instance, { _tag: "Input", input, args }) === "Next"
+      // `forget` may have waited for this answer.
+      if (!isTaken && this.isForgetful) this.#askWhatIsDue(name, instance)
+      return isTaken
+    }
+    if (this.isForgetful) return this.#transiently(name, happen)
     const instance = this.#known.get(name)
-    instance?.asked.delete(input)
-    return instance !== undefined && this.#happens(name, instance, { _tag: "Input", input, args }) === "Next"
+    return instance !== undefined && happen(instance)
   }
 
   /** @returns whether a message is consumed: one that is deferred is not, one that makes the process throw is. */
@@ -346,7 +396,7 @@ export class Instances {
       this.#record(name, instance, event, { sends, ...received, ...this.#clock !== undefined && { ticks: now } }, from)
     }
     if (step === undefined) return reaction._tag
-    if (instance.state !== before) this.#world.changed(name, instance.state)
+    if (instance.state !== before && !this.#isBlank(instance)) this.#world.changed(name, instance.state)
     // The step that has released the deferred messages goes on with them, and then asks what is due.
     if (this.#isDelivering) return reaction._tag
     if (instance.state !== before) this.#deliverWhatWaited(name, instance)
@@ -367,7 +417,9 @@ export class Instances {
       const known = event._tag === "Message" ? { ...event, message: this.#message.write(event.message) } : event
       return {
         ...loggedAction(this.#definition.network, this.#name, known, from),
-        state: { state: { [this.#name]: this.#log.state(state) } },
+        // Whether a missing instance is unopened or forgotten, only the model knows.
+        ...!(this.isForgetful && state.life === "unopened") &&
+          { state: { state: { [this.#name]: this.#log.state(state) } } },
         ...sends.length > 0 && { sends },
         ...also,
       }
@@ -422,7 +474,8 @@ export class Instances {
 
   #askWhatIsDue(name: string, instance: Instance): void {
     for (const input of this.#dues) {
-      if (instance.asked.has(input)) continue
+      // The application cleans up in `forget`, so nothing else that it does for the instance may still be running.
+      if (instance.asked.has(input) || (this.isForgetful && input === "forget" && instance.asked.size > 0)) continue
       const isDue = this.#arguments.get(input)?.listed.some((args) =>
         this.#reaction(instance, { _tag: "Input", input, args }, this.#name)._tag === "Next"
       )

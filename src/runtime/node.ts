@@ -39,7 +39,12 @@ type Values = { readonly [name: string]: unknown }
 /** A process that runs, with the state `S` and the replies `R`. Where no instance is named, it is `main`. */
 export interface ProcessNode<S = any, R = any> {
   readonly name: string
-  /** Begins an instance, unless there is one, or has been. Fails with InvalidDefinition where its name is invalid. */
+  /**
+   * Begins an instance, unless there is one, or has been. For a forgetful process this is the input `open`, and the name
+   * must never have been used before.
+   *
+   * Fails with InvalidDefinition where the name is invalid, or a forgetful process has as many instances as it may.
+   */
   readonly begin: (instance?: string) => Effect.Effect<void, NodeStopped | InvalidDefinition>
   /**
    * Chooses an input, and says whether the process has taken it: it may ignore it.
@@ -66,7 +71,8 @@ export interface ProcessNode<S = any, R = any> {
   readonly trace: (instance?: string) => Effect.Effect<ReadonlyArray<RecordedEvent>, StoreFailed | InvalidDefinition>
   /**
    * Ends an instance: nothing is left of it but its name. Messages that come late do not begin it again, and are not answered; so let it end when
-   * nobody asks any more.
+   * nobody asks any more. The model does not check that, and the names accumulate: see `forgetful` for the checked way.
+   * Of an instance that a forgetful process has forgotten, this only removes the trace.
    */
   readonly end: (instance?: string) => Effect.Effect<void, NodeStopped | StoreFailed>
   /** Writes a consistent copy of the log to a new file, while the node runs. Only a SQLite store can. */
@@ -177,6 +183,14 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         const args = yield* attempt()(() => instances.argumentsOf(input, chosen))
         yield* Queue.offer(inbox, () => instances.choose(instance, input, args))
       }))),
+    // After the replies of the same batch, none can come any more.
+    forgotten: (instance) =>
+      journal.afterwards(
+        Effect.suspend(() =>
+          Effect.forEach(waiters.take(instance), ({ done, input }) =>
+            Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
+        ),
+      ),
     dropped: (from, cause) =>
       journal.afterwards(Effect.logError(`${name} has dropped a message of ${from}, which makes it throw`, cause)),
   }
@@ -187,7 +201,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   /** Says whether there is room for the instance of a message. One that has ended takes no notice. */
   const arrive = (from: string, instance: string, message: Tagged) => (id: string): boolean => {
     if (ended.has(instance)) return true
-    if (!instances.has(instance) && instances.size >= most) {
+    if (!instances.isForgetful && !instances.has(instance) && instances.size >= most) {
       journal.afterwards(Effect.logWarning(`${name} has ${most} instances, and does not begin ${instance} for ${from}`))
       return false
     }
@@ -243,8 +257,13 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     })
   const known = (input: string, args: unknown, instance: string) =>
     attempt<InvalidDefinition>()(() => {
-      if (instances.has(instance)) return instances.argumentsOf(input, args)
-      throw new InvalidDefinition({ reason: `${name} has no instance ${instance}; begin it, unless it has ended` })
+      const reason = instances.isForgetful
+        ? invalidName(instance)
+        : instances.has(instance)
+        ? undefined
+        : `${name} has no instance ${instance}; begin it, unless it has ended`
+      if (reason !== undefined) throw new InvalidDefinition({ reason })
+      return instances.argumentsOf(input, args)
     })
   /** An input is chosen. Where its arguments make the process throw, whoever gave them is told, and nothing has happened. */
   const chosen = <E>(
@@ -252,6 +271,11 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     [instance, input, args]: Parameters<Instances["choose"]>,
   ): boolean | undefined => {
     try {
+      if (ended.has(instance)) return false
+      if (instances.isForgetful && input === "open" && !instances.has(instance) && instances.size >= most) {
+        const reason = `${name} has ${most} open instances, and does not begin ${instance}; raise the option instances`
+        return void journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
+      }
       return instances.choose(instance, input, args)
     } catch (cause) {
       const reason = `${name} cannot take the input ${input} with ${show(args)}: ${String(cause)}`
@@ -266,6 +290,13 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     }
   }
 
+  const choose: ProcessNode["choose"] = (input, args = {}, instance = MAIN) =>
+    Effect.flatMap(known(input, args, instance), (args) =>
+      between<boolean, InvalidDefinition>((done) => {
+        const isTaken = chosen(done, [instance, input, args])
+        if (isTaken !== undefined) journal.afterwards(Deferred.succeed(done, isTaken))
+      }))
+
   yield* transport.listen(name, receive, answerPeers((from, stamp) => channels.objection(from, stamp)))
   for (const [instance, places] of yield* journal.instances) {
     yield* attempt<StoreMismatch>()(() => instances.restart(instance, places))
@@ -277,22 +308,14 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   return {
     name,
     begin: (instance = MAIN) =>
-      Effect.andThen(
+      instances.isForgetful ? Effect.asVoid(choose("open", {}, instance)) : Effect.andThen(
         validName(instance),
         between<void>((done) => {
           if (!instances.has(instance) && !ended.has(instance)) instances.begin(instance)
           journal.afterwards(Deferred.succeed(done, undefined))
         }),
       ),
-    choose: (input, args = {}, instance = MAIN) =>
-      Effect.flatMap(
-        known(input, args, instance),
-        (args) =>
-          between<boolean, InvalidDefinition>((done) => {
-            const isTaken = chosen(done, [instance, input, args])
-            if (isTaken !== undefined) journal.afterwards(Deferred.succeed(done, isTaken))
-          }),
-      ),
+    choose,
     request: (input, args = {}, instance = MAIN) =>
       Effect.flatMap(known(input, args, instance), (args) =>
         between<any, InputIgnored | InvalidDefinition>((done) => {
@@ -309,8 +332,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       // No instance has a name that cannot be written.
       !String(instance).isWellFormed() ? Effect.void : Effect.andThen(
         between<void>((done) => {
-          ended.add(instance)
-          journal.keep("ended", instance, "")
+          if (!instances.isForgetful || instances.has(instance)) {
+            ended.add(instance)
+            journal.keep("ended", instance, "")
+          }
           instances.end(instance)
           ignore(instance)
           journal.afterwards(Deferred.succeed(done, undefined))

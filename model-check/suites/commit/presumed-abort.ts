@@ -16,13 +16,15 @@ import { failStop } from "../../../spec/commit/fail-stop.ts"
 import {
   allForget,
   commitsAreForgotten,
+  erasing,
   forgets,
   forgetting,
   nobodyGivesUp,
   withDecisions,
+  withErasedDecisions,
 } from "../../../spec/commit/presumed-abort.ts"
 import { mayBlock } from "../../../spec/commit/two-phase-commit.ts"
-import { presumedAbort, type PresumedAbortPhase } from "../../../src/commit/index.ts"
+import { forgetfulPresumedAbort, presumedAbort, type PresumedAbortPhase } from "../../../src/commit/index.ts"
 import {
   andThen,
   type BagOf,
@@ -196,6 +198,22 @@ const unforcing = (...fields: ReadonlyArray<string>) => ({ durable, unforced }: 
   return { durable: among(durable, false), unforced: { ...unforced, ...among(durable, true) } }
 }
 
+/** The same protocol among processes that erase their records. Late and repeated messages reach them afterwards. */
+const erased = claims(
+  ({ participants }: Constants, { faults = {}, network = unordered() }: Circumstances) =>
+    withErasedDecisions(
+      forgetfulPresumedAbort({
+        participants,
+        maxDecisionRequests: "unbounded",
+        maxAnnouncements: "unbounded",
+        network,
+        faults,
+      }),
+    ),
+  [atomicCommitment, erasing],
+  patient(0),
+)
+
 /** The suite `presumed-abort`. */
 export const presumedAbortSuite: Suite = suite({
   name: "commit/presumed-abort",
@@ -241,6 +259,15 @@ export const presumedAbortSuite: Suite = suite({
     holds("fifo-2", two, fifoFails, 108943, 569871, 25),
     holds("participant-stops-2", two, claiming(stopping("p1"), safety, { abortsForCause, nonBlocking }), 296, 550, 14),
     holds("coordinator-stops-2", two, coordinatorStops, 366, 659, 14),
+    holds("erases-2", two, erased.claiming(patient(1), atomicCommitment, erasing), 200577, 1258769, 28),
+    holds(
+      "erases-lossy-1",
+      one,
+      erased.claiming(patientOf({ crashRecovery: 2 }, "unbounded"), atomicCommitment, erasing),
+      36378,
+      265427,
+      21,
+    ),
     // The coordinator stops, and the claim is that nobody is blocked.
     violated("blocked-2", two, claiming(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),
     violated("blocked-forever-2", two, undecided({ crashStop: { total: 1, of: ["coordinator"] } }), "terminates", 4),
@@ -335,5 +362,25 @@ export const presumedAbortSuite: Suite = suite({
           andThen(without(usual(), ({ _tag }) => _tag === "SendReply"), (state) => next(state, reply("committed"))),
       },
     }, patient(0)),
+    // The coordinator erases a commit without waiting for the acknowledgements.
+    erased.broken("sabotage-erased-early", two, "agreement", 14, "coordinator", {
+      inputs: {
+        forget: (usual, state) => usual(state.phase === "committing" ? { ...state, phase: "forgotten" } : state),
+      },
+    }),
+    // A participant erases a transaction that it has prepared.
+    erased.broken("sabotage-erased-in-doubt", one, "erasesOnlyDecided", 5, "p", {
+      inputs: {
+        forget: (usual, state) => usual(state.phase === "prepared" ? { ...state, phase: "forgotten" } : state),
+      },
+    }),
+    // A participant that has erased a commit ignores its repetition, as after `end` in the runtime.
+    erased.broken("sabotage-erased-silent", one, "allErase", 8, "p", {
+      receive: (usual, state) => state.life === "forgotten" ? next(state) : usual(),
+    }, patientOf({}, "unbounded")),
+    // The application uses the name of a transaction a second time.
+    erased.broken("sabotage-name-reused", one, "truthful", 8, "coordinator", {
+      inputs: { open: (usual, state) => usual(state.life === "forgotten" ? { ...state, life: "unopened" } : state) },
+    }),
   ],
 })

@@ -57,6 +57,8 @@ export const presumedAbortPage: ProtocolPage = {
         : vote === "no"
         ? `${process} votes no, and aborts.`
         : `${process} has only read, and is done.`,
+    open: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} opens the transaction.`,
+    forget: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} erases its records.`,
     Prepare: ({ process }) => `${process} is asked.`,
     Yes: (happening) => counted(`The coordinator has the yes of ${happening.from}.`)(happening),
     ReadOnly: (happening) => counted(`The coordinator hears that ${happening.from} is done.`)(happening),
@@ -111,6 +113,8 @@ export const presumedAbortPage: ProtocolPage = {
     nobodyCanAsk: "a commit is remembered while a participant may ask",
     commitsAreForgotten: "a commit is forgotten",
     nobodyGivesUp: "the commit is repeated until all have it",
+    erasesOnlyDecided: "a participant erases only what it has decided",
+    allErase: "every process eventually erases its records",
     onlyUpdatesCommit: "a participant that only reads is done after its vote",
   },
   configurations: {
@@ -132,6 +136,8 @@ export const presumedAbortPage: ProtocolPage = {
     "fifo-2": { fails: "One crash, one message lost; messages stay in order" },
     "participant-stops-2": { fails: "A participant stops for ever" },
     "coordinator-stops-2": { fails: "The coordinator stops for ever" },
+    "erases-2": { fails: "One crash; messages arrive after the records are erased" },
+    "erases-lossy-1": { fails: "The same with two crashes, and any number of lost messages" },
     "sabotage-one-ack-missing": {
       story: {
         id: "forgets-too-early",

@@ -1,0 +1,68 @@
+/**
+ * # Presumed abort that erases its records
+ *
+ * {@link presumedAbort} lets each process forget a transaction, and its log keeps the records all the same. Here each
+ * process erases them once it is done, so a system that runs transaction after transaction needs constant space. This is
+ * the garbage collection of Mohan, Lindsay and Obermarck (1986), section 3, with their answers for "no information".
+ *
+ * A process joins a transaction by its input `open`: a participant when it starts the work, the coordinator when the
+ * client asks to commit. A participant that is asked to prepare before `open`, or after `forget`, votes no. The input
+ * `forget` is where the application applies the outcome, since afterwards no record of it is left.
+ *
+ * **Guarantees** those of presumed abort, and that every process that has opened the transaction eventually forgets it.
+ * **Assumes** in addition that no process opens a transaction twice.
+ *
+ * @module
+ */
+import { names } from "../model/domain.ts"
+import { named } from "../system/blueprint.ts"
+import { forgetful } from "../system/forgetful.ts"
+import { system } from "../system/system.ts"
+import type { presumedAbort } from "./presumed-abort.ts"
+import { presumedAbortCoordinator } from "./presumed-abort/coordinator.ts"
+import { presumedAbortParticipant } from "./presumed-abort/participant.ts"
+
+/** The coordinator reaches this phase when it aborts, or with the last acknowledgement; a participant when it decides. */
+const isDone = ({ phase }: { readonly phase: string }): boolean => phase === "forgotten"
+
+/**
+ * Presumed abort among {@link forgetful} processes: a `coordinator`, and participants `p1`, `p2`, ….
+ *
+ * @param definition - the same as for {@link presumedAbort}.
+ *
+ * @example
+ * ```ts
+ * import { unordered } from "touchstone"
+ * import { forgetfulPresumedAbort } from "touchstone/commit"
+ *
+ * const { definition } = forgetfulPresumedAbort({
+ *   participants: 2,
+ *   maxDecisionRequests: "unbounded",
+ *   maxAnnouncements: "unbounded",
+ *   network: unordered({ loss: "unbounded" }),
+ * })
+ * Object.keys(definition.processes[1]?.process.inputs ?? {}) // => ["vote", "open", "forget"]
+ * ```
+ */
+export const forgetfulPresumedAbort = (
+  { faults = {}, maxAnnouncements, maxDecisionRequests, network, participants }: Parameters<typeof presumedAbort>[0],
+) => {
+  const all = names("p", participants)
+  const coordinator = presumedAbortCoordinator(all, maxAnnouncements)
+  const participant = presumedAbortParticipant("coordinator", maxDecisionRequests)
+  return system({
+    name: "forgetful presumed abort",
+    processes: [
+      named(
+        "coordinator",
+        forgetful(coordinator, { blank: { ...coordinator.start.state, phase: "forgotten", awaited: [] }, isDone }),
+      ),
+      ...all.map((name) =>
+        named(name, forgetful(participant, { blank: { ...participant.start.state, phase: "forgotten" }, isDone }))
+      ),
+    ],
+    network,
+    faults,
+    alike: [all],
+  })
+}
