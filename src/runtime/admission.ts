@@ -6,7 +6,7 @@
 import { Effect, Option, Schema } from "effect"
 import { plan } from "../system/fault.ts"
 import type { AnyProcess } from "../system/process.ts"
-import { describeObjection, Objection, Stamp } from "./incarnation.ts"
+import { describeObjection, Objection, Stamp, succession } from "./incarnation.ts"
 import type { Tolerance } from "./journal.ts"
 import type { NodeOptions, RunnableSystem } from "./options.ts"
 import type { Answer, Transport } from "./ports.ts"
@@ -44,7 +44,9 @@ export const askPeers =
     )
   }
 
-/** Answers {@link askPeers}. It changes nothing: the process that asks may never start. */
-export const answerPeers =
-  (objection: (from: string, stamp: Stamp) => Objection | undefined): Answer => (from, question) =>
-    Option.getOrUndefined(Option.map(readStamp(question), (stamp) => objection(from, stamp)))
+/** Answers {@link askPeers} from the `known` stamps. It changes nothing: the process that asks may never start. */
+export const answerPeers = (known: ReadonlyMap<string, Stamp>): Answer => (from, question) => {
+  const stamp = Option.getOrUndefined(readStamp(question))
+  const relation = stamp && succession(known.get(from), stamp)
+  return isObjection(relation) ? relation : undefined
+}

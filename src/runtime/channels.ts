@@ -12,7 +12,7 @@ import { Effect, Metric, Schedule } from "effect"
 import type { Envelope } from "../system/network.ts"
 import type { AnyProcess } from "../system/process.ts"
 import { type Frame, writeFrame } from "./frame.ts"
-import { describeObjection, type Objection, type Stamp, succession } from "./incarnation.ts"
+import { describeObjection, type Stamp, succession } from "./incarnation.ts"
 import type { Journal } from "./journal.ts"
 import { messagesOf } from "./log.ts"
 import type { RunnableSystem } from "./options.ts"
@@ -69,7 +69,7 @@ export class Channels {
     journal: Journal,
     transport: Transport["Service"],
     taken: ReadonlyArray<readonly [from: string, place: string]>,
-    stamps: ReadonlyArray<readonly [from: string, stamp: string]>,
+    stamps: Map<string, Stamp>,
   ) {
     this.#name = name
     this.#journal = journal
@@ -78,7 +78,7 @@ export class Channels {
     this.#codecs = new Map(processes.map(({ name, process }) => [name, messagesOf(process as AnyProcess)]))
     this.#outboxes = new Map(processes.map(({ name }) => [name, { last: 0, kept: [] }]))
     this.#taken = new Map(taken.map(([from, place]) => [from, JSON.parse(place)]))
-    this.#stamps = new Map(stamps.map(([from, stamp]) => [from, JSON.parse(stamp)]))
+    this.#stamps = stamps
   }
 
   /** Sends a message when all is durable that was noted until now, and gives its identifier in traces. */
@@ -94,12 +94,6 @@ export class Channels {
     }))
     this.#journal.afterwards(Metric.update(sent, 1))
     return this.#idOf(this.#name, to, { epoch: this.#journal.stamp.epoch, number: numbered.number })
-  }
-
-  /** Why a process must not run with a stamp, as far as this one knows. */
-  objection(from: string, stamp: Stamp): Objection | undefined {
-    const relation = succession(this.#stamps.get(from), stamp)
-    return relation === "continues" || relation === "replaces" ? undefined : relation
   }
 
   /** Checks the stamp of a frame and remembers it. Says whether the frame counts. */

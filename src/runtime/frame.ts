@@ -12,7 +12,7 @@ import { Count, Objection, Stamp } from "./incarnation.ts"
 /** The most UTF-16 code units in the name of an instance. */
 const LONGEST_NAME = 200
 /** Schemas, comparisons and `JSON.stringify` recurse, and must not overflow the stack after a frame was accepted. */
-const DEEPEST = 256
+const DEEPEST = 1_000
 
 /** Why a value cannot be the name of an instance, if it cannot. */
 export const invalidName = (name: unknown): string | undefined => {

@@ -121,14 +121,6 @@ export class Journal {
     })
   }
 
-  /** All that is kept of a kind, by name. */
-  kept(kind: Note): Effect.Effect<ReadonlyArray<readonly [name: string, text: string]>, StoreFailed> {
-    return Effect.map(
-      this.#store.read(`${kind}/`),
-      (all) => all.map(([key, text]) => [decodeURIComponent(key.slice(kind.length + 1)), text] as const),
-    )
-  }
-
   /** A step was taken. */
   count(): void {
     this.#steps++
@@ -200,17 +192,24 @@ export interface Tolerance {
   readonly acceptsLoss: boolean
 }
 
-/**
- * Opens the journal of a process, in which nothing else may be, and starts another epoch.
- *
- * @param objection - why a peer rejects the stamp with which the process is about to run, if one does.
- */
-export const openJournal = Effect.fnUntraced(function*(
-  system: string,
-  process: string,
-  { acceptsLoss, isStateless, mayBeReplaced }: Tolerance,
-  objection: (stamp: Stamp) => Effect.Effect<string | undefined>,
-) {
+/** All records of a kind, by name. */
+export const notesOf = (
+  kind: Note,
+): Effect.Effect<ReadonlyArray<readonly [name: string, text: string]>, StoreFailed, Store> =>
+  Effect.map(
+    Store.use(({ read }) => read(`${kind}/`)),
+    (all) => all.map(([key, text]) => [decodeURIComponent(key.slice(kind.length + 1)), text] as const),
+  )
+
+/** Whose store it is, and how often that process has started on it. */
+interface Header {
+  readonly system: string
+  readonly process: string
+  readonly epoch: number
+}
+
+/** Reads the header of a store, which must be empty or belong to this process. */
+export const readHeader = Effect.fnUntraced(function*(system: string, process: string) {
   const store = yield* Store
   const own = JSON.stringify({ format: FORMAT, system, process })
   const [[, text] = []] = yield* store.read("node")
@@ -218,7 +217,20 @@ export const openJournal = Effect.fnUntraced(function*(
   if (JSON.stringify({ ...kept, format: kept.format === 1 ? FORMAT : kept.format }) !== own) {
     return yield* new StoreMismatch({ reason: `is that of ${JSON.stringify(kept)}, and not of ${own}` })
   }
+  return { system, process, epoch } satisfies Header
+})
 
+/**
+ * Opens the journal of a process, and starts another epoch.
+ *
+ * @param objection - why a peer rejects the stamp with which the process is about to run, if one does.
+ */
+export const openJournal = Effect.fnUntraced(function*(
+  { epoch, process, system }: Header,
+  { acceptsLoss, isStateless, mayBeReplaced }: Tolerance,
+  objection: (stamp: Stamp) => Effect.Effect<string | undefined>,
+) {
+  const store = yield* Store
   const run = newRun()
   const [[, stored] = []] = yield* store.read(IDENTITY)
   const { log, rejected, replaces, writes }: Identity = stored === undefined
@@ -230,7 +242,7 @@ export const openJournal = Effect.fnUntraced(function*(
   if (acceptsLoss || (isStateless && loss !== undefined)) stamp = { ...stamp, log: run, replaces: true }
   else if (loss !== undefined) return yield* new StoreMismatch({ reason: `of ${process} ${loss}; ${REMEDY}` })
 
-  const node = JSON.stringify({ ...kept, format: FORMAT, epoch: stamp.epoch })
+  const node = JSON.stringify({ format: FORMAT, system, process, epoch: stamp.epoch })
   yield* store.write(new Map([["node", node], [IDENTITY, identityOf(stamp)]]), true)
   return new Journal(process, stamp, store)
 })

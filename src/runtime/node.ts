@@ -15,9 +15,9 @@ import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { Channels } from "./channels.ts"
 import { insistence } from "./environment.ts"
 import { invalidName, readFrame } from "./frame.ts"
-import { describeObjection, REMEDY } from "./incarnation.ts"
+import { describeObjection, REMEDY, type Stamp } from "./incarnation.ts"
 import { Instances, type RecordedEvent, type World } from "./instances.ts"
-import { openJournal, recordedTrace } from "./journal.ts"
+import { notesOf, openJournal, readHeader, recordedTrace } from "./journal.ts"
 import { StoreMismatch } from "./log.ts"
 import { type NodeOptions, type ProcessNamed, type RunnableSystem, timingOf } from "./options.ts"
 import { Environment, type ListenFailed, Nonsense, type Receive, Store, StoreFailed, Transport } from "./ports.ts"
@@ -131,7 +131,16 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const transport = yield* Transport
   const environment = yield* Environment
   const clock = yield* Clock.Clock
-  const journal = yield* openJournal(definition.name, name, tolerance, askPeers(definition, name, transport))
+  const header = yield* readHeader(definition.name, name)
+  const stamps = new Map<string, Stamp>((yield* notesOf("stamp")).map(([from, text]) => [from, JSON.parse(text)]))
+  // It listens before it asks its peers, so that processes that start together answer each other and lose no message.
+  const ready = yield* Deferred.make<void>()
+  yield* transport.listen(
+    name,
+    (from, text) => Effect.flatMap(Deferred.await(ready), () => receive(from, text)),
+    answerPeers(stamps),
+  )
+  const journal = yield* openJournal(header, tolerance, askPeers(definition, name, transport))
   if (tolerance.acceptsLoss) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
   }
@@ -140,10 +149,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     name,
     journal,
     transport,
-    yield* journal.kept("taken"),
-    yield* journal.kept("stamp"),
+    yield* notesOf("taken"),
+    stamps,
   )
-  const ended = new Set((yield* journal.kept("ended")).map(([instance]) => instance))
+  const ended = new Set((yield* notesOf("ended")).map(([instance]) => instance))
   const waiters = new Waiters()
   const { ask, tell } = yield* insistence(name)
   const alarms = yield* FiberMap.make<string>()
@@ -297,7 +306,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         if (isTaken !== undefined) journal.afterwards(Deferred.succeed(done, isTaken))
       }))
 
-  yield* transport.listen(name, receive, answerPeers((from, stamp) => channels.objection(from, stamp)))
+  yield* Deferred.succeed(ready, undefined)
   for (const [instance, places] of yield* journal.instances) {
     yield* attempt<StoreMismatch>()(() => instances.restart(instance, places))
   }

@@ -90,10 +90,10 @@ describe.each(networks)("on a network with loss $loss, a node goes on", (network
   it("after a message that makes its Schema throw, and values of any depth", async () => {
     const nested = (depth: number, n: number) =>
       frame({ _tag: "Store", value: "?" }, n + 1).replace("\"?\"", "[".repeat(depth) + "]".repeat(depth))
-    const texts = [...[254, 255, 3_000, 100_000].map(nested), frame({ _tag: "Picky", word: "" })]
+    const texts = [...[998, 999, 3_000, 100_000].map(nested), frame({ _tag: "Picky", word: "" })]
     const { logged, rejected, state } = await told(network, texts)
     expect([rejected, logged]).toEqual([[false, true, true, true, true], []])
-    expect(JSON.stringify(state?.value)).toHaveLength(2 * 254)
+    expect(JSON.stringify(state?.value)).toHaveLength(2 * 998)
   })
 
   it("after any frames and names", async () => {

@@ -81,3 +81,30 @@ it("a process does not start on an empty folder or an old backup while a peer re
   expect([await restored.state("t1"), await restored.state("t2")]).toMatchObject([{ vote: "yes" }, undefined])
   await Promise.all([restored, p2, coordinator].map((node) => node.close()))
 })
+
+it("processes that restart together lose no message, and check each other's logs", async () => {
+  const names = ["coordinator", "p1", "p2"] as const
+  const ports = await freePorts(3)
+  const peers = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]))
+  let outcome = Promise.withResolvers<unknown>()
+  const startOne = (name: typeof names[number], transaction: string, directory = "together") =>
+    run(transfer, {
+      name,
+      peers,
+      directory: join(folder, directory),
+      milliseconds: 600_000,
+      inputs: name === "coordinator" ? {} : { vote: () => ({ yes: true }) },
+      reply: (id, told) => id === transaction && outcome.resolve(told),
+    })
+  // From the second time on, the coordinator sends its earlier decisions as soon as it starts.
+  for (const transaction of ["t1", "t2", "t3"]) {
+    outcome = Promise.withResolvers()
+    const nodes = await Promise.all(names.map((name) => startOne(name, transaction)))
+    await nodes[0]?.begin(transaction)
+    expect(await outcome.promise).toBe("committed")
+    await Promise.all(nodes.map((node) => node.close()))
+  }
+  const [coordinator, p1] = await Promise.allSettled([startOne("coordinator", ""), startOne("p1", "", "elsewhere")])
+  expect(p1).toMatchObject({ reason: { _tag: "StoreMismatch" } })
+  if (coordinator.status === "fulfilled") await coordinator.value.close()
+})
