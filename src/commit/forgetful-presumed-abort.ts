@@ -1,5 +1,5 @@
 /**
- * # Presumed abort that erases its records
+ * Presumed abort that erases its records.
  *
  * {@link presumedAbort} lets each process forget a transaction, and its log keeps the records all the same. Here each
  * process erases them once it is done, so a system that runs transaction after transaction needs constant space. This is
