@@ -19,7 +19,7 @@ export const toleranceOf = (
   { faults = {}, processes }: RunnableSystem["definition"],
   { acceptDataLoss, name }: NodeOptions,
 ): Tolerance => {
-  const { durable, unforced } = processes.find((one) => one.name === name)?.process as AnyProcess
+  const { durable, unforced } = processes.find((one) => one.name === name)!.process as AnyProcess
   const planned = plan(faults, processes.map(({ name }) => name))
   return {
     mayBeReplaced: planned.some(({ kind, of }) => kind === "replacement" && of.includes(name)),

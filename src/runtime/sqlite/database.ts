@@ -18,7 +18,7 @@ import { flushFolderOf, Marker, markerOf, OWNER_ONLY, readMarker } from "./marke
 const APPLICATION = 0x546f7563
 const VERSION = 1
 /** SQLITE_CORRUPT and SQLITE_NOTADB. */
-const DAMAGED = [11, 26]
+const DAMAGED = new Set([11, 26])
 
 /** A store has lost data. The message names the file. */
 export class DataLoss extends Error {}
@@ -111,7 +111,7 @@ export class Database {
     } catch (cause) {
       this.#database.close()
       const { errcode = 0, message } = cause as Error & { readonly errcode?: number }
-      throw DAMAGED.includes(errcode & 0xff) ? new DataLoss(`${file} is damaged: ${message}`) : cause
+      throw DAMAGED.has(errcode & 0xff) ? new DataLoss(`${file} is damaged: ${message}`) : cause
     }
   }
 

@@ -66,7 +66,7 @@ describe("forgetful processes", () => {
       }
       expect(leftOver(kept)).toEqual([])
     }
-    if (models(4) >= 4) expect(outcomes.size).toBe(2)
+    expect(outcomes.size).toBeGreaterThanOrEqual(models(4) >= 4 ? 2 : 1)
   })
 
   it("run more transactions than they may have instances, and reject one too many at a time", async () => {

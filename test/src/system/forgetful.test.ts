@@ -47,7 +47,7 @@ it("a forgetful process opens once, forgets when it is done, and answers the sam
   expect([unopened, forgotten.state].map((state) => on(state, ask).commands.length)).toEqual([1, 1])
 })
 
-it("it restarts with its own initial volatile fields, and only while it is open", () => {
+it("a forgetful process restarts with its own initial volatile fields, and only while it is open", () => {
   const restarted = (state: any) => on(recovered(answering, state), { _tag: "Restart" }).state.tries
   expect([restarted(on(answering.start.state, "open").state), restarted(answering.start.state)]).toEqual([2, 0])
 })
@@ -56,7 +56,7 @@ it.each<readonly [string, Parameters<typeof worker>[0]]>([
   ["changes its state", (state) => next({ ...state, tries: 1 })],
   ["sets a timer", (state) => next(state, setTimer("retry"))],
   ["defers", () => defer],
-])("it is an error if it %s while it is not open", (_, handler) => {
+])("a handler that %s outside an open instance is an error", (_, handler) => {
   const own = worker(handler)
   expect(() => on(own.start.state, ask, own)).toThrow("has nowhere to keep that")
   expect(() => on(on(own.start.state, "open").state, ask, own)).not.toThrow()
