@@ -105,7 +105,13 @@ describe("bundled for a browser", () => {
 
   it("every door opens", async () => {
     // A matcher of vitest runs where vitest does, and a process where it has a network and a disk.
-    const ofNode = new Set(["touchstone/vitest", "touchstone/runtime", "touchstone/experiment", "touchstone/cluster"])
+    const ofNode = new Set([
+      "touchstone/vitest",
+      "touchstone/runtime",
+      "touchstone/experiment",
+      "touchstone/simulation",
+      "touchstone/cluster",
+    ])
     const open = [...doors.keys()].filter((door) => !ofNode.has(door))
     const script = await bundle(open.map((door, index) => `export * as door${index} from "${door}"`).join("\n"))
     const names = runInContext(

@@ -15,6 +15,8 @@ import {
 } from "../oracle/histories/assertion.ts"
 import { isJudgedObject } from "../oracle/histories/consistency.ts"
 import type { JudgedObject } from "../oracle/index.ts"
+import { judgeSimulation, type SimulationAssertionOptions } from "./simulation/assertion.ts"
+import type { Scenario } from "./simulation/scenario.ts"
 import { holds, type HoldsOptions, type NotAsExpected, violates, type ViolatesOptions } from "./testing.ts"
 import { judgeTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
 
@@ -79,9 +81,23 @@ export interface TraceMatchers {
   readonly toRefine: (model: Model<any>, options?: TraceAssertionOptions) => void
 }
 
+/** What can be expected of a scenario of `touchstone/simulation`. It has to be awaited. */
+export interface SimulationMatchers {
+  /**
+   * That it holds under every schedule, as in {@link touchstone/simulation!assertSimulation | assertSimulation}. If not,
+   * the message is the schedule.
+   *
+   * @example
+   * `await expect(scenario).toHoldInSimulation({ faults: { lost: 1 } })`
+   */
+  readonly toHoldInSimulation: (options?: SimulationAssertionOptions) => Promise<void>
+}
+
 declare module "vitest" {
   // oxlint-disable-next-line no-unused-vars -- the parameters must be those of the interface that is extended
-  interface Matchers<R extends void | Promise<void>, T> extends ModelMatchers, HistoryMatchers, TraceMatchers {}
+  interface Matchers<R extends void | Promise<void>, T>
+    extends ModelMatchers, HistoryMatchers, TraceMatchers, SimulationMatchers
+  {}
 }
 
 /** The result for vitest of a check that fails if something is not as expected. */
@@ -123,6 +139,12 @@ expect.extend({
   },
   toHold(received: unknown, options?: HoldsOptions) {
     return result(this.isNot, "toViolate(property)", received, (model) => holds(model, options))
+  },
+  async toHoldInSimulation(received: unknown, options?: SimulationAssertionOptions) {
+    // An incomplete search would satisfy it.
+    if (this.isNot) throw new Error("there is no `not` for this; expect the verdict of simulate(scenario) instead")
+    const { failure } = await judgeSimulation(received as Scenario, options)
+    return { pass: failure === undefined, message: () => failure ?? "" }
   },
   toViolate(received: unknown, property: string, options?: ViolatesOptions) {
     return result(this.isNot, "toHold()", received, (model) => violates(model, property, options))

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { Effect, Schema } from "effect"
+import { Effect } from "effect"
 import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join, resolve } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import { wordsOf } from "../../../src/history/words.ts"
 import { withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 import { placeOf } from "../../../src/model/user-code.ts"
 import { isJudgedObject, type JudgedObject } from "../../oracle/histories/consistency.ts"
+import { vocabularyOf } from "../vocabulary.ts"
 import { ClientFailed, type ClientProcess, ClientRefused, startClient } from "./client-start.ts"
 import type { Address, ClientSettings } from "./client.ts"
 import { type ClientLink, faultInjection } from "./fault-injection.ts"
@@ -81,22 +81,6 @@ const clientFile = (file: string | URL, caller: string | undefined): Effect.Effe
     : Effect.succeed(pathToFileURL(found).href)
 }
 
-/** What the object understands, if that is known: the steps that there are, and what clients need not say of them. */
-const understood = (object: JudgedObject) => {
-  const { operations = {}, results = {} } = wordsOf(object) ?? {}
-  const steps = Object.keys(operations)
-  const plain = steps.flatMap((tag) => {
-    const answer = { _tag: `${tag}Ok` }
-    const words = results[answer._tag]
-    return words !== undefined && Schema.is(words)(answer) ? [[tag, answer] as const] : []
-  })
-  return {
-    steps,
-    owned: steps.filter((tag) => Object.hasOwn(operations[tag]?.fields ?? {}, "owner")),
-    plainAnswers: Object.fromEntries(plain),
-  }
-}
-
 /**
  * Where a client reaches the servers. A link is only where something happens to it: it takes time, too.
  *
@@ -124,7 +108,7 @@ const conducted = Effect.fnUntraced(function*<Operation, Result>(
 ) {
   const { answersWithin = 5_000, clients, faults = [], maxSeconds = 600, object, seed = 0, servers = {} } = options
   const { count = 3, file, turns = 20 } = clients
-  const { owned, plainAnswers, steps } = understood(object)
+  const { owned, plainAnswers, steps } = vocabularyOf(object)
   const plan = planOf(faults, seed, { clients: count, turns, steps, servers: Object.values(servers) })
   const url = yield* clientFile(file, caller)
   const concerned = new Set([...Object.values(servers), ...faults.flatMap(({ server }) => server ?? [])])

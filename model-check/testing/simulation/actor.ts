@@ -1,0 +1,157 @@
+/**
+ * Actors and their pending events. An actor is whoever runs code in an execution: a process, a remote, or the scenario
+ * itself. `AsyncLocalStorage` follows it through promises and callbacks, so user code needs no instrumentation.
+ *
+ * @module
+ */
+import { AsyncLocalStorage } from "node:async_hooks"
+import { mix, mixText, type SequenceHash } from "./hash.ts"
+import type { SimulationError } from "./simulation-error.ts"
+
+/** A FIFO channel. Only its first event is enabled. */
+export type Lane = Array<PendingEvent>
+
+/** Something that will happen to an actor. The order of these events is what the search explores. */
+export interface PendingEvent {
+  readonly kind: "start" | "timer" | "task" | "request" | "reply" | "resume"
+  /** The actor to which it happens; for a request, the sender. */
+  readonly actor: Actor
+  /** Identifies the event among those of its actor, whatever other actors did meanwhile. */
+  readonly serial: number
+  /** Runs user code, or resolves a promise that user code awaits. */
+  readonly run: () => void
+  /** The step in words. Only called in a traced execution. */
+  readonly describe: () => string
+  /** A hash of what the event carries, by which two executions are compared. */
+  readonly content?: number
+  readonly lane?: Lane | undefined
+  /** Events of the same thread share a priority in a random search. The default is the actor. */
+  readonly thread?: object | undefined
+  /** Where user code caused the event. Only captured in a traced execution. */
+  readonly stack?: string | undefined
+  readonly timer?: { readonly due: number; readonly delay: number }
+  readonly message?: Message
+  /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
+  isBackground?: boolean
+  /** A late message, or the end of a pause: it happens after `since`, and by `until`. */
+  held?: { readonly since: number; readonly until: number }
+  /** The step of a traced execution in which the event was scheduled. */
+  scheduledAt?: number
+}
+
+/** A request or reply. */
+export interface Message {
+  readonly remote: Actor
+  /** Distinguishes the replies to one call, of which a subscription has several. */
+  readonly ordinal: number
+  readonly label: () => string
+  /** What happens instead of `run` if the message is lost. Absent if it cannot be. */
+  readonly lose: (() => void) | undefined
+}
+
+/** What the code of an actor needs from its execution. */
+export interface Environment {
+  /** Virtual milliseconds since the execution started. */
+  readonly now: number
+  readonly isOver: boolean
+  /** The current stack, if the execution is traced. */
+  stack(): string | undefined
+  schedule(event: PendingEvent): void
+  cancel(event: PendingEvent): void
+  /** Runs a callback in the next turn of the event loop, as part of the current step. */
+  defer(actor: Actor, callback: () => void): void
+  /** Virtual time for user code, which must not busy-wait on it. */
+  readClock(actor: Actor): number
+  /** Reports an uncaught error, which is a violation. */
+  threw(actor: Actor, error: unknown, how?: string): void
+  /** Reports real I/O. */
+  didIo(actor: Actor, what: string): void
+  /** Ends the simulation with an error, even if user code catches it. */
+  abort(error: SimulationError): SimulationError
+}
+
+const context = new AsyncLocalStorage<Actor | undefined>()
+
+/** A restarted process is a new actor with the same name, order and history. */
+export class Actor {
+  readonly environment: Environment
+  readonly kind: "process" | "remote" | "scenario"
+  readonly name: string
+  /** Its position in the plain schedule. */
+  readonly order: number
+  /** The steps that it took part in: its happens-before hash. */
+  readonly history: SequenceHash
+  readonly restarts: number
+  readonly id: number
+  readonly immediates: Lane = []
+  status: "new" | "running" | "returned" | "crashed" = "new"
+  isPaused = false
+  /** Whether a remote has done real I/O, so that its calls complete in real time. */
+  isReal = false
+  #serial = 0
+  #draws = 0
+
+  constructor(
+    environment: Environment,
+    kind: Actor["kind"],
+    name: string,
+    { history, order, restarts = 0 }: {
+      readonly history: SequenceHash
+      readonly order: number
+      readonly restarts?: number
+    },
+  ) {
+    this.environment = environment
+    this.kind = kind
+    this.name = name
+    this.order = order
+    this.history = history
+    this.restarts = restarts
+    this.id = mix(mixText(kind.length, name), restarts)
+  }
+
+  /** A name that tells it from its earlier incarnations. */
+  get label(): string {
+    return this.restarts === 0 ? this.name : `${this.name} after restart ${this.restarts}`
+  }
+
+  /** Whether it has caused no other event since this one. */
+  isLatest({ serial }: PendingEvent): boolean {
+    return serial === this.#serial - 1
+  }
+
+  nextSerial(): number {
+    return this.#serial++
+  }
+
+  /** The next 32 bits of its own random sequence, which depends on its name but not on the schedule. */
+  random(): number {
+    return mix(mix(this.id, this.#draws++), this.id) >>> 0
+  }
+
+  /** Runs code as this actor. */
+  enter<A>(code: () => A): A {
+    return context.run(this, code)
+  }
+
+  /** Runs a callback as this actor. As in the event loop, nobody catches what it throws. */
+  dispatch(callback: () => void): void {
+    try {
+      context.run(this, callback)
+    } catch (error) {
+      this.environment.threw(this, error)
+    }
+  }
+}
+
+/**
+ * The actor whose code is running, if any. A connection that a remote or the setup opened may outlive the execution,
+ * and then belongs to the real world. A process never does.
+ */
+export const currentActor = (): Actor | undefined => {
+  const actor = context.getStore()
+  return actor?.environment.isOver && actor.kind !== "process" ? undefined : actor
+}
+
+/** Runs code with real timers, clocks and I/O. */
+export const outside = <A>(code: () => A): A => context.run(undefined, code)

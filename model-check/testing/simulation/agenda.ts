@@ -1,0 +1,124 @@
+/**
+ * The semantics of a simulation: the pending events, the virtual clock, and the choices that they allow.
+ *
+ * Computation and messages take no time. The clock advances only when nothing else is enabled, and then to the next
+ * instant at which a timer is due or a delay ends. A late message or a paused process may continue at any such instant.
+ *
+ * @module
+ */
+import type { Actor, PendingEvent } from "./actor.ts"
+import type { FaultBudgets } from "./options.ts"
+
+/** What can happen next. `drop` discards a request of a crashed process, which it may not have sent yet. */
+export type Choice =
+  | { readonly action: "run" | "late" | "lost" | "drop"; readonly event: PendingEvent; readonly actor: Actor }
+  | { readonly action: "pause" | "crash"; readonly event?: undefined; readonly actor: Actor }
+  | { readonly action: "advance"; readonly event?: undefined; readonly actor?: undefined; readonly time: number }
+
+const remove = <A>(list: Array<A>, element: A): void => {
+  const index = list.indexOf(element)
+  if (index === 0) list.shift()
+  else if (index > 0) list.splice(index, 1)
+}
+
+const precedes = (one: PendingEvent, other: PendingEvent): boolean =>
+  one.actor.order === other.actor.order ? one.serial < other.serial : one.actor.order < other.actor.order
+
+export class Agenda {
+  now = 0
+  /** The actor of the last step. In the plain schedule it continues for as long as it can. */
+  last: Actor | undefined
+  /** Sorted by actor and serial, so that the order does not depend on how independent steps were interleaved. */
+  readonly events: Array<PendingEvent> = []
+  /** The faults that are left. */
+  readonly budgets: { -readonly [Fault in keyof FaultBudgets]-?: number }
+
+  constructor(budgets: Required<FaultBudgets>) {
+    this.budgets = { ...budgets }
+  }
+
+  add(event: PendingEvent): void {
+    const { events } = this
+    let index = events.length
+    for (; index > 0 && precedes(event, events[index - 1]!); index--) events[index] = events[index - 1]!
+    events[index] = event
+    event.lane?.push(event)
+  }
+
+  remove(event: PendingEvent): void {
+    remove(this.events, event)
+    if (event.lane !== undefined) remove(event.lane, event)
+  }
+
+  /** The interval of a delay or pause that starts now. */
+  delay(): NonNullable<PendingEvent["held"]> {
+    return { since: this.now, until: this.now + this.budgets.maxDelay }
+  }
+
+  /**
+   * The choices, starting with that of the plain schedule. Faults are optional, so there are no choices if only a fault
+   * could happen.
+   *
+   * @param crashable - the processes that may crash.
+   */
+  choices(crashable: () => ReadonlyArray<Actor>): Array<Choice> {
+    const { budgets, last, now } = this
+    const choices: Array<Choice> = []
+    const early: Array<Choice> = []
+    let continuing = 0
+    let next = Infinity
+    for (const event of this.events) {
+      const { actor, held, kind, lane, timer } = event
+      if (timer !== undefined && timer.due > now) {
+        next = Math.min(next, timer.due)
+        continue
+      }
+      if (lane !== undefined && lane[0] !== event) continue
+      if (actor.isPaused && kind !== "request" && kind !== "resume") continue
+      if (timer !== undefined && this.#followsAnotherTimer(event)) continue
+      const choice: Choice = { action: "run", event, actor }
+      if (held !== undefined && held.until > now) {
+        next = Math.min(next, held.until)
+        if (held.since < now) early.push(choice)
+      } else if (actor === last) choices.splice(continuing++, 0, choice)
+      else choices.push(choice)
+    }
+    if (choices.length === 0) {
+      if (next === Infinity) return choices
+      choices.push({ action: "advance", time: next })
+    }
+    choices.push(...early)
+    const steps = choices.length
+
+    // A delay matters only once the clock advances. Before that, each enabled event that is not run becomes the plain
+    // choice, so offering the delay there loses no behaviour.
+    const plain = choices[0]!.event
+    if (plain !== undefined) {
+      const { actor, held, kind, message } = plain
+      if (budgets.late > 0 && message !== undefined && held === undefined) {
+        choices.push({ action: "late", event: plain, actor })
+      }
+      if (budgets.pause > 0 && actor.kind === "process" && kind !== "request" && kind !== "resume") {
+        choices.push({ action: "pause", actor })
+      }
+    }
+    for (let index = 0; index < steps; index++) {
+      const { event } = choices[index]!
+      if (event?.message?.lose === undefined) continue
+      const { actor } = event
+      if (actor.status === "crashed") choices.push({ action: "drop", event, actor })
+      else if (budgets.lost > 0) choices.push({ action: "lost", event, actor })
+    }
+    if (budgets.crash > 0) { for (const actor of crashable()) choices.push({ action: "crash", actor }) }
+    return choices
+  }
+
+  /** Node fires the timers of a process by due time, and guarantees an order among equal ones only for equal delays. */
+  #followsAnotherTimer({ actor, serial, timer }: PendingEvent): boolean {
+    const { delay, due } = timer!
+    return this.events.some((other) =>
+      other.actor === actor && other.timer !== undefined &&
+      (other.timer.due < due || (other.timer.due === due && other.timer.delay === delay && other.serial < serial))
+    )
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Effect's `Scheduler` and `Clock` for simulated processes: a fiber can be preempted between any two operations.
+ *
+ * @module
+ */
+import { Cause, Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Scheduler } from "effect"
+import { type Actor, currentActor } from "../actor.ts"
+import { invalid, isAssertion } from "../simulation-error.ts"
+import { monotonicClock, wallClock } from "./clocks.ts"
+import { VirtualTimer } from "./timers.ts"
+
+const running = (): Actor => {
+  const actor = currentActor()
+  if (actor === undefined) throw invalid("simulationLayer is used outside a simulation; provide it inside the scenario")
+  return actor
+}
+
+/** A resumed fiber spends one operation on resuming. The second is the one before which it was preempted. */
+const OPERATIONS_PER_STEP = 2
+
+const watched = new WeakSet<object>()
+
+/** Effect ignores the failure of a fiber that nobody joins, but a failed assertion must not go unnoticed. */
+const watch = (actor: Actor, fiber: Fiber.Fiber<unknown, unknown>): void => {
+  watched.add(fiber)
+  fiber.addObserver((exit) => {
+    if (Exit.isSuccess(exit)) return
+    for (const reason of exit.cause.reasons) {
+      if (Cause.isDieReason(reason) && isAssertion(reason.defect)) actor.environment.threw(actor, reason.defect)
+    }
+  })
+}
+
+const scheduler: Scheduler.Scheduler = {
+  executionMode: "async",
+  shouldYield: (fiber) => {
+    const actor = currentActor()
+    if (actor === undefined) return false
+    if (!watched.has(fiber)) watch(actor, fiber)
+    return actor.kind === "process" && fiber.currentOpCount > OPERATIONS_PER_STEP
+  },
+  makeDispatcher: () => {
+    const dispatcher: Scheduler.SchedulerDispatcher = {
+      scheduleTask: (task) => {
+        const actor = running()
+        if (actor.kind !== "process") return actor.environment.defer(actor, task)
+        actor.environment.schedule({
+          kind: "task",
+          actor,
+          serial: actor.nextSerial(),
+          thread: dispatcher,
+          run: task,
+          describe: () => `${actor.name}: a fiber runs`,
+        })
+      },
+      // Only `runSync` flushes, and it brings its own scheduler.
+      flush: () => {},
+    }
+    return dispatcher
+  },
+}
+
+const currentTimeMillisUnsafe = (): number => wallClock(running())
+const currentTimeNanosUnsafe = (): bigint => BigInt(wallClock(running())) * 1_000_000n
+const monotonicTimeNanosUnsafe = (): bigint => BigInt(monotonicClock(running())) * 1_000_000n
+
+const clock: Clock.Clock = {
+  currentTimeMillisUnsafe,
+  currentTimeNanosUnsafe,
+  monotonicTimeNanosUnsafe,
+  currentTimeMillis: Effect.sync(currentTimeMillisUnsafe),
+  currentTimeNanos: Effect.sync(currentTimeNanosUnsafe),
+  monotonicTimeNanos: Effect.sync(monotonicTimeNanosUnsafe),
+  sleep: (duration) => {
+    const delay = Math.ceil(Duration.toMillis(duration))
+    if (delay <= 0) return Effect.yieldNow
+    if (delay === Infinity) return Effect.never
+    return Effect.callback((resume) => {
+      const timer = new VirtualTimer(running(), () => resume(Effect.void), delay)
+      return Effect.sync(() => void timer.close())
+    })
+  },
+}
+
+const services = Context.make(Scheduler.Scheduler, scheduler).pipe(Context.add(Clock.Clock, clock))
+
+/**
+ * The `Scheduler` and `Clock` of a simulation. A process that is an Effect has them already. Provide this layer where
+ * simulated code runs effects itself, with `Effect.runPromise` or a `ManagedRuntime`: otherwise its fibers switch only
+ * where they wait.
+ */
+export const simulationLayer: Layer.Layer<never> = Layer.succeedContext(services)
+
+/** Runs the Effect of a process. */
+export const runFiber = (effect: Effect.Effect<unknown, unknown>): Promise<unknown> =>
+  Effect.runPromiseWith(services)(effect)

@@ -1,0 +1,46 @@
+/**
+ * Replacing global functions for the code of actors only. Everybody else, including the test runner, reaches the
+ * original. That is why `@sinonjs/fake-timers` does not fit: it fakes time for the whole program, and fires timers in
+ * one fixed order.
+ *
+ * @module
+ */
+import { type Actor, currentActor } from "../actor.ts"
+
+/** What an actor gets instead of a function. `original` calls that function with the same receiver. */
+export type Substitute = (actor: Actor, args: Array<any>, original: (...args: Array<any>) => any) => unknown
+
+export class Interception {
+  readonly #restorers: Array<() => void> = []
+
+  replace(holder: object, key: string, replacement: unknown): void {
+    const descriptor = Object.getOwnPropertyDescriptor(holder, key)
+    const enumerable = descriptor?.enumerable ?? false
+    Object.defineProperty(holder, key, { value: replacement, enumerable, configurable: true, writable: true })
+    this.#restorers.push(() => {
+      // Somebody has wrapped the replacement meanwhile. Without actors it only forwards, so it can stay in their chain.
+      if (Reflect.get(holder, key) !== replacement) return
+      if (descriptor === undefined) Reflect.deleteProperty(holder, key)
+      else Object.defineProperty(holder, key, descriptor)
+    })
+  }
+
+  /** Replaces a function by a proxy, which keeps properties such as `util.promisify.custom`. */
+  wrap(holder: object, key: string, apply: (original: Function, self: unknown, args: Array<any>) => unknown): void {
+    const original: unknown = Reflect.get(holder, key)
+    if (typeof original === "function") this.replace(holder, key, new Proxy(original, { apply }))
+  }
+
+  substitute(holder: object, key: string, substitute: Substitute): void {
+    this.wrap(holder, key, (original, self, args) => {
+      const actor = currentActor()
+      return actor === undefined
+        ? Reflect.apply(original, self, args)
+        : substitute(actor, args, (...given) => Reflect.apply(original, self, given))
+    })
+  }
+
+  restore(): void {
+    for (const restore of this.#restorers.splice(0).toReversed()) restore()
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * Repeatable randomness: `Math.random`, and the generators of `node:crypto` and Web Crypto.
+ *
+ * @module
+ */
+import nodeCrypto from "node:crypto"
+import type { Actor } from "../actor.ts"
+import type { Interception } from "./interception.ts"
+
+const fraction = (actor: Actor): number => (actor.random() * 2 ** 21 + (actor.random() >>> 11)) / 2 ** 53
+
+/** `offset` and `size` count elements, as in `randomFillSync`. */
+const fill = <A extends ArrayBufferView | ArrayBuffer>(actor: Actor, target: A, offset = 0, size?: number): A => {
+  const bytes = ArrayBuffer.isView(target)
+    ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
+    : new Uint8Array(target)
+  const width = (target as { readonly BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1
+  const end = size === undefined ? bytes.length : (offset + size) * width
+  for (let index = offset * width; index < end; index++) bytes[index] = actor.random()
+  return target
+}
+
+const uuid = (actor: Actor): string => {
+  const bytes = fill(actor, Buffer.alloc(16))
+  bytes[6] = bytes[6]! & 0x0f | 0x40
+  bytes[8] = bytes[8]! & 0x3f | 0x80
+  return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")
+}
+
+export const interceptRandomness = (interception: Interception): void => {
+  /** A generator that returns its result, or passes it to a callback in a later turn. */
+  const generator = (name: string, generate: (actor: Actor, ...args: Array<any>) => unknown): void =>
+    interception.substitute(nodeCrypto, name, (actor, args) => {
+      const callback = typeof args.at(-1) === "function" ? args.pop() : undefined
+      const result = generate(actor, ...args)
+      return callback === undefined ? result : void setImmediate(callback, null, result)
+    })
+
+  interception.substitute(Math, "random", fraction)
+  interception.substitute(crypto, "randomUUID", uuid)
+  interception.substitute(crypto, "getRandomValues", (actor, [target]) => fill(actor, target))
+  generator("randomUUID", uuid)
+  generator("randomBytes", (actor, size) => fill(actor, Buffer.alloc(size)))
+  generator("randomFill", fill)
+  generator("randomFillSync", fill)
+  generator("randomInt", (actor, first, second) => {
+    const [min, max] = second === undefined ? [0, first] : [first, second]
+    if (!(min < max)) throw new RangeError(`randomInt needs min < max, but got ${min} and ${max}`)
+    return min + Math.floor(fraction(actor) * (max - min))
+  })
+}

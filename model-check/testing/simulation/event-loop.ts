@@ -1,0 +1,74 @@
+/**
+ * The real event loop, as the driver of an execution uses it.
+ *
+ * Node drains all ticks and microtasks, and reports unhandled rejections, between any two immediates. So one immediate
+ * separates two steps. They are scheduled in batches, because an iteration of the loop costs more than a typical step.
+ *
+ * @module
+ */
+import timers from "node:timers"
+
+// Captured now: a test may install fake timers later.
+const { clearTimeout, setImmediate, setTimeout } = timers
+const hrtime = process.hrtime.bigint
+
+const BATCH = 64
+
+/** Real milliseconds since an arbitrary instant. */
+export const realTime = (): number => Number(hrtime()) / 1e6
+
+export class EventLoop {
+  #scheduled = 0
+  #task: (() => void) | undefined
+  #wake: (() => void) | undefined
+
+  /** Calls `step` once in each turn, until it returns a result. */
+  repeat<A>(step: () => A | undefined): Promise<A> {
+    return new Promise((resolve, reject) => {
+      this.#task = () => {
+        try {
+          const result = step()
+          if (result === undefined) return
+          resolve(result)
+        } catch (error) {
+          reject(error)
+        }
+        this.#task = undefined
+      }
+      this.#refill()
+    })
+  }
+
+  /**
+   * Waits in real time, or until {@link wake} is called.
+   *
+   * @returns the milliseconds waited, but no more than were asked for: time at a breakpoint is not a stall.
+   */
+  sleep(milliseconds: number): Promise<number> {
+    const start = realTime()
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => this.wake(), milliseconds)
+      this.#wake = () => {
+        clearTimeout(timer)
+        resolve(Math.min(milliseconds, realTime() - start))
+      }
+    })
+  }
+
+  wake(): void {
+    const wake = this.#wake
+    this.#wake = undefined
+    wake?.()
+  }
+
+  #refill(): void {
+    if (this.#scheduled > 0 || this.#task === undefined) return
+    for (; this.#scheduled < BATCH; this.#scheduled++) setImmediate(this.#turn)
+  }
+
+  readonly #turn = (): void => {
+    this.#scheduled--
+    this.#task?.()
+    this.#refill()
+  }
+}

@@ -1,0 +1,403 @@
+/**
+ * One execution of a scenario: the setup, one step after another as a strategy chooses them, and the final check.
+ *
+ * A step is one event, together with all the ticks and microtasks that follow from it.
+ *
+ * @module
+ */
+import { type Actor, currentActor, type PendingEvent } from "./actor.ts"
+import { Agenda, type Choice } from "./agenda.ts"
+import type { EventLoop } from "./event-loop.ts"
+import { mix, SequenceHash } from "./hash.ts"
+import type { Settings } from "./options.ts"
+import { RealTime } from "./real-time.ts"
+import type { Network, OpenCall } from "./remote/connection.ts"
+import { shown } from "./remote/payload.ts"
+import type { Scenario } from "./scenario.ts"
+import { invalid, SimulationError } from "./simulation-error.ts"
+import { atPlace, captureStack } from "./source-place.ts"
+import { Trace } from "./trace.ts"
+import { performed, Population } from "./world.ts"
+
+/** What all executions of a simulation share. */
+export interface Session {
+  readonly scenario: Scenario
+  readonly settings: Settings
+  readonly loop: EventLoop
+  /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
+  error?: SimulationError
+}
+
+/** Returns the index of a choice, or nothing to abandon the execution. Index 0 is the plain schedule. */
+export type Strategy = (choices: ReadonlyArray<Choice>, execution: Execution) => number | undefined
+
+/** Why an execution is wrong. */
+export interface SimulatedViolation {
+  /**
+   * - `error`: a process, a timer or a callback threw, an assertion failed, or a rejection was not handled;
+   * - `check`: the final check failed;
+   * - `deadlock`: processes wait, and nothing can happen;
+   * - `history`: a recorded history is not linearizable.
+   */
+  readonly kind: "error" | "check" | "deadlock" | "history"
+  readonly message: string
+  /** What was thrown. */
+  readonly error?: unknown
+}
+
+/** How an execution ended. One that was `cut` hit a limit, so its outcome is not known. */
+export type Ending =
+  | { readonly type: "passed" | "abandoned" }
+  | { readonly type: "cut"; readonly reason: string }
+  | { readonly type: "violated"; readonly violation: SimulatedViolation }
+
+/** Why there is no next step. `server` is temporary: a real server is still working. */
+type Stop = "finished" | "deadlock" | "cut" | "abandoned" | "server"
+
+const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6 } as const
+
+/** More reads of the clock in one step are a loop that waits for it to advance. */
+const CLOCK_READS = 1_000_000
+
+/** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
+const GRACE = 100
+
+const textOf = (error: unknown): string =>
+  error instanceof Error ? `${error.name}: ${error.message.trimEnd() || shown({ ...error })}` : shown(error)
+
+export class Execution implements Network {
+  readonly agenda: Agenda
+  readonly population: Population
+  readonly openCalls = new Set<OpenCall>()
+  readonly trace: Trace | undefined
+  /** The number of choices made so far. */
+  step = 0
+  /** A hash of all events so far. Executions with the same choices must agree on it. */
+  signature = 0
+  /** The events that the last step scheduled and did not cancel. */
+  fresh: Array<PendingEvent> = []
+  isScheduling = false
+  isOver = false
+  readonly #session: Session
+  readonly #strategy: Strategy
+  readonly #realTime: RealTime
+  /** Replies of real servers, which arrive in no repeatable order. */
+  readonly #arrivals: Array<PendingEvent> = []
+  #current: Choice | undefined
+  #violation: SimulatedViolation | undefined
+  #clockReads = 0
+
+  constructor(session: Session, strategy: Strategy, isTraced: boolean) {
+    this.#session = session
+    this.#strategy = strategy
+    this.agenda = new Agenda(session.settings.faults)
+    this.population = new Population(this, (actor) => this.#returned(actor))
+    this.#realTime = new RealTime(session.loop, this.agenda, session.settings, () => this.#hasFailed)
+    this.trace = isTraced ? new Trace(this) : undefined
+  }
+
+  get now(): number {
+    return this.agenda.now
+  }
+
+  get isTraced(): boolean {
+    return this.trace !== undefined
+  }
+
+  get isIsolated(): boolean {
+    return this.#session.settings.isolated
+  }
+
+  get #hasFailed(): boolean {
+    return this.#violation !== undefined || this.#session.error !== undefined
+  }
+
+  /** @throws {@link SimulationError}, or what the setup throws. */
+  async run(): Promise<Ending> {
+    try {
+      const ending = await this.#phases()
+      if (this.#session.error !== undefined) throw this.#session.error
+      return this.#violation === undefined ? ending : { type: "violated", violation: this.#violation }
+    } finally {
+      this.isOver = true
+      this.isScheduling = false
+      this.trace?.stop()
+    }
+  }
+
+  /**
+   * Identifies the state by the sequence of steps that each actor took. If actors share no memory, these sequences
+   * determine it, whatever their interleaving. The last actor is included because it determines the plain schedule.
+   */
+  stateKey(): string {
+    const { processes, shared } = this.population
+    const key = new SequenceHash().add(shared.low).add(shared.high).addTime(this.now).add(this.agenda.last?.id ?? 0)
+    for (const { history } of processes) key.add(history.low).add(history.high)
+    return `${key.low} ${key.high}`
+  }
+
+  stack(): string | undefined {
+    return this.trace && captureStack()
+  }
+
+  schedule(event: PendingEvent): void {
+    if (event.kind !== "reply" && event.kind !== "start") this.#noticeRunning(currentActor())
+    if (this.isOver || event.actor.status === "crashed") return
+    this.agenda.add(event)
+    this.fresh.push(event)
+    this.trace?.scheduled(event)
+  }
+
+  cancel(event: PendingEvent): void {
+    this.agenda.remove(event)
+    const index = this.fresh.lastIndexOf(event)
+    if (index >= 0) this.fresh.splice(index, 1)
+  }
+
+  reply(event: PendingEvent): void {
+    if (!event.message!.remote.isReal) return this.schedule(event)
+    this.#arrivals.push(event)
+    this.wake()
+  }
+
+  defer(actor: Actor, callback: () => void): void {
+    this.#realTime.defer(actor, callback)
+  }
+
+  wake(): void {
+    this.#session.loop.wake()
+  }
+
+  touchShared(): void {
+    if (this.isIsolated && this.isScheduling) this.#touch(this.population.shared)
+  }
+
+  readClock(actor: Actor): number {
+    if (++this.#clockReads > CLOCK_READS) {
+      throw this.#escaped(actor, "busy-waits for the clock", "Virtual time advances only while every process waits.")
+    }
+    return this.agenda.now
+  }
+
+  threw(actor: Actor, error: unknown, how = "throws"): void {
+    if (this.isOver) return this.#noticeRunning(actor)
+    if (actor.status === "crashed") return
+    this.#violation ??= { kind: "error", message: `${actor.name} ${how}${this.#thrown(error)}`, error }
+  }
+
+  didIo(actor: Actor, what: string): void {
+    if (actor.kind === "remote") actor.isReal = true
+    // While processes run, the sockets that the setup opened may call back in its context.
+    const isOwnStep = this.isScheduling && this.#current?.actor === actor
+    if (actor.kind === "process" || (actor.kind === "scenario" && isOwnStep)) {
+      this.#escaped(actor, what, "Put the client behind world.remote, so that its calls are scheduled.")
+    } else this.#realTime.hasIo = true
+  }
+
+  abort(error: SimulationError): SimulationError {
+    this.#session.error ??= error
+    return error
+  }
+
+  async #phases(): Promise<Ending> {
+    const { population } = this
+    const { loop, scenario } = this.#session
+    const setup = await this.#realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
+    if (setup !== undefined && "error" in setup) throw this.#session.error ?? setup.error
+    if (this.#hasFailed) return { type: "abandoned" }
+    const check = setup?.value
+    if (check !== undefined && typeof check !== "function") {
+      throw invalid(`the scenario returns ${shown(check)}; return nothing, or a function that checks the outcome`)
+    }
+    population.start()
+
+    this.isScheduling = true
+    let stop: Stop
+    while ((stop = await loop.repeat(() => this.#next())) === "server") await this.#realTime.servers(this.openCalls)
+    if (stop === "deadlock") await this.#deadlock()
+    if (stop === "abandoned") return { type: "abandoned" }
+    this.isScheduling = false
+
+    if (stop === "finished" && check !== undefined) await this.#check(check as () => unknown)
+    // A prefix of a linearizable history is linearizable, so one that was cut off can be judged too.
+    for (const recording of this.#hasFailed ? [] : population.recordings) {
+      const problem = recording.problem()
+      if (problem?.isUndecided) return { type: "cut", reason: problem.explanation }
+      if (problem !== undefined) this.#violation ??= { kind: "history", message: problem.explanation }
+    }
+    return stop === "cut" ? { type: "cut", reason: this.#whyCut() } : { type: "passed" }
+  }
+
+  /** Takes the next step, or says why there is none. It runs in a turn of its own, after the last step has drained. */
+  #next(): Stop | undefined {
+    if (this.#hasFailed) return "abandoned"
+    if (this.#realTime.runDeferred()) return undefined
+    if (this.#realTime.awaitsServer(this.openCalls)) return "server"
+    if (this.#arrivals.length > 0) {
+      const order = (one: PendingEvent, other: PendingEvent): number =>
+        one.actor.order - other.actor.order || one.serial - other.serial
+      for (const reply of this.#arrivals.splice(0).toSorted(order)) this.schedule(reply)
+    }
+    for (const { actor, content = 0, kind } of this.fresh) {
+      this.signature = mix(mix(this.signature, actor.id + kind.length), content)
+    }
+
+    const { agenda, population: { processes } } = this
+    // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
+    if (!processes.some(isUnfinished) && agenda.events.every(({ isBackground }) => isBackground)) return "finished"
+    const choices = agenda.choices(this.#crashable)
+    if (choices.length === 0) return "deadlock"
+    if (this.step >= this.#session.settings.maxSteps) return "cut"
+    this.signature = mix(this.signature, choices.length)
+    const index = this.#strategy(choices, this)
+    if (index === undefined) return "abandoned"
+    this.step++
+    this.fresh = []
+    this.#clockReads = 0
+    this.#realTime.stepped()
+    this.#take(choices[index]!)
+    return undefined
+  }
+
+  readonly #crashable = (): ReadonlyArray<Actor> =>
+    this.population.processes.filter((actor) =>
+      actor.status === "running" ||
+      (actor.status === "returned" && this.agenda.events.some((event) => event.actor === actor && !event.isBackground))
+    )
+
+  #take(choice: Choice): void {
+    const { agenda } = this
+    this.#current = choice
+    if (choice.action === "advance") return void (agenda.now = choice.time)
+    const { action, actor, event } = choice
+    const receiver = event?.kind === "request" ? event.message!.remote : actor
+    this.trace?.add(agenda.now, choice)
+    if (this.isIsolated) this.#touch(receiver.history)
+    if (action !== "run" && action !== "drop") agenda.budgets[action]--
+
+    if (event === undefined) {
+      if (action === "pause") return this.#pause(actor)
+      for (const pending of agenda.events.slice()) {
+        if (pending.actor === actor && pending.kind !== "request") agenda.remove(pending)
+      }
+      this.population.crash(actor)
+    } else if (action === "late") event.held = agenda.delay()
+    else if (action === "drop") {
+      // On an ordered connection, the later requests were not sent either.
+      for (const unsent of event.lane?.slice() ?? [event]) agenda.remove(unsent)
+    } else {
+      agenda.remove(event)
+      agenda.last = actor
+      receiver.dispatch(action === "run" ? event.run : event.message!.lose!)
+    }
+  }
+
+  #pause(actor: Actor): void {
+    actor.isPaused = true
+    this.schedule({
+      kind: "resume",
+      actor,
+      serial: actor.nextSerial(),
+      held: this.agenda.delay(),
+      run: () => actor.isPaused = false,
+      describe: () => `${actor.name} resumes`,
+    })
+  }
+
+  /** Adds the current step to a happens-before hash. */
+  #touch(history: SequenceHash): void {
+    if (this.#current === undefined) return
+    const { action, actor, event } = this.#current
+    history.add(actor?.id ?? 0).add(ACTIONS[action]).add(event?.serial ?? -1).add(event?.message?.ordinal ?? 0)
+      .addTime(this.agenda.now)
+  }
+
+  #returned(actor: Actor): void {
+    this.#noticeRunning(actor)
+    if (actor.status === "running") actor.status = "returned"
+  }
+
+  /** Checks that a process, whose code is running, has a reason to run now. */
+  #noticeRunning(actor: Actor | undefined): void {
+    if (actor?.kind !== "process") return
+    if (actor.environment.isOver) {
+      this.#escaped(
+        actor,
+        "continues after its execution has ended",
+        "It waited for something outside the simulation, or for state that an earlier execution left in a module.",
+      )
+    } else if (this.isIsolated && this.isScheduling) {
+      if (actor === this.#current?.actor && this.#current.event?.kind !== "request") return
+      this.abort(invalid(
+        `${actor.name} is woken through shared memory${atPlace(captureStack())}; remove { isolated: true }`,
+      ))
+    }
+  }
+
+  #escaped(actor: Actor, what: string, advice: string, stack = captureStack()): SimulationError {
+    return this.abort(
+      new SimulationError({ reason: "escaped", message: `${actor.name} ${what}${atPlace(stack)}. ${advice}` }),
+    )
+  }
+
+  #thrown(error: unknown): string {
+    return `${this.trace && error instanceof Error ? atPlace(error.stack) : ""}: ${textOf(error)}`
+  }
+
+  async #check(check: () => unknown): Promise<void> {
+    const outcome = await this.#realTime.unscheduled(
+      "the final check",
+      this.population.scenario,
+      () => performed(this, "the final check", check()),
+    )
+    if (outcome === undefined) return
+    if ("error" in outcome) {
+      const { error } = outcome
+      this.#violation ??= { kind: "check", message: `the final check fails${this.#thrown(error)}`, error }
+    } else if (outcome.value === false) this.#violation ??= { kind: "check", message: "the final check returns false" }
+  }
+
+  /** What a process waits for, and where. */
+  #waiting(actor: Actor): { readonly text: string; readonly stack: string | undefined } {
+    const [call] = [...this.openCalls].filter(({ request }) => request.actor === actor).toReversed()
+    if (call === undefined) return { text: `${actor.name} waits`, stack: this.trace?.awaitOf(actor) }
+    return { text: call.request.describe().replace(" → ", " waits for "), stack: call.request.stack }
+  }
+
+  async #deadlock(): Promise<void> {
+    const waiting = this.population.processes.filter(isUnfinished).map((actor) => ({ actor, ...this.#waiting(actor) }))
+    // A real server may break a deadlock after a timeout, but it was one all the same.
+    if (this.isTraced && ![...this.openCalls].some(({ connection }) => connection.remote.isReal)) {
+      for (let waited = 0; waited < GRACE;) waited += await this.#session.loop.sleep(GRACE)
+      const woken = waiting.find(({ actor }) =>
+        !isUnfinished(actor) || [...this.agenda.events, ...this.#arrivals].some((event) =>
+          event.actor === actor
+        )
+      ) ?? (this.#hasFailed ? waiting[0] : undefined)
+      if (woken !== undefined) {
+        this.#escaped(
+          woken.actor,
+          "waits for something outside the simulation",
+          "Await it in the setup, or put it behind world.remote.",
+          woken.stack ?? "",
+        )
+      }
+    }
+    const lines = waiting.map(({ stack, text }) => `\n  ${text}${atPlace(stack)}`)
+    this.#violation ??= { kind: "deadlock", message: `deadlock${lines.join("")}` }
+  }
+
+  #whyCut(): string {
+    const unfinished = this.population.processes.filter(isUnfinished)
+    const pending = this.agenda.events.find(({ isBackground }) => !isBackground)
+    const cause = unfinished.length > 0
+      ? unfinished.map((actor) => `${actor.name} has not returned${atPlace(this.#waiting(actor).stack)}`).join(", ")
+      : `all processes have returned, but ${pending?.actor.name} still has a ${pending?.kind}${
+        atPlace(pending?.stack)
+      }` +
+        (pending?.kind === "timer" ? "; clear it or unref it" : "")
+    return `an execution was cut off after ${this.step} steps (maxSteps): ${cause}`
+  }
+}
+
+const isUnfinished = ({ status }: Actor): boolean => status === "new" || status === "running"

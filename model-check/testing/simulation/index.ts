@@ -1,0 +1,16 @@
+/**
+ * Deterministic simulation: runs unmodified async/await and Effect code under every schedule, with virtual time and
+ * faults.
+ *
+ * @module touchstone/simulation
+ */
+export { assertSimulation, holdsInSimulation, type SimulationAssertionOptions } from "./assertion.ts"
+export { simulationLayer } from "./control/fibers.ts"
+export type { SimulatedViolation } from "./execution.ts"
+export type { FaultBudgets, SimulationOptions } from "./options.ts"
+export type { RecordedCall } from "./recording.ts"
+export type { RemoteOptions } from "./remote/connection.ts"
+export { waitsForLock } from "./remote/postgres.ts"
+export type { ProcessOptions, Scenario, World } from "./scenario.ts"
+export { simulate, type SimulationResult } from "./simulate.ts"
+export { SimulationError } from "./simulation-error.ts"

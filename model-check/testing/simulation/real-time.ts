@@ -1,0 +1,156 @@
+/**
+ * The parts of an execution that the search does not schedule, and that may take real time: the setup, the final check,
+ * and the work of a remote on a request. None of them can hang the simulation.
+ *
+ * @module
+ */
+import type { Actor, PendingEvent } from "./actor.ts"
+import type { Agenda } from "./agenda.ts"
+import type { EventLoop } from "./event-loop.ts"
+import type { Settings } from "./options.ts"
+import type { OpenCall } from "./remote/connection.ts"
+import { SimulationError } from "./simulation-error.ts"
+
+type Outcome = { readonly value: unknown } | { readonly error: unknown }
+
+/** Asks whether this many open calls are all blocked. */
+interface Probe {
+  readonly calls: number
+  areBlocked?: boolean
+  failure?: { readonly error: unknown }
+}
+
+/** The longest single wait, and the interval at which a server is asked whether a call is blocked, in milliseconds. */
+const SLICE = 50
+const POLL = 2
+
+/** More immediates than this within one step, or timers within the setup, are an endless loop. */
+const CALLBACKS = 100_000
+
+const isInProgress = ({ connection, nested }: OpenCall): boolean => connection.remote.isReal && nested === 0
+
+export class RealTime {
+  /** Whether the current phase has done real I/O. Its timers are then likely to be timeouts, and must not fire early. */
+  hasIo = false
+  readonly #loop: EventLoop
+  readonly #agenda: Agenda
+  readonly #limit: number
+  readonly #hasFailed: () => boolean
+  readonly #deferred: Array<readonly [Actor, () => void]> = []
+  #callbacks = 0
+  /** Whether all calls of real servers were seen to be blocked since the last step. */
+  #areBlocked = false
+
+  constructor(loop: EventLoop, agenda: Agenda, { stallSeconds }: Settings, hasFailed: () => boolean) {
+    this.#loop = loop
+    this.#agenda = agenda
+    this.#limit = stallSeconds * 1_000
+    this.#hasFailed = hasFailed
+  }
+
+  stepped(): void {
+    this.#callbacks = 0
+    this.#areBlocked = false
+  }
+
+  defer(actor: Actor, callback: () => void): void {
+    this.#deferred.push([actor, callback])
+    this.#loop.wake()
+  }
+
+  /** Runs the next deferred callback, and returns whether there was one. */
+  runDeferred(): boolean {
+    const next = this.#deferred.shift()
+    if (next !== undefined) this.#run(...next)
+    return next !== undefined
+  }
+
+  /** Runs the setup or the final check. There is no outcome if the execution fails meanwhile. */
+  async unscheduled(what: string, actor: Actor, code: () => unknown): Promise<Outcome | undefined> {
+    let outcome: Outcome | undefined
+    const settle = (settled: Outcome): void => {
+      outcome = settled
+      this.#loop.wake()
+    }
+    this.hasIo = false
+    this.stepped()
+    actor.enter(() => {
+      void new Promise((resolve) => resolve(code())).then((value) => settle({ value }), (error) => settle({ error }))
+    })
+    for (let waited = 0, idle = 0;;) {
+      await this.#drained()
+      if (outcome !== undefined || this.#hasFailed()) return outcome
+      const timer = this.#nextTimer()
+      const remaining = timer === undefined ? Infinity : timer.timer!.due - this.#agenda.now - idle
+      if (timer !== undefined && (!this.hasIo || remaining <= 0)) {
+        idle = 0
+        this.#agenda.now = Math.max(this.#agenda.now, timer.timer!.due)
+        this.#agenda.remove(timer)
+        this.#run(timer.actor, timer.run)
+        continue
+      }
+      const slept = await this.#loop.sleep(Math.min(SLICE, remaining))
+      idle += slept
+      waited += slept
+      if (waited >= this.#limit) throw this.#stalled(`${what} has not finished`)
+    }
+  }
+
+  /** Whether a real server may still be working, so that it is not known yet which replies are enabled. */
+  awaitsServer(calls: ReadonlySet<OpenCall>): boolean {
+    return calls.size > 0 && !this.#areBlocked && calls.values().some(isInProgress)
+  }
+
+  /** Waits until every call of a real server has completed or is blocked. */
+  async servers(calls: ReadonlySet<OpenCall>): Promise<void> {
+    const inProgress = (): Array<OpenCall> => [...calls].filter(isInProgress)
+    let probe: Probe | undefined
+    for (let waited = 0;;) {
+      await this.#drained()
+      const open = inProgress()
+      if (open.length === 0 || this.#hasFailed()) return
+      if (probe?.failure !== undefined) throw probe.failure.error
+      // A call that completed during the probe may have released a lock, so the answer would be out of date.
+      if (probe?.areBlocked && probe.calls === open.length) return void (this.#areBlocked = true)
+      if (waited >= this.#limit) {
+        const { actor, message } = open.at(-1)!.request
+        throw this.#stalled(
+          `${message!.remote.name} has not answered ${message!.label()} of ${actor.name}`,
+          " If the call waits for another process, give the remote the option `blocked`.",
+        )
+      }
+      const canBlock = open.every(({ connection }) => connection.options.blocked !== undefined)
+      if (probe?.areBlocked !== undefined) probe = undefined
+      else if (canBlock && probe === undefined && waited > 0) {
+        const current: Probe = probe = { calls: open.length }
+        void Promise.all(open.map(async ({ connection }) => connection.options.blocked!()))
+          .then((answers) => current.areBlocked = answers.every(Boolean), (error) => current.failure = { error })
+          .then(() => this.#loop.wake())
+      }
+      waited += await this.#loop.sleep(canBlock && probe === undefined ? POLL : SLICE)
+    }
+  }
+
+  #drained(): Promise<true> {
+    return this.#loop.repeat(() => this.runDeferred() ? undefined : true)
+  }
+
+  #nextTimer(): PendingEvent | undefined {
+    const timers = this.#agenda.events.filter(({ actor, timer }) => timer !== undefined && actor.kind !== "process")
+    return timers.toSorted((one, other) => one.timer!.due - other.timer!.due)[0]
+  }
+
+  #run(actor: Actor, callback: () => void): void {
+    if (++this.#callbacks > CALLBACKS) {
+      throw new SimulationError({ reason: "stalled", message: `${actor.name} runs immediates or timers without end` })
+    }
+    actor.dispatch(callback)
+  }
+
+  #stalled(what: string, advice = ""): SimulationError {
+    return new SimulationError({
+      reason: "stalled",
+      message: `${what} within ${this.#limit / 1_000} s (stallSeconds).${advice}`,
+    })
+  }
+}

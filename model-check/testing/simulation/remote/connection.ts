@@ -1,0 +1,64 @@
+/**
+ * The connection to a remote, which is what one call of `world.remote` creates.
+ *
+ * @module
+ */
+import type { Actor, Environment, Lane, PendingEvent } from "../actor.ts"
+
+/** How the calls of a remote are made. */
+export interface RemoteOptions {
+  /**
+   * The methods that are calls, by name, including those of nested clients and of returned connections. Other methods
+   * run synchronously. By default every method is a call, except those of `EventEmitter`.
+   */
+  readonly methods?: ReadonlyArray<string>
+  /**
+   * What a function in the last argument is. `true`: a Node-style callback, which receives the reply. `false`: an
+   * argument, such as the body of a transaction. If this is not given, such a call is an error.
+   */
+  readonly callbacks?: boolean
+  /** Whether requests and replies between one process and this remote are FIFO. The default is `true`. */
+  readonly ordered?: boolean
+  /** For a real server: whether the call in progress waits for another client, such as for a row lock. */
+  readonly blocked?: () => boolean | PromiseLike<boolean>
+  /**
+   * Allows arguments and results to differ between executions, as generated ids and the timestamps of a real server
+   * do. The caller's control flow must not depend on the difference.
+   */
+  readonly volatile?: boolean
+}
+
+/** A call whose request has arrived, and which has no result yet. */
+export interface OpenCall {
+  readonly request: PendingEvent
+  readonly connection: Connection
+  /** How many of the functions that the caller passed are running. The remote waits for those. */
+  nested: number
+}
+
+/** What calls need from their execution. */
+export interface Network extends Environment {
+  /** False during the setup and the final check, when calls go straight to the target. */
+  readonly isScheduling: boolean
+  readonly isTraced: boolean
+  readonly isIsolated: boolean
+  readonly openCalls: Set<OpenCall>
+  /** Notes that the current step uses state that actors share, so its order among such steps matters. */
+  touchShared(): void
+  /** Schedules a reply, which a real server may produce at any time. */
+  reply(event: PendingEvent): void
+  /** Ends a wait for a real server, whose state has changed. */
+  wake(): void
+}
+
+export interface Connection {
+  readonly network: Network
+  readonly remote: Actor
+  readonly options: RemoteOptions
+  /** The two directions between a caller and the remote. There are none if the connection is not ordered. */
+  readonly lanesOf: (caller: Actor) => { readonly requests: Lane; readonly replies: Lane } | undefined
+  /** A value as the remote receives it. */
+  readonly inbound: (value: unknown) => unknown
+  /** A value as the caller receives it. */
+  readonly outbound: (value: unknown) => unknown
+}

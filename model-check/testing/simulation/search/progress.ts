@@ -1,0 +1,66 @@
+/**
+ * What a search has covered so far, and the limits that stop it.
+ *
+ * @module
+ */
+import { realTime } from "../event-loop.ts"
+import type { Session, Strategy } from "../execution.ts"
+import { execute, type Run } from "./schedule.ts"
+
+/** Once an execution is cut off, `holds` is out of reach. The search for a violation goes on until this many are. */
+const CUT_EXECUTIONS = 100
+
+export class Progress {
+  executions = 0
+  /** The executions that ran to their end without a violation. */
+  passed = 0
+  /** All schedules with at most this many deviations have passed. */
+  bound: number | undefined
+  /** The first execution that was cut off. */
+  cut: Run | undefined
+  /** Whether an execution has started a history, and whether an operation in one has had a result. */
+  hasHistory = false
+  hasResults = false
+  readonly session: Session
+  readonly #deadline: number
+  readonly #signal: AbortSignal | undefined
+  #cuts = 0
+
+  constructor(session: Session, signal: AbortSignal | undefined) {
+    this.session = session
+    this.#signal = signal
+    this.#deadline = realTime() + session.settings.maxSeconds * 1_000
+  }
+
+  /** Whether the time is over, or the caller is no longer interested. */
+  get isLate(): boolean {
+    return this.#signal?.aborted === true || realTime() >= this.#deadline
+  }
+
+  /** Why no further execution may start, if so. */
+  get limit(): string | undefined {
+    const { maxExecutions, maxSeconds } = this.session.settings
+    if (this.executions >= maxExecutions) return `the limit of ${maxExecutions} executions was reached (maxExecutions)`
+    if (this.#cuts >= CUT_EXECUTIONS) return `${this.#cuts} executions were cut off`
+    return this.executions > 0 && this.isLate ? `the limit of ${maxSeconds} s was reached (maxSeconds)` : undefined
+  }
+
+  async execute(strategy: Strategy): Promise<Run> {
+    const { execution: { population: { recordings } }, run } = await execute(this.session, strategy)
+    this.executions++
+    if (run.ending.type === "passed") this.passed++
+    if (run.ending.type === "cut") {
+      this.#cuts++
+      this.cut ??= run
+    }
+    this.hasHistory ||= recordings.length > 0
+    this.hasResults ||= recordings.some(({ hasResults }) => hasResults)
+    return run
+  }
+}
+
+/** A search ends with a violation, at a limit, or with neither if it has started every schedule. */
+export interface SearchEnd {
+  readonly violation?: Run
+  readonly limit?: string
+}

@@ -1,0 +1,120 @@
+/**
+ * Random search with probabilistic concurrency testing (PCT: Burckhardt, Kothari, Musuvathi and Nagarakatte, ASPLOS
+ * 2010). The enabled thread with the highest priority runs, and at a few random steps its priority drops below all
+ * others. fast-check generates these plans, and shrinks one that fails towards the plain schedule.
+ *
+ * @module
+ */
+import type { Choice } from "../agenda.ts"
+import type { Strategy } from "../execution.ts"
+import { mix } from "../hash.ts"
+import { FAULTS } from "../options.ts"
+import { invalid } from "../simulation-error.ts"
+import type { Progress, SearchEnd } from "./progress.ts"
+import type { Run } from "./schedule.ts"
+
+interface Plan {
+  /** By thread, in the order in which threads appear. Ties follow the plain schedule. */
+  readonly priorities: ReadonlyArray<number>
+  /** The steps at which the running thread is demoted. */
+  readonly changes: ReadonlyArray<number>
+  /** Each fault happens at the first opportunity from its step on. */
+  readonly faults: ReadonlyArray<{ readonly step: number; readonly action: string; readonly pick: number }>
+  /** Seeds what priorities leave open: the order within a thread, and when a delay ends. 0 is the plain order. */
+  readonly seed: number
+}
+
+const THREADS = 16
+const CHANGE_POINTS = 4
+const SHRINKING_RUNS = 500
+
+/** A thread that has run this many steps in a row is demoted, since it may be spinning on one of lower priority. */
+const STARVATION = 100
+
+const strategyOf = (plan: Plan): Strategy => {
+  const priorities = new Map<object, number>()
+  const faults = plan.faults.slice()
+  let lowest = 0
+  let streak = { thread: undefined as object | undefined, steps: 0 }
+  const threadOf = ({ actor, event }: Choice): object => event?.thread ?? actor!
+  const priorityOf = (choice: Choice): number => {
+    const thread = threadOf(choice)
+    if (!priorities.has(thread)) priorities.set(thread, plan.priorities[priorities.size % THREADS]!)
+    return priorities.get(thread)!
+  }
+
+  return (choices, { now, step }) => {
+    const draw = (salt: number, count: number): number =>
+      plan.seed === 0 ? 0 : (mix(mix(plan.seed, step), salt) >>> 0) % count
+    const withAction = (action: string): Array<Choice> => choices.filter((choice) => choice.action === action)
+    for (const [index, { action, pick, step: from }] of faults.entries()) {
+      const candidates = step >= from ? withAction(action) : []
+      if (candidates.length === 0) continue
+      faults.splice(index, 1)
+      return choices.indexOf(candidates[pick % candidates.length]!)
+    }
+    const [early, due] = [true, false].map((isEarly) =>
+      withAction("run").filter(({ event }) => (event!.held?.until ?? now) > now === isEarly)
+    ) as [Array<Choice>, Array<Choice>]
+    const optional = [...early, ...withAction("drop")]
+    if (optional.length > 0 && draw(0, 4) === 1) return choices.indexOf(optional[draw(1, optional.length)]!)
+    if (due.length === 0) return 0
+
+    const highest = (): Choice => due.reduce((best, choice) => priorityOf(choice) > priorityOf(best) ? choice : best)
+    if (plan.changes.includes(step) || streak.steps >= STARVATION) {
+      priorities.set(threadOf(highest()), --lowest)
+      streak.steps = 0
+    }
+    const thread = threadOf(highest())
+    streak = { thread, steps: streak.thread === thread ? streak.steps + 1 : 1 }
+    const own = due.filter((choice) => threadOf(choice) === thread)
+    return choices.indexOf(own[draw(2, own.length)]!)
+  }
+}
+
+export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => {
+  const fc = await import("fast-check").catch((error: { readonly code?: string }) => {
+    if (error.code !== "ERR_MODULE_NOT_FOUND") throw error
+    throw invalid(`{ search: "random" } needs fast-check; run npm install --save-dev fast-check`)
+  })
+  const { faults, seed } = progress.session.settings
+  // PCT needs the length of an execution. Retries and faults make others longer than the plain one.
+  const plain = await progress.execute(() => 0)
+  if (plain.ending.type === "violated") return { violation: plain }
+  const step = fc.nat(Math.ceil(plain.widths.length * 1.5))
+  const plans = fc.noBias(fc.record<Plan>({
+    faults: fc.tuple(
+      ...FAULTS.map((action) =>
+        fc.array(fc.record({ step, action: fc.constant(action), pick: fc.nat(255) }), { maxLength: faults[action] })
+      ),
+    ).map((lists) => lists.flat()),
+    changes: fc.array(step, { maxLength: CHANGE_POINTS }),
+    seed: fc.nat(),
+    priorities: fc.array(fc.nat(255), { minLength: THREADS, maxLength: THREADS }),
+  }))
+
+  let violation: Run | undefined
+  let failure: { readonly error: unknown } | undefined
+  let shrinks = 0
+  const property = fc.asyncProperty(plans, async (plan) => {
+    const isDone = violation === undefined
+      ? progress.limit !== undefined
+      : progress.isLate || shrinks++ >= SHRINKING_RUNS
+    if (isDone) throw new fc.PreconditionFailure(true)
+    const found = progress.executions
+    const run = await progress.execute(strategyOf(plan)).catch((error) => {
+      failure = { error }
+      throw new fc.PreconditionFailure(true)
+    })
+    // Shrinking does not count as searching.
+    if (violation !== undefined) progress.executions = found
+    if (run.ending.type !== "violated") return true
+    if (run.schedule.length <= (violation?.schedule.length ?? Infinity)) violation = run
+    return false
+  })
+  // The global configuration is meant for the user's own properties. Its timeouts would abandon a running execution.
+  const unset = Object.fromEntries(Object.keys(fc.readConfigureGlobal()).map((key) => [key, undefined]))
+  await fc.check(property, { ...unset, seed, numRuns: Number.MAX_SAFE_INTEGER })
+  if (failure !== undefined) throw failure.error
+  return violation === undefined ? { limit: `the search was random, and ${progress.limit}` } : { violation }
+}

@@ -1,0 +1,73 @@
+/**
+ * A schedule, represented by its deviations from the plain schedule, and the record of an execution that followed it.
+ *
+ * @module
+ */
+import { type Ending, Execution, type Session, type Strategy } from "../execution.ts"
+import { SimulationError } from "../simulation-error.ts"
+import { atPlace } from "../source-place.ts"
+
+/** At this step, take this choice instead of the first. */
+export type Deviation = readonly [step: number, choice: number]
+
+/** Deviations in the order of their steps. */
+export type Schedule = ReadonlyArray<Deviation>
+
+export interface Run {
+  readonly schedule: Schedule
+  readonly ending: Ending
+  /** For each step, the signature of the execution before it, and the number of choices. */
+  readonly signatures: ReadonlyArray<number>
+  readonly widths: ReadonlyArray<number>
+}
+
+/** Runs one execution, and records it. */
+export const execute = async (
+  session: Session,
+  strategy: Strategy,
+  isTraced = false,
+): Promise<{ readonly run: Run; readonly execution: Execution }> => {
+  const schedule: Array<Deviation> = []
+  const signatures: Array<number> = []
+  const widths: Array<number> = []
+  const execution: Execution = new Execution(session, (choices) => {
+    const choice = strategy(choices, execution)
+    if (choice === undefined) return undefined
+    if (choice > 0) schedule.push([execution.step, choice])
+    signatures.push(execution.signature)
+    widths.push(choices.length)
+    return choice
+  }, isTraced)
+  const ending = await execution.run()
+  return { run: { schedule, ending, signatures, widths }, execution }
+}
+
+/** Follows a schedule. It abandons an execution that departs from the expected signatures or lacks a choice. */
+export const following = (schedule: Schedule, expected: ReadonlyArray<number>, steps = expected.length): Strategy => {
+  let next = 0
+  return (choices, { signature, step }) => {
+    if (step < steps && expected[step] !== signature) return undefined
+    const choice = schedule[next]?.[0] === step ? schedule[next++]![1] : 0
+    return choice < choices.length ? choice : undefined
+  }
+}
+
+/** The error for an execution that departed from an earlier one. It is run again, traced, to name the place. */
+export const unrepeatable = async (session: Session, { schedule, signatures }: Run): Promise<SimulationError> => {
+  const follow = following(schedule, [])
+  const { execution } = await execute(
+    session,
+    (choices, execution) => execution.step < signatures.length ? follow(choices, execution) : undefined,
+    true,
+  )
+  const last = execution.trace!.steps.at(-1)
+  const after = last === undefined ? "the setup" : `"${last.text}"${last.place ? ` at ${last.place}` : ""}`
+  const next = execution.fresh.map((event) => `\n  ${event.describe()}${atPlace(event.stack)}`).join("")
+  return new SimulationError({
+    reason: "unrepeatable",
+    message: `the same choices led to a different execution than before. It differs after ${after}` +
+      `${next === "" ? "." : `, which now leads to:${next}`}\n` +
+      "Create all state inside the scenario, and reset real servers there. If only generated values differ, such as " +
+      "ids, give the remote { volatile: true }.",
+  })
+}

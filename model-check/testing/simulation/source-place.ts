@@ -1,0 +1,47 @@
+/**
+ * The line of the user's code from which the simulation was called.
+ *
+ * @module
+ */
+import { relative, sep } from "node:path"
+import { fileURLToPath } from "node:url"
+
+const OWN_FOLDER = fileURLToPath(new URL(".", import.meta.url))
+
+/** Enough frames to get through the simulation and a library to the user's code. */
+const FRAMES = 40
+
+export const captureStack = (): string => {
+  const limit = Error.stackTraceLimit
+  Error.stackTraceLimit = FRAMES
+  const { stack = "" } = new Error()
+  Error.stackTraceLimit = limit
+  return stack
+}
+
+/** vitest transforms the files of a test, and applies its source maps only to the stacks that it prints itself. */
+const sourceMapped = (stack: string): string => {
+  const { __vitest_worker__: worker } = globalThis as {
+    readonly __vitest_worker__?: { readonly onFilterStackTrace?: (stack: string) => string }
+  }
+  return worker?.onFilterStackTrace?.(stack) || stack
+}
+
+/** `file:line` of the innermost frame in the user's own code or, if there is none, in a package. */
+export const placeIn = (stack: string | undefined): string | undefined => {
+  if (stack === undefined) return undefined
+  const frames = sourceMapped(stack).split("\n").flatMap((frame) => {
+    const [, location, line] = /^\s*at (?:.*?[ (])??((?:file:|\/|[A-Za-z]:[\\/]).*?):(\d+):\d+\)?$/.exec(frame) ?? []
+    if (location === undefined) return []
+    const file = location.startsWith("file:") ? fileURLToPath(location) : location
+    return !file.startsWith(OWN_FOLDER) ? [{ file, line }] : []
+  })
+  const frame = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`)) ?? frames[0]
+  return frame && `${relative(process.cwd(), frame.file)}:${frame.line}`
+}
+
+/** ` at file:line`, or nothing if the stack has no such frame. */
+export const atPlace = (stack: string | undefined): string => {
+  const place = placeIn(stack)
+  return place === undefined ? "" : ` at ${place}`
+}

@@ -1,0 +1,162 @@
+/**
+ * The processes, remotes and histories that a scenario sets up.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { types } from "node:util"
+import { isJudgedObject } from "../../oracle/histories/consistency.ts"
+import { Actor } from "./actor.ts"
+import { runFiber } from "./control/fibers.ts"
+import { SequenceHash } from "./hash.ts"
+import { Recording } from "./recording.ts"
+import { Client } from "./remote/client.ts"
+import type { Network } from "./remote/connection.ts"
+import { shown } from "./remote/payload.ts"
+import type { World } from "./scenario.ts"
+import { checkKeys, invalid, type SimulationError } from "./simulation-error.ts"
+
+interface ProcessDefinition {
+  readonly body: Parameters<World["process"]>[1]
+  readonly restart: boolean
+}
+
+const checkName = (what: string, name: unknown): void => {
+  if (typeof name !== "string" || name === "") throw invalid(`a ${what} needs a name first, but got ${shown(name)}`)
+}
+
+const checkTypes = (of: string, options: object, expected: { readonly [option: string]: string }): void => {
+  checkKeys(`the options of ${of}`, options, Object.keys(expected))
+  for (const [key, value] of Object.entries(options)) {
+    if (value !== undefined && (Array.isArray(value) ? "list" : typeof value) !== expected[key]) {
+      throw invalid(`${key} of ${of} is ${shown(value)}; it must be a ${expected[key]}`)
+    }
+  }
+}
+
+const REMOTE_OPTIONS = {
+  methods: "list",
+  callbacks: "boolean",
+  ordered: "boolean",
+  blocked: "function",
+  volatile: "boolean",
+}
+
+/** Runs what user code gave or returned as an Effect. A generator would never run, so it is an error. */
+export const performed = (network: Network, who: string, result: unknown): unknown => {
+  if (types.isGeneratorObject(result)) {
+    throw network.abort(invalid(`${who} is a generator, which nothing would run; use an async function or Effect.gen`))
+  }
+  return Effect.isEffect(result) ? runFiber(result as Effect.Effect<unknown, unknown>) : result
+}
+
+export class Population {
+  /** The current incarnation of each process. */
+  readonly processes: Array<Actor> = []
+  readonly remotes = new Map<string, Actor>()
+  readonly recordings: Array<Recording> = []
+  /**
+   * The history of everything but the processes. All remotes share it, because two of them may be clients of the same
+   * store.
+   */
+  readonly shared = new SequenceHash()
+  readonly scenario: Actor
+  readonly #network: Network
+  readonly #definitions: Array<ProcessDefinition> = []
+  readonly #returned: (actor: Actor) => void
+  #isSetUp = false
+
+  /** @param returned - is called when the body of a process has returned. */
+  constructor(network: Network, returned: (actor: Actor) => void) {
+    this.#network = network
+    this.#returned = returned
+    this.scenario = new Actor(network, "scenario", "the scenario", { history: this.shared, order: 2 ** 20 })
+  }
+
+  readonly world: World = {
+    process: (name, body, options = {}) =>
+      this.#validated(() => {
+        checkName("process", name)
+        checkTypes(`process ${name}`, options, { restart: "boolean" })
+        if (this.#isSetUp) throw invalid(`process ${name} is added too late; add it before the scenario returns`)
+        if (this.processes.some((other) => other.name === name)) throw invalid(`two processes are named ${name}`)
+        if (typeof body !== "function" && !Effect.isEffect(body)) {
+          throw invalid(`process ${name} is ${shown(body)}; give a function, such as () => work(), or an Effect`)
+        }
+        const order = this.processes.length
+        this.#definitions.push({ body, restart: options.restart ?? false })
+        this.processes.push(new Actor(this.#network, "process", name, { history: new SequenceHash(), order }))
+      }),
+    remote: (name, target, options = {}) =>
+      this.#validated(() => {
+        checkName("remote", name)
+        checkTypes(`remote ${name}`, options, REMOTE_OPTIONS)
+        if (Object(target) !== target || target instanceof Promise) {
+          throw invalid(`remote ${name} is ${shown(target)}; give an object with methods, or a function`)
+        }
+        if (options.methods?.length === 0) throw invalid(`remote ${name} has an empty list of methods`)
+        const order = this.scenario.order + 1 + this.remotes.size
+        const remote = this.remotes.get(name) ??
+          new Actor(this.#network, "remote", name, { history: this.shared, order })
+        this.remotes.set(name, remote)
+        if (options.blocked !== undefined) remote.isReal = true
+        return new Client(this.#network, remote, options).proxy(target, name)
+      }),
+    record: (object) =>
+      this.#validated(() => {
+        if (typeof object !== "object" || !isJudgedObject(object)) {
+          throw invalid(`record needs an object such as mutex(), but got ${shown(object)}`)
+        }
+        const recording = new Recording(this.#network, object)
+        this.recordings.push(recording)
+        return recording.call
+      }),
+  }
+
+  /** Ends the setup, and schedules the start of every process. */
+  start(): void {
+    this.#isSetUp = true
+    if (this.processes.length === 0) throw invalid("the scenario has no process; add some with world.process")
+    for (const actor of this.processes) this.#scheduleStart(actor)
+  }
+
+  crash(actor: Actor): void {
+    const { history, name, order, restarts } = actor
+    actor.status = "crashed"
+    for (const recording of this.recordings) recording.crashed(actor)
+    if (!this.#definitions[order]!.restart) return
+    this.processes[order] = new Actor(this.#network, "process", name, { history, order, restarts: restarts + 1 })
+    this.#scheduleStart(this.processes[order])
+  }
+
+  #scheduleStart(actor: Actor): void {
+    const network = this.#network
+    const { body } = this.#definitions[actor.order]!
+    network.schedule({
+      kind: "start",
+      actor,
+      serial: actor.nextSerial(),
+      describe: () => `${actor.name} ${actor.restarts === 0 ? "starts" : "restarts"}`,
+      run: () => {
+        actor.status = "running"
+        const result = performed(network, `process ${actor.name}`, Effect.isEffect(body) ? body : body())
+        // An async function may return an Effect too.
+        const settle = (value: unknown): unknown =>
+          Effect.isEffect(value)
+            ? Promise.resolve(performed(network, actor.name, value)).then(settle, fail)
+            : this.#returned(actor)
+        const fail = (error: unknown): void => network.threw(actor, error)
+        void Promise.resolve(result).then(settle, fail)
+      },
+    })
+  }
+
+  /** A mistake ends the simulation, even if it is made in a process, where it would look like a violation. */
+  #validated<A>(define: () => A): A {
+    try {
+      return define()
+    } catch (error) {
+      throw this.#network.abort(error as SimulationError)
+    }
+  }
+}

@@ -1,0 +1,46 @@
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { simulate } from "../../../../model-check/testing/simulation/index.ts"
+import { all, inFull, models, replay } from "../../../replay.ts"
+import { bruteForce } from "./brute-force.ts"
+import { programs, scenarioOf } from "./random-program.ts"
+
+/** A program with more schedules is replaced by another. */
+const maxExecutions = all ? 1_000 : 400
+
+// The long tier multiplies the count by ten, which gives 2,000 programs without shared memory.
+it.each([
+  { shares: false, numRuns: models(all ? 200 : 50) },
+  { shares: true, numRuns: models(all ? 50 : 25) },
+])("finds the outcomes of a brute-force enumeration (shared memory: $shares)", async ({ numRuns, shares }) => {
+  const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
+  await fc.assert(
+    fc.asyncProperty(programs(shares), async (program) => {
+      const { faults } = program
+      const runs = []
+      for (const isolated of shares ? [false] : [false, true]) {
+        const outcomes = new Set<string>()
+        const result = await simulate(scenarioOf(program, outcomes), {
+          faults,
+          isolated,
+          maxExecutions,
+          maxSeconds: 500,
+        })
+        fc.pre(result.executions < maxExecutions)
+        runs.push({ outcomes, ...result })
+      }
+      const expected = bruteForce(program)
+      for (const { outcomes, verdict, violation } of runs) {
+        expect(violation?.kind ?? verdict).toBe(expected.canDeadlock ? "deadlock" : "holds")
+        expect([...outcomes.difference(expected.outcomes)]).toEqual([])
+        // The search stops at a deadlock.
+        expect(expected.canDeadlock ? [] : [...expected.outcomes.difference(outcomes)]).toEqual([])
+      }
+      for (const fault of ["late", "lost", "pause", "crash"] as const) seen[fault] += faults[fault]
+      if (expected.outcomes.size > 1) seen.racy++
+      if (shares || runs[1]!.executions < runs[0]!.executions) seen.reduced++
+    }),
+    { ...replay, numRuns },
+  )
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(inFull(0))
+})
