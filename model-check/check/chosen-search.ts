@@ -14,7 +14,7 @@ import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import { openFolder } from "../engine/threads/checkpoint-folder.ts"
-import { identityOf } from "../engine/threads/identity.ts"
+import { storedIdentityOf } from "../engine/threads/identity.ts"
 import { onlyAlone, ParallelSearch } from "../engine/threads/parallel-search.ts"
 import { MOST_THREADS } from "../engine/threads/shared-memory.ts"
 import { Threads } from "../engine/threads/threads.ts"
@@ -35,7 +35,7 @@ export interface ThreadOptions {
 
 /** Where a search is kept. */
 export interface CheckpointOptions {
-  /** A folder of its own; it is made if it is not there. */
+  /** A folder of its own; it is created if necessary, with its parents. */
   readonly folder: string
   /** What the search depends on besides the model and the options, by names that a refusal can use: `{ "the region": "eu" }`. */
   readonly given?: { readonly [name: string]: string }
@@ -60,9 +60,12 @@ export interface CheckOptions
    */
   readonly threads?: ThreadOptions
   /**
-   * Keeps a search, so that it survives its process: where the folder has a checkpoint already, the search goes on from there, with the same verdicts, counts and lengths of traces as if it
-   * had never ended. A checkpoint of another model, version or option is refused, by the name of what differs; limits and threads may be others. Only a breadth-first search is kept, which
-   * is not `exact`, of a model that claims nothing of its whole state graph and whose states have only instances of classes that the Schemas of its variables describe.
+   * Writes checkpoints, so that a search survives its process: at the end of a level, and when it stops at a limit or is
+   * cancelled. If the folder has one already, the search resumes from it, and ends with the verdicts, counts and trace
+   * lengths of an uninterrupted one. A checkpoint of another model or other options is rejected, by the name of what
+   * differs; limits, threads and the version of Touchstone may differ. `maxStates` may be exceeded, since no state is
+   * dropped. The search must be breadth-first and not `exact`, no property may be about the whole state graph, and
+   * states may hold only instances of classes that the Schemas of the variables describe.
    */
   readonly checkpoint?: CheckpointOptions
   /**
@@ -129,7 +132,7 @@ const parallelSearch = (
   new ParallelSearch(model, options, {
     threads: new Threads(count - 1),
     source: { module: String(module), model: model.name, given },
-    ...(checkpoint && { folder: openFolder(checkpoint.folder, identityOf(model, options, checkpoint.given)) }),
+    ...(checkpoint && { folder: openFolder(checkpoint.folder, storedIdentityOf(model, options, checkpoint.given)) }),
   })
 
 /** One thread searches alone. */

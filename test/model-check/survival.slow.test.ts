@@ -69,6 +69,29 @@ it("goes on with a command that was killed, and not with one that is only stoppe
   })
 })
 
+it("stores all that a command has found when it is interrupted", async () => {
+  const kept = join(folder, "interrupted")
+  const { child, run } = start(
+    "check",
+    "two-phase/3-rms",
+    "--set",
+    "rms=12",
+    "--threads",
+    "1",
+    "--json",
+    "--checkpoint",
+    kept,
+  )
+  await isKept(kept)
+  child.kill("SIGINT")
+  const { distinct, stopped } = JSON.parse((await run).stdout)
+  const loaded = JSON.parse((await touchstone("resume", kept, "--json", "--max-depth", "1")).stdout)
+  expect([stopped, loaded.distinct]).toEqual(["interrupted", distinct])
+  const further = JSON.parse((await touchstone("resume", kept, "--json", "--max-seconds", "0.3")).stdout)
+  expect(further.stopped).toBe("max-seconds")
+  expect(further.distinct).toBeGreaterThan(distinct)
+})
+
 it("goes on in a cluster of three when a runner is killed and started again", async () => {
   const runners = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   const keptBy = (runner: number) => join(folder, `runner-${runner}`)

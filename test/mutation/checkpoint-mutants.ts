@@ -37,6 +37,18 @@ export const checkpointMutants = [
     to: "",
   },
   {
+    name: "checkpoints: the rest of a suspended level is resumed with the next one",
+    file: RESUME,
+    from: `unfinished-- > 0 ? "now" : "next"`,
+    to: `"next"`,
+  },
+  {
+    name: "checkpoints: a suspended search stores only the rest of its level",
+    file: WRITER,
+    from: "[frontier.waiting, frontier.coming]",
+    to: "[frontier.waiting]",
+  },
+  {
     name: "checkpoints: a part is missing",
     file: CHECKPOINT,
     from: "isWhole: parts.length > others.length && ",

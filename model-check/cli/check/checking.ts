@@ -11,6 +11,7 @@ import { pathToFileURL } from "node:url"
 import { check, type CheckOptions, nothingFound } from "../../check/check.ts"
 import type { ClusterOptions } from "../../cluster/join.ts"
 import type { Report } from "../../engine/report.ts"
+import { watchNondeterminism } from "../../engine/threads/nondeterminism.ts"
 import type { Expressions } from "../../report/expression.ts"
 import { asJson } from "../../report/json.ts"
 import type { Outcome } from "../../report/judgement.ts"
@@ -22,7 +23,7 @@ import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
 import { select, type Selected } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
-import { givenOf, resumable } from "../resume/kept-command.ts"
+import { givenFor, givenOf } from "../resume/kept-command.ts"
 import { write } from "../written-file.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
@@ -58,9 +59,10 @@ const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected
 
 /**
  * Checks a model in the time that there is. A search counts only its own: what is published meanwhile takes some too, and who waits for the
- * command does not wait for that.
+ * command does not wait for that. With checkpoints the search's own count applies, which leaves out loading.
  */
 const withinTime = (model: Selected["model"], options: CheckOptions) => {
+  if (options.checkpoint !== undefined) return check(model, options)
   const { maxSeconds = Infinity, onProgress, signal = stopping } = options
   const [began, over] = [performance.now(), new AbortController()]
   return check(model, {
@@ -134,6 +136,22 @@ const joined = (options: ClusterOptions) =>
     ),
   )
 
+/** Loads models that other processes will load too, and objects if they depend on a clock or on chance. */
+const reproducibly = Effect.fnUntraced(function*<A, E>(load: Effect.Effect<A, E>, by: "runners" | "runs" | undefined) {
+  if (by === undefined) return yield* load
+  const stopWatching = watchNondeterminism()
+  const loaded = yield* Effect.exit(load)
+  const noticed = stopWatching()
+  if (noticed === undefined || loaded._tag === "Failure") return yield* loaded
+  if (by === "runners") {
+    return yield* new Refused(
+      `loading the model ${noticed}, so each runner could get another model; use a constant instead`,
+    )
+  }
+  yield* Console.error(`touchstone: loading the model ${noticed}, so a resumed search could get another model`)
+  return yield* loaded
+})
+
 /**
  * Checks all that the command line names.
  *
@@ -158,6 +176,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     watch,
     ...(Option.isSome(flags.html) && { html: flags.html.value }),
     maxSeconds: Option.getOrElse(flags.maxSeconds, () => Infinity),
+    hasCheckpoints: Option.isSome(flags.checkpoint),
   })
   const other = Object.entries(search === "walk" ? NOT_OF_WALKS : OF_WALKS)
     .find(([name]) => {
@@ -178,7 +197,10 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     yield* typeCheck(targets)
   }
   if (flags.targets.length === 0 && skip === 0) yield* tellOfOwnModels
-  const { leftOut, selected, whole } = yield* select(suites, targets, flags.set, flags.all, unnamed)
+  const { leftOut, selected, whole } = yield* reproducibly(
+    select(suites, targets, flags.set, flags.all, unnamed),
+    (cluster?.runners.length ?? 1) > 1 ? "runners" : Option.isSome(flags.checkpoint) ? "runs" : undefined,
+  )
   if (selected.length === 0) return yield* nothingIn(flags.targets.join(", "))
   const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")
   const shownOf = yield* expressionsOf(selected, names)
@@ -230,7 +252,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
         ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
         threads: { count, module: THREAD_MODEL, given },
         ...(Option.isSome(flags.checkpoint) && {
-          checkpoint: { folder: flags.checkpoint.value, given: cluster ? searched() : resumable(searched()) },
+          checkpoint: { folder: flags.checkpoint.value, given: givenFor(flags.checkpoint.value, searched()) },
         }),
         ...(cluster && { cluster: yield* joined({ ...cluster, given: searched() }) }),
       },

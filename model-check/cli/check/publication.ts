@@ -36,7 +36,7 @@ export type Publication =
   /** To be written. */
   | { readonly _tag: "Print"; readonly to: "stdout" | "stderr"; readonly text: string }
   /** The command line is understood. */
-  | ({ readonly _tag: "Understood"; readonly maxSeconds: number } & Shown)
+  | ({ readonly _tag: "Understood"; readonly maxSeconds: number; readonly hasCheckpoints: boolean } & Shown)
   /** So many configurations are to be checked; these are left out, since they take long; and of these suites nothing else is. */
   | {
     readonly _tag: "Chosen"

@@ -40,6 +40,12 @@ const GRACE = 300
 /** A function that has not returned for so many milliseconds, once the worker should have ended, hangs. */
 const HANGING = 50
 
+/**
+ * With checkpoints a worker has ten minutes, to load one or to write the last one. It is ended sooner only if one call
+ * of a function takes two seconds.
+ */
+const [SUSPENDING, HANGING_WHILE_SUSPENDING] = [600_000, 2_000]
+
 /** Node itself looks whether standard output takes colours, at NO_COLOR and at FORCE_COLOR. */
 const paint: Paint = (style, text) => styleText(style, text)
 
@@ -70,6 +76,7 @@ class Supervisor {
   #called = new Int32Array(new SharedArrayBuffer(8))
   #shown: Shown = { reporter: "text", verbose: false, full: false, watch: false }
   #maxSeconds = Infinity
+  #hasCheckpoints = false
   /** How many configurations were chosen, if that is known. */
   #count: number | undefined
   /** The configurations that are not checked, since they take long. */
@@ -109,6 +116,10 @@ class Supervisor {
       if (this.#isInterrupted) process.exit(ExitStatus.notCarriedOut)
       this.#isInterrupted = true
       this.#worker?.postMessage("stop")
+      if (this.#isSuspendable) {
+        this.#live?.clear()
+        this.#write("stderr", "touchstone: writing a checkpoint; press Ctrl-C again to quit without it\n")
+      }
       this.#expire(GRACE, "interrupted", "it was interrupted before there was anything to check")
     }
     process.on("SIGINT", interrupt).on("SIGTERM", interrupt)
@@ -196,19 +207,27 @@ class Supervisor {
     return ending
   }
 
+  /** Whether a search is running that writes a checkpoint before it stops. */
+  get #isSuspendable(): boolean {
+    return this.#hasCheckpoints && this.#current !== undefined
+  }
+
   /** Ends the worker when so many milliseconds have passed. */
   #expire(milliseconds: number, why: Stopped, said: string): void {
     clearTimeout(this.#timer)
     // A timer of more takes them for none.
-    if (milliseconds < 2 ** 31) {
+    if (milliseconds >= 2 ** 31) return
+    const latest = performance.now() + milliseconds + SUSPENDING
+    const look = (): void => {
+      const calls = Atomics.load(this.#called, 1)
+      const isSuspending = this.#isSuspendable && performance.now() < latest
       this.#timer = setTimeout(() => {
-        const calls = Atomics.load(this.#called, 1)
-        this.#timer = setTimeout(() => {
-          this.#isHanging = Atomics.load(this.#called, 1) === calls
-          this.#end({ _tag: "Stopped", why, said })
-        }, HANGING)
-      }, milliseconds)
+        this.#isHanging = Atomics.load(this.#called, 1) === calls
+        if (isSuspending && !(this.#isHanging && Atomics.load(this.#called, 0) !== 0)) look()
+        else this.#end({ _tag: "Stopped", why, said })
+      }, isSuspending ? HANGING_WHILE_SUSPENDING : HANGING)
     }
+    this.#timer = setTimeout(look, milliseconds)
   }
 
   /** Ends the worker if it has not ended by itself so many milliseconds after the time limit. */
@@ -225,6 +244,7 @@ class Supervisor {
       case "Understood":
         this.#shown = publication
         this.#maxSeconds = publication.maxSeconds
+        this.#hasCheckpoints = publication.hasCheckpoints
         this.#limit(LOADING, "the time limit was reached before there was anything to check")
         break
       case "Chosen":

@@ -4,13 +4,16 @@
  * @module
  */
 import { Effect, Option } from "effect"
-import { readFileSync } from "node:fs"
-import { relative } from "node:path"
+import { readFileSync, statSync } from "node:fs"
+import { basename, dirname, relative, resolve } from "node:path"
+import { pathToFileURL } from "node:url"
 import { RUNNER } from "../../engine/cluster/cluster-search.ts"
 import { searchedIn } from "../../engine/threads/checkpoint-folder.ts"
 import { digest, optionsIn, type Searched } from "../../engine/threads/identity.ts"
 import type { CheckFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
+import { fileIn } from "../load/argument.ts"
+import { isOurs } from "../load/known-modules.ts"
 import { loadedFiles } from "../load/module-loader.ts"
 import type { Selected } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
@@ -19,23 +22,85 @@ import type { ResumeFlags } from "./resume-flags.ts"
 const CONFIGURATION = "the configuration"
 const FOLDER = "the working directory"
 const SET = "--set "
+const FILE = "the file "
+
+const digestOf = (path: string): string => digest(readFileSync(path, "utf8"))
+
+const ownFiles = (): ReadonlyArray<string> => [...loadedFiles].filter((path) => !isOurs(pathToFileURL(path).href))
 
 /** What a search depends on that the command line alone knows: constants, and the files of a user's own. */
 export const givenOf = ({ configuration, suite }: Selected, set: CheckFlags["set"]): Searched => ({
   [CONFIGURATION]: `${suite}/${configuration}`,
   ...Object.fromEntries(Object.entries(set).map(([name, value]) => [SET + name, value])),
-  ...Object.fromEntries(
-    Array.from(loadedFiles, (path) => [`the file ${relative("", path)}`, digest(readFileSync(path, "utf8"))]),
-  ),
+  ...Object.fromEntries(ownFiles().map((path) => [FILE + relative("", path), digestOf(path)])),
 })
 
-/** The same, and where `touchstone resume` finds these files. */
-export const resumable = (given: Searched): Searched => ({
-  ...(loadedFiles.size > 0 && { [FOLDER]: process.cwd() }),
-  ...given,
-})
+/** What a folder says of its search. If it cannot be read, the search itself will say why. */
+const storedIn = (folder: string): Searched | undefined => {
+  try {
+    return searchedIn(folder)
+  } catch {
+    return undefined
+  }
+}
 
-/** The flags by which `touchstone check` goes on with a search; fails with {@link Refused} where there is none, or it was begun elsewhere. */
+/**
+ * What a checkpoint stores of the command. Paths depend on the working directory, and must not count: so where the
+ * folder has a search already, files and the configuration go by the names that they have there.
+ */
+export const givenFor = (folder: string, given: Searched): Searched => {
+  const stored = storedIn(folder)
+  if (stored === undefined) return { ...(ownFiles().length > 0 && { [FOLDER]: process.cwd() }), ...given }
+  const storedFiles = Object.keys(stored).filter((name) => name.startsWith(FILE))
+  const storedName = (name: string, text: string): string => {
+    const namesake = storedFiles.find((file) => basename(file.slice(FILE.length)) === basename(name.slice(FILE.length)))
+    return storedFiles.find((file) => stored[file] === text) ?? (name in stored ? name : namesake ?? name)
+  }
+  const files = Object.entries(given).filter(([name]) => name.startsWith(FILE))
+    .map(([name, text]) => [storedName(name, text), text] as const)
+  const [before = "", now = ""] = [stored[CONFIGURATION], given[CONFIGURATION]]
+  const isSame = before === now || (fileIn(now).wanted !== undefined && fileIn(before).wanted === fileIn(now).wanted)
+  return {
+    // A file that is no longer loaded does not matter if all others are unchanged.
+    ...Object.fromEntries(Object.entries(stored).filter(([name]) => name === FOLDER || name.startsWith(FILE))),
+    ...Object.fromEntries(Object.entries(given).filter(([name]) => !name.startsWith(FILE))),
+    ...Object.fromEntries(files.filter(([name, text]) => stored[name] !== text)),
+    [CONFIGURATION]: isSame ? before : now,
+  }
+}
+
+/** A folder and those above it. */
+const upwards = (folder: string): ReadonlyArray<string> =>
+  dirname(folder) === folder ? [folder] : [folder, ...upwards(dirname(folder))]
+
+/**
+ * The stored configuration, as an argument for this working directory. Its file is looked for here, where the search was
+ * started, and above the checkpoint, with which a project may have moved. Only an unchanged file is loaded from elsewhere.
+ */
+const located = (folder: string, search: Searched, configuration: string): Effect.Effect<string, Refused> => {
+  // A suite of the user's own goes by its name, and is in the file that was loaded first.
+  const entry = Object.keys(search).find((name) => name.startsWith(FILE))?.slice(FILE.length)
+  const isOfOwnSuite = entry !== undefined && fileIn(configuration).path === undefined
+  const argument = isOfOwnSuite ? `${entry}/${configuration}` : configuration
+  const { path, wanted } = fileIn(argument)
+  if (path === undefined) return Effect.succeed(configuration)
+  const started = search[FOLDER] ?? process.cwd()
+  const inProject = relative(started, resolve(started, path))
+  const candidates = [process.cwd(), started, ...upwards(resolve(folder))].map((base) => resolve(base, inProject))
+    .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
+  const digests = new Set(Object.values(search))
+  const found = candidates.find((file) => digests.has(digestOf(file))) ??
+    candidates.find((file) => [resolve(path), resolve(started, path)].includes(file))
+  if (found === undefined) {
+    return new Refused(
+      `the checkpoint in ${folder} is of ${path}, which is neither here nor in ${started}; ` +
+        `resume in its project, or give its path: touchstone check … --checkpoint ${folder}`,
+    )
+  }
+  return Effect.succeed(found === resolve(path) ? argument : `${found}/${wanted}`)
+}
+
+/** The flags by which `touchstone check` goes on with a search; fails with {@link Refused} where there is none, or its file is not found. */
 export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: ResumeFlags) {
   const search = yield* Effect.try({
     try: () => searchedIn(folder),
@@ -50,14 +115,12 @@ export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: Res
   if (RUNNER in search) {
     return yield* new Refused(`${folder} has the part of one runner; give touchstone cluster again, on each machine`)
   }
-  const begun = search[FOLDER] ?? process.cwd()
-  if (begun !== process.cwd()) return yield* new Refused(`this search was begun in ${begun}; go on with it there`)
   const set = Object.entries(search).filter(([name]) => name.startsWith(SET)).map((
     [name, value],
   ) => [name.slice(SET.length), value])
   const { keepGoing = false, seed = 0, symmetry } = optionsIn(search)
   const command: CheckFlags = {
-    ...plainCheck([configuration]),
+    ...plainCheck([yield* located(folder, search, configuration)]),
     ...flags,
     ...{
       set: Object.fromEntries(set) as CheckFlags["set"],

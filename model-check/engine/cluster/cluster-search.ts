@@ -14,10 +14,10 @@ import type { SearchOptions } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
-import { placeIn, release, takeFolder } from "../threads/checkpoint-folder.ts"
+import { hadAnyCheckpoint, placeIn, release, takeFolder } from "../threads/checkpoint-folder.ts"
 import { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import type { Part } from "../threads/checkpoint.ts"
-import { difference, identityOf, type Searched, type Wording } from "../threads/identity.ts"
+import { difference, identityOf, type Searched, storedIdentityOf, type Wording } from "../threads/identity.ts"
 import {
   enter,
   enterFound,
@@ -28,10 +28,12 @@ import {
 } from "../threads/partial-report.ts"
 import { portableTraceTo, retrace } from "../threads/portable-trace.ts"
 import { portable, revived } from "../threads/portable.ts"
+import { probe } from "../threads/probe.ts"
+import { isSuspension } from "../threads/suspension.ts"
 import { checkpointsIn, inCommon } from "./common-checkpoint.ts"
 import { type ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, Regrouped, type Runners } from "./runners.ts"
-import { Session } from "./session.ts"
+import { isLeaving, Session } from "./session.ts"
 
 /** Who searches, and where this runner keeps its part. */
 export interface Cluster {
@@ -42,6 +44,9 @@ export interface Cluster {
 
 /** A round takes some milliseconds whatever is sent, so it is for many states. */
 const SIZES: ClusterSizes = { page: 2 ** 15, batch: 2 ** 19, gift: [2 ** 10, 2 ** 16], rest: 10 }
+
+/** Milliseconds for which a runner that is leaving waits for the others to agree on a last checkpoint. */
+const LAST_CHECKPOINT = 10_000
 
 /** By this name, a checkpoint says whose it is. */
 export const RUNNER = "the runner"
@@ -73,6 +78,12 @@ export class ClusterSearch implements Search {
   /** What the others have found out, once that is entered. */
   #others: ReadonlyArray<PartialReport> | undefined
   readonly #began = performance.now()
+  readonly #upgrade: (() => void) | undefined
+  #phase: "greeting" | "loading" | "exploring" | "concluding" = "greeting"
+  /** The seconds spent on loading checkpoints. The time limit leaves them out, so that every run makes progress. */
+  #loading = 0
+  /** When a runner that is leaving stops waiting for a last checkpoint. */
+  #leavesAt = Infinity
 
   /** @throws a ModelError; CheckpointFailed. */
   constructor(model: Model<any>, options: SearchOptions, { checkpoint, runners, sizes = SIZES }: Cluster) {
@@ -91,7 +102,7 @@ export class ClusterSearch implements Search {
     ;[this.#runner, this.#session] = this.#anew()
     if (checkpoint === undefined) return
     const whose = { [RUNNER]: `number ${runners.self + 1} of ${runners.names.length}` }
-    takeFolder(checkpoint.folder, identityOf(model, options, { ...whose, ...checkpoint.given }))
+    this.#upgrade = takeFolder(checkpoint.folder, storedIdentityOf(model, options, { ...whose, ...checkpoint.given }))
   }
 
   #unlessLeft<A>(result: A): A {
@@ -114,7 +125,9 @@ export class ClusterSearch implements Search {
    * @returns a promise of whether it is over, rejected with a ModelError, CheckpointFailed or {@link ClusterFailed}.
    */
   async run(milliseconds: number): Promise<boolean> {
-    if (this.#seconds >= (this.#options.maxSeconds ?? Infinity)) this.stop("max-seconds")
+    const { maxSeconds = Infinity } = this.#options
+    if (this.#phase !== "loading" && this.#seconds - this.#loading >= maxSeconds) this.stop("max-seconds")
+    if (performance.now() >= this.#leavesAt) this.#stopNow(this.#runner.frontier.suspension ?? "interrupted")
     if (!this.#isOver) {
       const { promise, resolve } = Promise.withResolvers<void>()
       const timer = setTimeout(resolve, Math.min(milliseconds, 1_000))
@@ -151,12 +164,24 @@ export class ClusterSearch implements Search {
     const { checkpoint } = this.#cluster
     const parts = checkpoint === undefined ? [] : checkpointsIn(checkpoint.folder)
     try {
+      this.#phase = "greeting"
       const { name, part } = await this.#greet(parts)
       set.writer = checkpoint && session.locally(() => new CheckpointWriter(placeIn(checkpoint.folder, part), 0))
       for (const [key, areSets] of part?.header.areSets ?? []) exploration.names?.areSets.set(key, areSets)
       await session.begin()
-      if (part !== undefined) await session.resume(part)
-      await this.#conclude(await session.explore(name, this.#options.maxStates ?? Infinity))
+      if (part !== undefined) {
+        const began = this.#seconds
+        this.#phase = "loading"
+        await session.resume(part)
+        this.#loading += this.#seconds - began
+      }
+      if (checkpoint !== undefined && await session.isSound()) session.locally(() => this.#upgrade?.())
+      this.#phase = "exploring"
+      const ending = await session.explore(name, this.#options.maxStates ?? Infinity)
+      this.#phase = "concluding"
+      if (!isLeaving(ending)) await this.#conclude(ending)
+      else if (session.failure !== undefined) throw session.failure.error
+      else this.#stopNow(ending as Stopped)
     } finally {
       for (const part of parts) part.close()
       set.writer?.close()
@@ -167,18 +192,24 @@ export class ClusterSearch implements Search {
   async #greet(parts: ReadonlyArray<Part>): Promise<{ readonly name: string; readonly part: Part | undefined }> {
     const { checkpoint, runners: { exchange, given, names, self } } = this.#cluster
     const { maxDepth = Infinity, maxStates = Infinity } = this.#options
-    const searched = identityOf(this.#model, this.#options, {
+    const identity = identityOf(this.#model, this.#options, {
       ...given,
       "the limit of depth": String(maxDepth),
       "the limit of states": String(maxStates),
       "a folder for checkpoints": checkpoint === undefined ? "not given" : "given",
     })
+    const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }
+    const isDamaged = checkpoint !== undefined && parts.length === 0 && hadAnyCheckpoint(checkpoint.folder)
     const checkpoints = parts.map(({ header: { number, session } }) => ({ number, session }))
-    const own = { searched, checkpoints, name: crypto.randomUUID() }
+    const own = { searched, checkpoints, isDamaged, name: crypto.randomUUID() }
     const all = await exchange(names.map(() => own))
     for (const [runner, other] of all.entries()) {
       const different = difference(other.searched, searched, BETWEEN_RUNNERS)
       if (different !== undefined) throw new ClusterFailed(`${names[runner]} does another search: ${different}`)
+    }
+    const damaged = names.filter((_, runner) => all[runner]?.isDamaged)
+    if (damaged.length > 0) {
+      throw new ClusterFailed(`the checkpoints of ${damaged.join(", ")} are damaged; delete all folders to begin anew`)
     }
     const positions = inCommon(all.map(({ checkpoints }) => checkpoints), names)
     return { name: all[0]?.name as string, part: parts[positions?.[self] ?? -1] }
@@ -207,6 +238,7 @@ export class ClusterSearch implements Search {
       ...found.map(({ path }) => path),
       ...state < 0 ? [] : [portableTraceTo(exploration, traces, state)],
     ])
+    this.#unlessLeft(await this.#cluster.runners.finish?.())
     enterFound(exploration, traces, found.map((one, at) => ({ ...one, path: paths[at] ?? one.path })))
     this.#others = all.flatMap(({ partial }, runner) => runner === self ? [] : partial ?? [])
     for (const other of this.#others) {
@@ -225,8 +257,15 @@ export class ClusterSearch implements Search {
     if (failed >= 0) throw new ClusterFailed(`${names[failed]} cannot go on: ${all[failed]?.reason}`)
   }
 
-  /** Ends the search where it stands. Where memory is the reason, all end; else the others wait until this runner is back. */
+  /** Ends the search, after a last checkpoint if it has a folder. Where memory is the reason, all end; else the others wait until this runner is back. */
   stop(why: Stopped): void {
+    const canSuspend = this.#cluster.checkpoint !== undefined && this.#phase === "exploring"
+    if (!canSuspend || !isSuspension(why)) return this.#stopNow(why)
+    this.#runner.frontier.suspension ??= why
+    if (isLeaving(why)) this.#leavesAt = Math.min(this.#leavesAt, performance.now() + LAST_CHECKPOINT)
+  }
+
+  #stopNow(why: Stopped): void {
     if (this.#isOver) return
     this.#runner.search.stop(why)
     this.#isOver = why !== "memory"
@@ -234,7 +273,7 @@ export class ClusterSearch implements Search {
 
   /** Nothing more is explored, or written. */
   end(): void {
-    this.stop("interrupted")
+    this.#stopNow("interrupted")
     if (this.#cluster.checkpoint !== undefined) release(this.#cluster.checkpoint.folder)
   }
 

@@ -14,6 +14,7 @@ import { FarTraces } from "../threads/far-traces.ts"
 import { LevelFrontier } from "../threads/level-frontier.ts"
 import { type Counts, countsOf } from "../threads/partial-report.ts"
 import { pack, type StateTransfer } from "../threads/state-transfer.ts"
+import type { Suspension } from "../threads/suspension.ts"
 import { PartitionedSet } from "./partitioned-set.ts"
 import type { Runners } from "./runners.ts"
 
@@ -28,6 +29,9 @@ export interface ClusterSizes {
   readonly rest: number
   /** The states that a runner expands before its kernel begins; as many as a search by itself, unless given. */
   readonly kernel?: number
+  /** The states of a probe, and the first states of an audit; see there for the defaults. */
+  readonly probe?: number
+  readonly audit?: number
 }
 
 /** The states that a runner has found, or was given. */
@@ -35,10 +39,16 @@ class RunnerFrontier extends LevelFrontier {
   /** Whether the runner has nothing left to expand in this level; and whether no runner has, in any level. */
   isResting = false
   isClosed = false
+  /** Why this runner wants the search to be suspended, and whether another one wants that. It takes no page then. */
+  suspension: Suspension | undefined
+  isHeld = false
+  /** The depth at which it asks for that itself: the exploration would drop such states. */
+  suspendsAt = Infinity
 
   /** @throws Paused at the end of a level. */
   take(): boolean {
-    if (this.now.take()) return true
+    if (this.isAtBound(this.suspendsAt)) this.suspension ??= "max-depth"
+    if (this.suspension === undefined && !this.isHeld && this.now.take()) return true
     if (this.isClosed) return false
     this.isResting = true
     throw new Paused()
@@ -61,6 +71,8 @@ class RunnerFrontier extends LevelFrontier {
 
 /** One of the searches of a cluster. */
 export class Runner implements CheckpointedSearch {
+  readonly model: Model<any>
+  readonly options: SearchOptions
   readonly search: ExplicitSearch
   readonly set: PartitionedSet
   readonly traces: FarTraces
@@ -73,6 +85,8 @@ export class Runner implements CheckpointedSearch {
     { names, self }: Runners,
     { batch, kernel, page }: ClusterSizes,
   ) {
+    this.model = model
+    this.options = options
     const memory = new Memory()
     const traces = this.traces = new FarTraces(memory)
     const set = this.set = new PartitionedSet(memory, names.length, self)

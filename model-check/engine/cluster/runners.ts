@@ -29,4 +29,11 @@ export interface Runners {
    * @returns a promise of one message from each, rejected where a runner was replaced, or with a {@link ClusterFailed}.
    */
   readonly exchange: <A>(messages: ReadonlyArray<A>) => Promise<ReadonlyArray<A>>
+  /**
+   * Called after the last exchange of a search. Waits while another runner still lacks the result, which happens when
+   * a third one has died in that exchange.
+   *
+   * @returns a promise that is rejected, as that of an exchange, if all must go back because a runner was replaced.
+   */
+  readonly finish?: () => Promise<void>
 }

@@ -10,6 +10,7 @@
 import { LimitReached } from "../memory.ts"
 import type { Progress, Stopped } from "../report.ts"
 import type { Batch } from "../state/visited-set.ts"
+import { audit, AUDITED, Sampler } from "../threads/audit.ts"
 import type { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import type { Part } from "../threads/checkpoint.ts"
 import { FAR } from "../threads/far-traces.ts"
@@ -17,6 +18,7 @@ import { NoSuchStep, type PortableTrace, portableTraceTo, retrace } from "../thr
 import { NotPortable } from "../threads/portable.ts"
 import { resume, samplesOf, verifyPath } from "../threads/resume.ts"
 import type { StateTransfer } from "../threads/state-transfer.ts"
+import { isNearlyFull, type Suspension } from "../threads/suspension.ts"
 import { movesFor } from "./balance.ts"
 import type { Fresh, Lanes } from "./partitioned-set.ts"
 import type { ClusterSizes, Runner } from "./runner.ts"
@@ -25,6 +27,8 @@ import { ClusterFailed, type Runners } from "./runners.ts"
 /** What each runner tells all others in each round. */
 interface Told extends Progress {
   readonly stopped: Stopped | undefined
+  /** Why it wants all to write a checkpoint now. */
+  readonly suspension: Suspension | undefined
   readonly isViolated: boolean
   /** Whether it has a batch to look up. Who has none is done with the level. */
   readonly asks: boolean
@@ -41,6 +45,9 @@ const MOST_STATES = FAR - 2 ** 24
 
 /** Milliseconds for which a runner explores before it looks at the world. */
 const SLICE = 50
+
+/** Whether only the runner that is suspended for this reason leaves. The others wait until it is back. */
+export const isLeaving = (why: Stopped | undefined): boolean => why === "max-seconds" || why === "interrupted"
 
 /** The rounds of one runner. */
 export class Session {
@@ -96,15 +103,59 @@ export class Session {
 
   /** Takes what is in a checkpoint in the place of the initial states. The owners are told once more of all states that this runner has found. */
   async resume(part: Part): Promise<void> {
-    const { exploration, frontier, search, set, traces } = this.#runner
+    const { exploration, frontier, set, traces } = this.#runner
     const writer = set.writer as CheckpointWriter
     for (const origin of part.header.far) traces.origins.push(origin)
-    const batches = resume([part], this.#runner, writer, (_, state) => state)
-    const next = () => search.stopped === undefined ? this.locally(() => batches.next().value) : undefined
-    while (await this.#round(next()));
+    const firstUses = await this.#lookUp(resume([part], this.#runner, writer, (_, state) => state))
+    // The checkpoint may have the rest of a level.
+    frontier.isResting = false
+    if (this.#stopped === undefined) await this.#audit(writer, firstUses ?? [])
     const samples = this.#stopped === undefined ? samplesOf(frontier) : []
     const paths = await this.whole(samples.map(({ state }) => portableTraceTo(exploration, traces, state)))
     this.locally(() => samples.forEach((one, at) => verifyPath(exploration, writer, one, this.#retraced(paths[at]))))
+  }
+
+  /** Whether no runner has failed so far. */
+  async isSound(): Promise<boolean> {
+    await this.#round(undefined)
+    return this.#stopped === undefined
+  }
+
+  /** Looks batches up until no runner has any left, and returns the generator's result. */
+  async #lookUp<A>(batches: Generator<Batch, A>): Promise<A | undefined> {
+    let result: A | undefined
+    const next = (): Batch | undefined => {
+      const step = this.#runner.search.stopped === undefined ? this.locally(() => batches.next()) : undefined
+      if (step?.done !== true) return step?.value
+      result ??= step.value
+      return undefined
+    }
+    while (await this.#round(next()));
+    return result
+  }
+
+  /** Paths cross runners, so all put the sample together. Each then audits its own model against all of it. */
+  async #audit(writer: CheckpointWriter, firstUses: ReadonlyArray<number>): Promise<void> {
+    const { model, options } = this.#runner
+    const { exchange, names, self } = this.#runners
+    const size = Math.ceil((this.#sizes.audit ?? AUDITED) / names.length)
+    const sampler = this.locally(() => new Sampler(model, this.#runner, writer, { firstUses, runner: self, size }))
+    for (let isOpen = true; isOpen;) {
+      const ids = sampler?.takeForeign() ?? []
+      const asked = await exchange(
+        names.map((_, runner) => ({
+          isOpen: ids.length > 0,
+          ids: ids.filter((id) => Math.floor(id / FAR) === runner),
+        })),
+      )
+      this.locally(() => asked.flatMap(({ ids }) => ids).forEach((id) => sampler?.add(id)))
+      isOpen = asked.some(({ isOpen }) => isOpen)
+    }
+    const own = this.#runner.search.stopped === undefined ? sampler?.sample : undefined
+    const samples = await exchange(names.map(() => own))
+    // A runner without a sample has failed, and says so in the next round.
+    if (!samples.every((sample) => sample !== undefined)) return void await this.#round(undefined)
+    await this.#lookUp(audit(model, options, this.#runner, writer.folder, samples))
   }
 
   #retraced(path: PortableTrace | undefined): Parameters<typeof verifyPath>[3] {
@@ -126,15 +177,30 @@ export class Session {
   async explore(name: string, maxStates: number): Promise<Stopped | undefined> {
     const { exploration, frontier, search, set, traces } = this.#runner
     const { writer } = set
+    if (writer !== undefined) frontier.suspendsAt = this.#runner.options.maxDepth ?? Infinity
     for (;;) {
       await this.#explore()
+      if (writer !== undefined && isNearlyFull(exploration.memory)) frontier.suspension ??= "memory"
       if (exploration.counts.distinct > MOST_STATES) search.stop("memory")
       if (search.stopped === undefined) this.locally(() => writer?.flushIfFull(traces))
       const hasAsked = await this.#round(set.asked)
       if (this.#stopped !== undefined) return this.#stopped
       set.answered()
-      if (this.told.reduce((sum, { distinct }) => sum + distinct, 0) > maxStates) return "max-states"
+      const isBeyondLimit = this.told.reduce((sum, { distinct }) => sum + distinct, 0) > maxStates
+      if (isBeyondLimit && writer === undefined) return "max-states"
+      const suspensions = this.told.flatMap(({ suspension }) => suspension ?? [])
+      frontier.isHeld = isBeyondLimit || suspensions.length > 0
       if (hasAsked) continue
+      if (frontier.isHeld) {
+        // A counterexample that ends the search is never stored.
+        if (!this.told.some((told) => told.isViolated)) this.#writeCheckpoint(writer as CheckpointWriter, name, true)
+        const why = isBeyondLimit
+          ? "max-states"
+          : suspensions.find((why) => !isLeaving(why)) ?? this.told[this.#runners.self]?.suspension
+        if (why !== undefined) return why
+        frontier.isHeld = frontier.isResting = false
+        continue
+      }
       if (this.told.every(({ queue }) => queue === 0)) return undefined
       if (this.told.some(({ isViolated }) => isViolated)) return "violation"
       await this.#balance()
@@ -150,10 +216,11 @@ export class Session {
 
   /** Looks a batch up, if there is one. Says whether any runner had one, and all can go on. */
   async #round(batch: Batch | undefined): Promise<boolean> {
-    const { exploration: { checks, names }, search, set } = this.#runner
+    const { exploration: { checks, names }, frontier, search, set } = this.#runner
     const own: Told = {
       ...search.progress(),
       stopped: search.stopped,
+      suspension: frontier.suspension,
       isViolated: checks.stopDepth < Infinity,
       asks: batch !== undefined,
       isDue: performance.now() >= this.#due,
@@ -209,11 +276,13 @@ export class Session {
     }
   }
 
-  #writeCheckpoint(writer: CheckpointWriter, session: string): void {
+  #writeCheckpoint(writer: CheckpointWriter, session: string, isMidLevel = false): void {
     // One that has failed may have lost states. Without its checkpoint, those of the others count for nothing.
     if (this.#runner.search.stopped !== undefined) return
     const began = performance.now()
-    this.locally(() => writer.checkpoint(this.#runner, { number: ++this.#checkpoints, helpers: 0, session }))
+    this.locally(() =>
+      writer.checkpoint(this.#runner, { number: ++this.#checkpoints, helpers: 0, isMidLevel, session })
+    )
     this.#due = performance.now() + this.#sizes.rest * (1_000 + performance.now() - began)
   }
 

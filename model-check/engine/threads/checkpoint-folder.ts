@@ -4,29 +4,59 @@
  *
  * @module
  */
-import { CheckpointFailed, lastOf, node, type Part, type Place, removeOthers, runsIn, working } from "./checkpoint.ts"
-import { difference, type Searched } from "./identity.ts"
+import { isRecord } from "../../../src/model/definition.ts"
+import {
+  CheckpointFailed,
+  damaged,
+  hadCheckpoint,
+  lastOf,
+  node,
+  type Part,
+  type Place,
+  PRIVATE_FILE,
+  PRIVATE_FOLDER,
+  removeOthers,
+  replaceFile,
+  runsIn,
+  syncFolder,
+  working,
+} from "./checkpoint.ts"
+import { difference, fromFormat2, type Searched } from "./identity.ts"
 
-/** It changes whenever older files can no longer be read, or trusted: in format 1, the part of a thread may lack states that were waiting. */
-const FORMAT = 2
+/**
+ * Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own source text. Format 2 is
+ * migrated. Format 1 cannot be trusted: the part of a thread may lack states of the frontier.
+ */
+const [OLDEST_FORMAT, FORMAT] = [2, 3]
+
+const UNFINISHED = "search.json.unfinished"
+
+/** What an unused folder may contain. A fresh volume has `lost+found`. */
+const HARMLESS: ReadonlySet<string> = new Set([UNFINISHED, "lost+found"])
 
 /** A locked folder: where this process writes, and the checkpoint from which it resumes, if there is one. */
 export interface OpenFolder {
   readonly place: Place
   readonly parts: ReadonlyArray<Part> | undefined
+  /** See {@link takeFolder}. */
+  readonly upgrade: () => void
 }
 
 /** What is searched in a folder; nothing where that has no checkpoint. */
-export const searchedIn = (folder: string): Searched | undefined =>
+export const searchedIn = (folder: string): Searched | undefined => descriptionIn(folder)?.search
+
+const descriptionIn = (folder: string): { readonly format: number; readonly search: Searched } | undefined =>
   working({ folder }, () => {
     const { fs, join } = node()
     const path = join(folder, "search.json")
     if (!fs.existsSync(path)) return undefined
     const { format, search } = parsed(fs.readFileSync(path, "utf8"))
-    if (format === FORMAT && typeof search === "object") return search as Searched
-    const reason = format === undefined
+    const isKnown = format === OLDEST_FORMAT || format === FORMAT
+    const isIdentity = isRecord(search) && Object.values(search).every((text) => typeof text === "string")
+    if (isKnown && isIdentity) return { format, search: search as Searched }
+    const reason = format === undefined || isKnown
       ? "has another search.json"
-      : `is of format ${String(format)}, and this version reads ${FORMAT}`
+      : `is of format ${String(format)}, and this version reads ${OLDEST_FORMAT} and ${FORMAT}`
     throw new CheckpointFailed(folder, `${reason}; name another folder`)
   })
 
@@ -57,7 +87,7 @@ const lock = (folder: string): void => {
       `is in use by process ${pid}; end that first, or delete ${path} if it is no search`,
     )
   }
-  fs.writeFileSync(path, JSON.stringify(own))
+  fs.writeFileSync(path, JSON.stringify(own), { mode: PRIVATE_FILE })
 }
 
 /** Lets other processes in. */
@@ -70,14 +100,24 @@ export const release = (folder: string): void => {
   }
 }
 
+const writeDescription = (folder: string, search: Searched): void =>
+  working({ folder }, () => {
+    const { join } = node()
+    const bytes = new TextEncoder().encode(`${JSON.stringify({ format: FORMAT, search }, undefined, 2)}\n`)
+    replaceFile(join(folder, "search.json"), join(folder, UNFINISHED), (file) => file.write(bytes))
+  })
+
 /**
- * Takes a folder for a search, and makes it if it is not there.
+ * Locks a folder for a search, and creates it and its parents if necessary.
  *
+ * @returns a function that brings `search.json` to the current format. Call it once the checkpoint has passed its audit,
+ *   and before writing another: a rejected model must leave the folder usable.
  * @throws CheckpointFailed where it cannot be written, is in use, or is of another search: that names what is different.
  */
-export const takeFolder = (folder: string, search: Searched): void => {
-  const then = searchedIn(folder)
-  const different = then && difference(then, search)
+export const takeFolder = (folder: string, search: Searched): () => void => {
+  const stored = descriptionIn(folder)
+  let isOld = stored?.format === OLDEST_FORMAT
+  const different = stored && difference(isOld ? fromFormat2(stored.search, search) : stored.search, search)
   if (different !== undefined) {
     throw new CheckpointFailed(
       folder,
@@ -85,19 +125,29 @@ export const takeFolder = (folder: string, search: Searched): void => {
     )
   }
   working({ folder }, () => {
-    const { fs, join } = node()
-    if (!fs.existsSync(folder)) fs.mkdirSync(folder)
-    if (then === undefined) {
-      const unfinished = "search.json.unfinished"
-      if (fs.readdirSync(folder).some((name) => name !== unfinished)) {
+    const { dirname, fs } = node()
+    if (!fs.existsSync(folder)) {
+      fs.mkdirSync(dirname(folder), { recursive: true })
+      fs.mkdirSync(folder, { mode: PRIVATE_FOLDER, recursive: true })
+      syncFolder(dirname(folder))
+    }
+    if (stored === undefined) {
+      if (!fs.readdirSync(folder).every((name) => HARMLESS.has(name))) {
         throw new CheckpointFailed(folder, "needs a folder of its own, and there are other files; name another one")
       }
-      fs.writeFileSync(join(folder, unfinished), `${JSON.stringify({ format: FORMAT, search }, undefined, 2)}\n`)
-      fs.renameSync(join(folder, unfinished), join(folder, "search.json"))
+      writeDescription(folder, search)
     }
     lock(folder)
   })
+  return () => {
+    if (isOld) writeDescription(folder, search)
+    isOld = false
+  }
 }
+
+/** Whether a folder has had a complete checkpoint. If none can be read, starting over would destroy the evidence. */
+export const hadAnyCheckpoint = (folder: string): boolean =>
+  working({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))
 
 /**
  * Makes the place where this process writes.
@@ -109,13 +159,18 @@ export const placeIn = (folder: string, from: Part | undefined): Place =>
     const { fs, join } = node()
     const place = { folder, run: `run-${1 + Number(runsIn(folder)[0]?.slice(4) ?? 0)}` }
     removeOthers(folder, from?.place.run)
-    fs.mkdirSync(join(folder, place.run))
+    fs.mkdirSync(join(folder, place.run), PRIVATE_FOLDER)
+    syncFolder(folder)
     return place
   })
 
 /** Takes a folder, to go on from its last checkpoint: see {@link takeFolder}. */
 export const openFolder = (folder: string, search: Searched): OpenFolder => {
-  takeFolder(folder, search)
+  const upgrade = takeFolder(folder, search)
   const parts = working({ folder }, () => runsIn(folder).values().map((run) => lastOf({ folder, run })).find(Boolean))
-  return { place: placeIn(folder, parts?.[0]), parts }
+  if (parts === undefined && hadAnyCheckpoint(folder)) {
+    release(folder)
+    throw damaged(folder)
+  }
+  return { place: placeIn(folder, parts?.[0]), parts, upgrade }
 }

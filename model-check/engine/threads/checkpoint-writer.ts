@@ -32,7 +32,10 @@ export interface CheckpointedSearch {
 }
 
 /** Which checkpoint it is. */
-export type CheckpointId = Pick<PartHeader, "helpers" | "number" | "session">
+export type CheckpointId = Pick<PartHeader, "helpers" | "number" | "session"> & {
+  /** Whether other states of the current level may have been expanded, by any thread. */
+  readonly isMidLevel?: boolean
+}
 
 /** Buffers new states, and writes them to the journal. */
 export class CheckpointWriter {
@@ -75,7 +78,7 @@ export class CheckpointWriter {
   }
 
   /**
-   * Writes a checkpoint, before anything of a level is expanded.
+   * Writes a checkpoint. No page of the frontier may be half expanded.
    *
    * @throws CheckpointFailed
    */
@@ -101,12 +104,20 @@ export class CheckpointWriter {
     this.#written += this.#noted
     this.#noted = 0
     traces.spill(this.#written, (state) => {
-      const [, , parent = -1, instance = 0] = this.#journal.record(state)
+      const [, , parent = -1, instance = 0] = this.record(state)
       return [parent, instance]
     })
   }
 
-  #writeCheckpoint({ counts, exploration, frontier, traces }: CheckpointedSearch, id: CheckpointId): void {
+  /** Reads a state that has been flushed; see {@link Stored}. */
+  record(state: number): Int32Array {
+    return this.#journal.record(state)
+  }
+
+  #writeCheckpoint(
+    { counts, exploration, frontier, traces }: CheckpointedSearch,
+    { isMidLevel = false, ...id }: CheckpointId,
+  ): void {
     const { checks: { found }, names, transitions: { actions, instances, layout } } = exploration
     const known = knownIn(layout.slots)
     const { elementFields } = layout
@@ -115,11 +126,13 @@ export class CheckpointWriter {
     )
     const thread = this.#thread
     function* waiting(): Generator<StateTransfer> {
-      const pages = frontier.waiting
-      for (let at = 0; at < pages.length; at += PAGES) yield pack(layout, pages.slice(at, at + PAGES), thread)
+      for (const pages of [frontier.waiting, frontier.coming]) {
+        for (let at = 0; at < pages.length; at += PAGES) yield pack(layout, pages.slice(at, at + PAGES), thread)
+      }
     }
     this.#journal.checkpoint({
       ...id,
+      unfinished: isMidLevel ? Math.ceil(frontier.waiting.length / PAGES) : 0,
       states: this.#written,
       counts: counts(),
       found: new Map(

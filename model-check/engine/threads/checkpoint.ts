@@ -2,8 +2,8 @@
  * The files of a checkpoint.
  *
  * Each process writes into a folder of its own, `run-N`. There thread T appends the states that it finds to
- * `T.states`. At the end of a level it writes everything else, alternately to `T.0` and `T.1`, so a crash leaves the
- * previous part intact. A checkpoint consists of the parts that all threads wrote at the end of the same level.
+ * `T.states`. At the end of a level, and when the search is suspended, it writes everything else, alternately to `T.0`
+ * and `T.1`, so a crash leaves the previous part intact. A checkpoint consists of the parts that have the same number.
  *
  * @module
  */
@@ -30,6 +30,14 @@ export class CheckpointFailed extends Error {
   }
 }
 
+/** The error for a checkpoint whose model turns out to differ. */
+export const ofAnotherSearch = (folder: string, reason: string): CheckpointFailed =>
+  new CheckpointFailed(folder, `is of another search: ${reason}; delete it to begin anew`)
+
+/** The error for files that are not as they were written. */
+export const damaged = (folder: string): CheckpointFailed =>
+  new CheckpointFailed(folder, "is damaged; delete it to begin anew")
+
 /** What a thread knows at the end of a level, besides its states and its frontier. The field names are stored. */
 export interface PartHeader {
   /** The number of the checkpoint. */
@@ -38,6 +46,8 @@ export interface PartHeader {
   readonly helpers: number
   /** In a cluster: what tells the checkpoints of runners that have begun together from all others. */
   readonly session?: string
+  /** How many of the frontier's transfers, from the first on, belong to a level that is half expanded. Since format 3. */
+  readonly unfinished?: number
   /** How many states it has found. */
   readonly states: number
   readonly counts: Counts
@@ -63,6 +73,7 @@ export const node = () => {
   const { process } = globalThis
   return {
     fs: process.getBuiltinModule("node:fs"),
+    dirname: process.getBuiltinModule("node:path").dirname,
     join: process.getBuiltinModule("node:path").join,
     hostname: process.getBuiltinModule("node:os").hostname,
     reasonOf: process.getBuiltinModule("node:util").getSystemErrorMessage,
@@ -88,13 +99,59 @@ const [CHUNK, SUM, LENGTH] = [2 ** 22, 4, 8]
 /** The sum of bytes that end with the check sum of those before it. */
 const WHOLE = 0x2144_df1c
 
+/** States may hold anything that the model knows, so only the owner can read files and folders. */
+export const [PRIVATE_FILE, PRIVATE_FOLDER] = [0o600, 0o700]
+
+/** Makes the entries of a folder durable: until then, a power failure can undo a rename. */
+export const syncFolder = (folder: string): void => {
+  // Windows cannot open a folder.
+  if (globalThis.process.platform === "win32") return
+  const { fs } = node()
+  try {
+    const descriptor = fs.openSync(folder, "r")
+    try {
+      fs.fsyncSync(descriptor)
+    } finally {
+      fs.closeSync(descriptor)
+    }
+  } catch (error) {
+    // Some file systems cannot sync a folder, and a parent folder need not be readable.
+    if (!["EINVAL", "ENOTSUP", "EACCES"].includes(String((error as NodeJS.ErrnoException).code))) throw error
+  }
+}
+
+/** Replaces a file atomically and durably, by way of another file in its folder. */
+export const replaceFile = (path: string, unfinished: string, write: (file: Written) => void): void => {
+  const { dirname, fs } = node()
+  const file = new Written(unfinished)
+  try {
+    write(file)
+    file.sync()
+  } finally {
+    file.close()
+  }
+  fs.renameSync(unfinished, path)
+  syncFolder(dirname(path))
+}
+
+/** Some bytes of a file; fewer where it ends. */
+const bytesAt = (descriptor: number, from: number, length: number): Uint8Array<ArrayBuffer> => {
+  const bytes = new Uint8Array(length)
+  for (let at = 0; at < length;) {
+    const read = node().fs.readSync(descriptor, bytes, at, length - at, from + at)
+    if (read === 0) return bytes.slice(0, at)
+    at += read
+  }
+  return bytes
+}
+
 /** A file that is written from its beginning on, and the check sum of that. */
 class Written {
   readonly #descriptor: number
   sum = 0
 
   constructor(path: string) {
-    this.#descriptor = node().fs.openSync(path, "w")
+    this.#descriptor = node().fs.openSync(path, "w+", PRIVATE_FILE)
   }
 
   write(bytes: Uint8Array): void {
@@ -108,6 +165,11 @@ class Written {
     const bytes = node().v8.serialize(value)
     this.write(new Uint8Array(Float64Array.of(bytes.length).buffer))
     this.write(bytes)
+  }
+
+  /** Reads back bytes that were written. */
+  at(from: number, length: number): Uint8Array<ArrayBuffer> {
+    return bytesAt(this.#descriptor, from, length)
   }
 
   /** Waits until the disk has it. */
@@ -142,11 +204,11 @@ export class Journal {
   /** Reads a state that was added, also once the journal is closed. */
   record(state: number): Int32Array {
     return working(this.#place, () => {
-      const file = new Opened(pathOf(this.#place, this.#thread, "states"))
+      const file = this.#states ?? new Opened(pathOf(this.#place, this.#thread, "states"))
       try {
         return new Int32Array(file.at(4 * RECORD * state, 4 * RECORD).buffer)
       } finally {
-        file.close()
+        if (file !== this.#states) file.close()
       }
     })
   }
@@ -156,18 +218,13 @@ export class Journal {
     this.add(new Int32Array(0))
     working(this.#place, () => {
       this.#states?.sync()
-      const unfinished = pathOf(this.#place, this.#thread, "unfinished")
-      const file = new Written(unfinished)
-      try {
+      const path = (what: number | string) => pathOf(this.#place, this.#thread, what)
+      replaceFile(path(header.number % 2), path("unfinished"), (file) => {
         file.value(header)
         file.value(this.#states?.sum)
         for (const transfer of waiting) file.value(transfer)
         file.write(new Uint8Array(Uint32Array.of(file.sum).buffer))
-        file.sync()
-      } finally {
-        file.close()
-      }
-      node().fs.renameSync(unfinished, pathOf(this.#place, this.#thread, header.number % 2))
+      })
     })
     // All threads have written the one before.
     if (this.#thread === 0 && header.number === 2) removeOthers(this.#place.folder, this.#place.run)
@@ -195,13 +252,7 @@ class Opened {
 
   /** Some bytes; fewer where it ends. */
   at(from: number, length: number): Uint8Array<ArrayBuffer> {
-    const bytes = new Uint8Array(length)
-    for (let at = 0; at < length;) {
-      const read = node().fs.readSync(this.#descriptor, bytes, at, length - at, from + at)
-      if (read === 0) return bytes.slice(0, at)
-      at += read
-    }
-    return bytes
+    return bytesAt(this.#descriptor, from, length)
   }
 
   /** The first bytes, some at a time. */
@@ -266,7 +317,7 @@ export class Part {
       read = node().crc32(bytes, read)
       yield new Int32Array(bytes.buffer, 0, bytes.length >> 2)
     }
-    if (read !== sum) throw new CheckpointFailed(this.place.folder, "is damaged; delete it to begin anew")
+    if (read !== sum) throw damaged(this.place.folder)
   }
 
   /** The states that waited. */
@@ -296,6 +347,18 @@ export const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
   const last = whole.find(({ isWhole }) => isWhole)
   for (const one of whole) if (one !== last) { for (const part of one.parts) part.close() }
   return last?.parts
+}
+
+/**
+ * Whether a process has completed a checkpoint, readable or not. Parts are renamed into place, so a crash tears none;
+ * it can only leave the first checkpoint without the parts of other threads.
+ */
+export const hadCheckpoint = (place: Place): boolean => {
+  const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))
+  if (hasEven || !hasOdd) return hasEven === true
+  const only = Part.read(place, 0, 1)
+  only?.close()
+  return only?.header.number !== 1
 }
 
 const RUN = /^run-\d+$/

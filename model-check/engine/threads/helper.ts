@@ -7,8 +7,10 @@ import { type MessagePort, workerData } from "node:worker_threads"
 import { isModel, type Model } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
 import { difference, identityOf } from "./identity.ts"
+import { watchNondeterminism } from "./nondeterminism.ts"
 import { type PartialReport, withArguments } from "./partial-report.ts"
 import { portable } from "./portable.ts"
+import { probe } from "./probe.ts"
 import { SearchThread } from "./search-thread.ts"
 import type { Answer, ModelSource, Request } from "./threads.ts"
 
@@ -24,6 +26,9 @@ const loaded = async ({ given, model, module }: ModelSource): Promise<Model<any>
   if (isModel(found) && found.name === model) return found
   throw new Error(`${module} exports neither the model ${model} nor a function load that makes it`)
 }
+
+/** How a load was nondeterministic. Modules are cached, so this holds for every later search too. */
+let nondeterminism: string | undefined
 
 const sent = (searchThread: SearchThread): PartialReport =>
   withArguments(searchThread.search.exploration, searchThread.partialReport(), portable)
@@ -42,8 +47,15 @@ port.on("message", async (request: Request) => {
   const { identity, options, search, shared, source, thread } = request
   searchThread = undefined
   try {
-    const model = await loaded(source)
-    const other = difference(identity, identityOf(model, options))
+    const stopWatching = watchNondeterminism()
+    const model = await loaded(source).finally(() => {
+      const noticed = stopWatching()
+      nondeterminism ??= noticed
+    })
+    if (nondeterminism !== undefined) {
+      throw new Error(`loading the model ${nondeterminism}, so each thread could get another model`)
+    }
+    const other = difference(identity, { ...identityOf(model, options), ...probe(model, {}, shared.sizes.probe) })
     if (other !== undefined) throw new Error(`when the model is loaded again, ${other}`)
     searchThread = new SearchThread(model, options, shared, thread)
   } catch (error) {

@@ -1,16 +1,19 @@
 /**
- * What a search depends on, by names and texts: whoever goes on with it later compares them.
+ * The identity of a search: what it depends on, as named texts. Threads and runners compare theirs with each other, and
+ * a resumed search with that of its checkpoint.
  *
- * What functions close over is in no text. So a search that goes on also tries whether its states are still reached as they were.
+ * No text shows what a function closes over, so `probe.ts` and `audit.ts` compare behaviour too.
  *
  * @module
  */
 import type { Action } from "../../../src/model/action.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
+import { PREMISE } from "../../../src/model/property.ts"
 import { slots } from "../../../src/model/slot.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { key } from "../state/fingerprint.ts"
 import { slotEncoder } from "../state/interner.ts"
+import { builtInAmong } from "./built-in.ts"
 
 /** What a search is, by the names of what it depends on: whether any of that is different now is seen by comparing texts. A text that begins so is a digest. */
 export type Searched = { readonly [name: string]: string }
@@ -34,7 +37,11 @@ const IN_TIME: Wording = {
 /** What is different, in words; nothing if nothing is. */
 export const difference = (then: Searched, now: Searched, words = IN_TIME): string | undefined => {
   const name = Object.keys({ ...then, ...now }).find((name) => then[name] !== now[name])
-  if (name === undefined) return undefined
+  if (name === undefined) {
+    // Stored and transferred states refer to variables by position.
+    const order = (search: Searched) => Object.keys(search).filter((name) => name.startsWith(VARIABLE)).join()
+    return order(then) === order(now) ? undefined : `the order of the variables ${words.changed}`
+  }
   const [before, after] = [then[name], now[name]]
   if (before === undefined) return `${name} ${words.added}`
   if (after === undefined) return `${name} ${words.removed}`
@@ -45,12 +52,40 @@ export const difference = (then: Searched, now: Searched, words = IN_TIME): stri
 export const digest = (text: string): string =>
   DIGEST + key(0, [], text).map((lane) => (lane >>> 0).toString(16).padStart(8, "0")).join("")
 
-/** The texts of the functions in a part of a model, and what else there is of plain data. */
-const textOf = (part: Action<any> | Property): string =>
-  Object.entries(part).map(([name, value]) => {
-    const isText = ["string", "boolean", "function"].includes(typeof value)
-    return isText ? `${name}: ${String(value)}` : name
-  }).join("\n")
+/** The fields of actions and properties that count. Checkpoints store their digests, so this list is fixed. */
+const FIELDS: ReadonlySet<string> = new Set([
+  ...["parameters", "run", "fault", "fairness"],
+  ...["kind", "about", "sought", "holds", "stutters", "faults", "mayEnd", "abstract", "mapping", "liveness"],
+])
+
+/** Ends the digest of an action or a property whose function is Touchstone's own. */
+const BUILT_IN = " built in"
+
+/** The digest of an action or a property. Of a built-in one, only the options count. */
+const digestOf = (part: Action<any> | Property, builtIn: ReadonlySet<unknown>): string => {
+  const fields = Object.entries(part).filter(([name]) => FIELDS.has(name))
+  if (fields.some(([, value]) => builtIn.has(value))) {
+    return digest(fields.filter(([, value]) => typeof value === "string").toSorted().join("\n")) + BUILT_IN
+  }
+  const isText = (value: unknown) => ["string", "boolean", "function"].includes(typeof value)
+  return digest(fields.map(([name, value]) => isText(value) ? `${name}: ${String(value)}` : name).join("\n"))
+}
+
+/** The functions that actions and properties call, by name: handlers, premises, refinement mappings. */
+const innerFunctions = ({ handlers = {}, properties }: Model<any>): ReadonlyArray<readonly [string, Function]> => [
+  ...Object.entries(handlers),
+  ...Object.entries(properties).flatMap(([name, property]): ReadonlyArray<readonly [string, Function]> => {
+    if (property.about === "behaviours") {
+      return [
+        ...Object.entries(property.mapping).map(([variable, map]) => [`${name}.mapping.${variable}`, map] as const),
+        ...Object.entries<Action<any>>(property.abstract.actions)
+          .map(([action, { run }]) => [`${name}.abstract.${action}`, run] as const),
+      ]
+    }
+    const sides = "holds" in property ? [PREMISE, "conclusion"].map((side) => Reflect.get(property.holds, side)) : []
+    return sides.flatMap((side, at) => side ? [[`${name}.${at === 0 ? "premise" : "conclusion"}`, side] as const] : [])
+  }),
+]
 
 /** The version of this package; empty where there are no files. */
 const version = (): string => {
@@ -71,37 +106,64 @@ export const optionsIn = (search: Searched): Pick<SearchOptions, "keepGoing" | "
   ...(search[SYMMETRY] !== NOT_GIVEN && { symmetry: search[SYMMETRY] === "true" }),
 })
 
-/**
- * What a search of a model depends on. Its limits do not count: it may go on with others.
- *
- * @param given - what else it depends on.
- */
-export const identityOf = (
+const [VERSION, VARIABLE, FUNCTION] = ["the version of Touchstone", "the variable ", "the function "]
+
+const identity = (
   model: Model<any>,
   { keepGoing = false, seed = 0, symmetry }: SearchOptions,
-  given: Searched = {},
+  given: Searched,
+  builtIn: ReadonlySet<unknown>,
 ): Searched => {
   const all = slots(model.variables)
   const encode = slotEncoder(all)
+  const digests = (prefix: string, parts: { readonly [name: string]: Action<any> | Property }) =>
+    Object.entries(parts).map(([name, part]) => [prefix + name, digestOf(part, builtIn)])
   return {
-    "the version of Touchstone": version(),
     "the model": model.name,
     ...given,
     [SEED]: String(seed),
     [KEEP_GOING]: String(keepGoing),
     [SYMMETRY]: symmetry === undefined ? NOT_GIVEN : String(symmetry),
-    ...Object.fromEntries(all.map(({ kind, name, values = [] }, slot) => [
-      `the variable ${name}`,
-      digest(`${kind} ${values.map((value) => encode(slot, value)).join("")}`),
-    ])),
-    ...Object.fromEntries(
-      Object.entries<Action<any>>(model.actions).map((
-        [name, action],
-      ) => [`the action ${name}`, digest(textOf(action))]),
-    ),
-    ...Object.fromEntries(
-      Object.entries(model.properties).map(([name, property]) => [`the property ${name}`, digest(textOf(property))]),
-    ),
-    "the constraint": digest(String(model.constraint)),
+    ...Object.fromEntries([
+      ...all.map(({ kind, name, values = [] }, slot) => [
+        VARIABLE + name,
+        digest(`${kind} ${values.map((value) => encode(slot, value)).join("")}`),
+      ]),
+      ...digests("the action ", model.actions),
+      ...digests("the property ", model.properties),
+      ...innerFunctions(model).filter(([, inner]) => !builtIn.has(inner))
+        .map(([name, inner]) => [FUNCTION + name, digest(String(inner))]),
+    ]),
+    "the constraint": builtIn.has(model.constraint) ? DIGEST + BUILT_IN : digest(String(model.constraint)),
   }
 }
+
+/**
+ * The identity that threads and runners compare. Limits are no part of it.
+ *
+ * @param given - what else the search depends on.
+ */
+export const identityOf = (model: Model<any>, options: SearchOptions, given: Searched = {}): Searched => ({
+  [VERSION]: version(),
+  ...identity(model, options, given, new Set()),
+})
+
+/** The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so it survives upgrades. */
+export const storedIdentityOf = (model: Model<any>, options: SearchOptions, given: Searched = {}): Searched => {
+  const parts = [...Object.values<Action<any>>(model.actions), ...Object.values(model.properties)]
+  const functions = [...parts.flatMap(Object.values), model.constraint, ...innerFunctions(model).map(([, one]) => one)]
+  return identity(model, options, given, builtInAmong(functions.filter((value) => typeof value === "function")))
+}
+
+/**
+ * Migrates an identity of format 2. That has the version and the digests of built-in functions, which no longer count,
+ * and lacks the inner functions, which only the audit can check then.
+ */
+export const fromFormat2 = (stored: Searched, now: Searched): Searched => ({
+  ...Object.fromEntries(Object.entries(stored).filter(([name]) => name !== VERSION)),
+  ...Object.fromEntries(
+    Object.entries(now).filter(([name, text]) =>
+      name in stored ? text.startsWith(DIGEST) && text.endsWith(BUILT_IN) : name.startsWith(FUNCTION)
+    ),
+  ),
+})

@@ -9,6 +9,7 @@
  */
 import { Paused } from "../slice.ts"
 import { clock, type Ending, ENDINGS, type SharedMemory, Word } from "./shared-memory.ts"
+import { type Suspension, SUSPENSIONS } from "./suspension.ts"
 
 /** How a thread stands; from 1 on, it rests in the level of that number. Who has not come yet is left alone, like one that is busy. */
 const [BUSY, CLAIMED, FED, WAITS] = [0, -1, -2, -3] as const
@@ -46,6 +47,17 @@ export class LevelBarrier {
   end(why: Ending): void {
     Atomics.compareExchange(this.#words, Word.over, 0, ENDINGS.indexOf(why))
     for (let at = Word.threads; at < this.#words.length; at++) Atomics.notify(this.#words, at)
+  }
+
+  /** Asks all threads to rest before their next page. The first reason counts. */
+  suspend(why: Suspension): void {
+    Atomics.compareExchange(this.#words, Word.suspension, 0, 1 + SUSPENSIONS.indexOf(why))
+  }
+
+  /** Why the search is to be suspended, if it is. */
+  get suspension(): Suspension | undefined {
+    const word = Atomics.load(this.#words, Word.suspension)
+    return word === 0 ? undefined : SUSPENSIONS[word - 1]
   }
 
   /** Comes late, and waits until a level is over, or the search; says whether it is to help. */
@@ -134,7 +146,9 @@ export class LevelBarrier {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
     const width = distinct - Atomics.load(words, Word.before)
-    if (width === 0) this.end("explored")
+    // A suspended level is unfinished, so its width says nothing.
+    if (this.suspension !== undefined) this.end("suspended")
+    else if (width === 0) this.end("explored")
     else if (Atomics.load(words, Word.violated) !== 0) this.end("violation")
     else if (this.#hasCheckpoints && ((clock() - Atomics.load(words, Word.due)) | 0) >= 0) {
       Atomics.add(words, Word.checkpoint, 1)

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { DEPTH } from "../abi.ts"
 import { type Frontier, type Page, PagedFrontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { type Numbered, type See, type StateTransfer, unpack } from "./state-transfer.ts"
@@ -58,14 +59,24 @@ export abstract class LevelFrontier implements Frontier {
     return this.next.waiting
   }
 
+  /** The least depth of the states that wait; infinite if there are none. */
+  get depth(): number {
+    return (this.now.size > 0 ? this.now : this.next).waiting[0]?.words[DEPTH] ?? Infinity
+  }
+
+  /** Whether the states of this level lie at the depth bound, or beyond it. */
+  isAtBound(maxDepth = Infinity): boolean {
+    return maxDepth < Infinity && this.now.size > 0 && this.depth >= maxDepth
+  }
+
   /** Forgets the states of the next level. */
   clear(): void {
     this.next.remove(this.next.waiting.length)
   }
 
-  /** Adds states to the next level, by the numbers that they have here. */
-  refill(transfer: StateTransfer, numbered: Numbered): void {
-    this.unpack(transfer, this.next, numbered)
+  /** Adds states to a level, by the numbers that they have here. */
+  refill(transfer: StateTransfer, numbered: Numbered, level: "now" | "next" = "next"): void {
+    this.unpack(transfer, this[level], numbered)
   }
 
   protected unpack(transfer: StateTransfer, to: PagedFrontier, numbered: Numbered): void {

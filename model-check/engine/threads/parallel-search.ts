@@ -10,7 +10,7 @@ import type { Model } from "../../../src/model/model.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
-import type { SearchOptions } from "../explore/search-options.ts"
+import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
@@ -20,8 +20,10 @@ import { identityOf } from "./identity.ts"
 import { enter, enterFound, interim, type PartialReport, withArguments } from "./partial-report.ts"
 import type { PortableTrace } from "./portable-trace.ts"
 import { revived } from "./portable.ts"
+import { probe } from "./probe.ts"
 import { SearchThread } from "./search-thread.ts"
 import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } from "./shared-memory.ts"
+import { isSuspension } from "./suspension.ts"
 import type { ModelSource, Threads } from "./threads.ts"
 
 /** What keeps a search from being done by several threads, or by one process after the other: each knows a part of the states. Nothing if it can be. */
@@ -60,6 +62,9 @@ const SIZES: Sizes = {
   rest: 10,
 }
 
+/** Milliseconds for which an abandoned search waits for its threads to finish their pages. */
+const LAST_PAGES = 5_000
+
 /** One search of a model, by several threads. */
 export class ParallelSearch implements Search {
   readonly #model: Model<any>
@@ -89,7 +94,10 @@ export class ParallelSearch implements Search {
     this.#help = help
     const { maxStates, ...own } = options
     this.#shared = share(help.threads.count + 1, help.sizes ?? SIZES, maxStates, options.memory, help.folder?.place)
-    this.#main = new SearchThread(model, own, this.#shared, 0, help.folder?.parts)
+    // With checkpoints, the time limit suspends the search: see `#limitTime`.
+    const limits = help.folder && { maxSeconds: Infinity }
+    validate(options)
+    this.#main = new SearchThread(model, { ...own, ...limits }, this.#shared, 0, help.folder)
   }
 
   /** As {@link Search.run}. */
@@ -97,11 +105,21 @@ export class ParallelSearch implements Search {
     const began = performance.now()
     try {
       if (this.#first !== undefined) return this.#first.run(milliseconds)
-      this.#isOver ||= this.#alone?.run(milliseconds) ?? this.#run(milliseconds)
+      this.#isOver ||= this.#alone?.run(milliseconds) ?? this.#run(this.#limitTime(milliseconds))
       return this.#isOver && this.#first === undefined
     } finally {
       this.#seconds += (performance.now() - began) / 1000
     }
+  }
+
+  /** Suspends the search if its time is up, and shortens a slice. Loading does not count, so every run makes progress. */
+  #limitTime(milliseconds: number): number {
+    if (this.#help.folder === undefined) return milliseconds
+    const { maxSeconds = Infinity } = this.#options
+    const left = 1000 * (maxSeconds - this.#seconds + this.#main.loading)
+    if (left > 0) return Math.min(milliseconds, left)
+    this.stop("max-seconds")
+    return milliseconds
   }
 
   #run(milliseconds: number): boolean {
@@ -148,7 +166,11 @@ export class ParallelSearch implements Search {
     this.#isAsked = true
     const { source, threads } = this.#help
     const { maxSeconds: _, maxStates: __, onCall: ___, ...options } = this.#options
-    threads.help({ source, identity: identityOf(this.#model, options), options, shared: this.#shared })
+    const identity = {
+      ...identityOf(this.#model, options),
+      ...probe(this.#model, this.#options, this.#shared.sizes.probe),
+    }
+    threads.help({ source, identity, options, shared: this.#shared })
   }
 
   /** The threads that have joined this one. */
@@ -173,7 +195,10 @@ export class ParallelSearch implements Search {
       this.#alone = new ExplicitSearch(this.#model, this.#left)
       return false
     }
-    if (this.#isAsked && this.#helpers.length === 0) this.#refusal = this.#help.threads.result(1)?.reason
+    if (this.#isAsked && this.#helpers.length === 0) {
+      const { threads } = this.#help
+      this.#refusal = threads.numbers.map((thread) => threads.result(thread)?.reason).find(Boolean)
+    }
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search
     const decidedAlone = new Set(search.found.keys().take(this.#main.decidedAlone))
@@ -229,11 +254,33 @@ export class ParallelSearch implements Search {
 
   /** As {@link Search.stop}. */
   stop(why: Stopped): void {
-    ;(this.#first ?? this.#alone ?? this.#main.search).stop(why)
+    const { barrier } = this.#main
+    // Once all threads are suspended, this one must still run to write its part.
+    const isSuspending = this.#canSuspend || (barrier.ending === "suspended" && !this.#isOver && !this.#alone)
+    if (isSuspending && isSuspension(why)) barrier.suspend(why)
+    else (this.#first ?? this.#alone ?? this.#main.search).stop(why)
+  }
+
+  /** Whether a checkpoint could be written now. */
+  get #canSuspend(): boolean {
+    const { barrier, hasBegun, search } = this.#main
+    return this.#help.folder !== undefined && hasBegun && barrier.ending === "" && search.stopped === undefined
+  }
+
+  /** The caller's fiber was interrupted: writes a checkpoint, if the threads soon finish their pages. */
+  #suspendNow(): void {
+    this.stop("interrupted")
+    const deadline = performance.now() + LAST_PAGES
+    try {
+      while (this.#alone === undefined && performance.now() < deadline && !this.#run(LAST_PAGES / 50));
+    } catch {
+      // Nobody is left to tell, and the previous checkpoint is intact.
+    }
   }
 
   /** Ends all other threads. */
   end(): void {
+    if (this.#canSuspend) this.#suspendNow()
     this.#main.barrier.end("stopped")
     this.#main.close()
     if (this.#help.folder !== undefined) release(this.#help.folder.place.folder)
@@ -243,8 +290,9 @@ export class ParallelSearch implements Search {
   /** As {@link ExplicitSearch.stopped}. */
   get stopped(): Stopped | undefined {
     if (this.#alone !== undefined) return this.#alone.stopped
-    const { barrier: { ending }, search: { stopped } } = this.#main
+    const { barrier: { ending, suspension }, search: { stopped } } = this.#main
     if (ending === "violation" || ending === "max-states" || ending === "memory") return ending
+    if (ending === "suspended") return suspension
     if (ending === "disk") return "error"
     return stopped ?? this.#others.find((partial) => partial.stopped !== undefined)?.stopped
   }

@@ -14,7 +14,7 @@ import { LimitReached } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { type Batch, FULL } from "../state/visited-set.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
-import { CheckpointFailed, type Part, RECORD, Stored } from "./checkpoint.ts"
+import { ofAnotherSearch, type Part, RECORD, Stored } from "./checkpoint.ts"
 import { FAR } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
 import { enter } from "./partial-report.ts"
@@ -47,11 +47,10 @@ const numbering = (parts: ReadonlyArray<Part>): Numbered => {
   }
 }
 
-const ofAnother = ({ folder }: CheckpointWriter, reason: string): CheckpointFailed =>
-  new CheckpointFailed(folder, `is of another search: ${reason}; delete it to begin anew`)
-
 /** The search that goes on: what has been written is entered there. */
 class Resumption {
+  /** Per instance: the first state that it led to, if any. */
+  readonly firstUses: Array<number> = []
   readonly #search: CheckpointedSearch
   readonly #writer: CheckpointWriter
   readonly #parts: ReadonlyArray<Part>
@@ -78,11 +77,20 @@ class Resumption {
     const instances = this.#parts.map((part) => this.#instancesOf(part))
     for (const [at, part] of this.#parts.entries()) yield* this.#enterStates(part, instances[at] as Int32Array)
     frontier.clear()
-    for (const part of this.#parts) for (const transfer of part.waiting()) frontier.refill(transfer, this.#numbered)
+    for (const part of this.#parts) {
+      let { unfinished = 0 } = part.header
+      for (const transfer of part.waiting()) {
+        frontier.refill(transfer, this.#numbered, unfinished-- > 0 ? "now" : "next")
+      }
+    }
     exploration.counts.distinct = exploration.counts.generated = 0
     found.clear()
     this.#parts.forEach(({ header, thread }, at) => {
-      enter(exploration, header.counts)
+      // Another version may list the actions in another order.
+      const coverage = exploration.transitions.actions.map((action) =>
+        header.counts.coverage.find(({ name }) => name === action) ?? { name: action, enabled: 0, fresh: 0 }
+      )
+      enter(exploration, { ...header.counts, coverage })
       questions.userCalls += header.counts.userCalls
       for (const [property, { instance, parameters, state, ...same }] of header.found) {
         this.#enterFound(property, {
@@ -128,10 +136,9 @@ class Resumption {
             this.#refuse("the initial states are not what they were")
           }
           if (isInitial) continue
-          traces.push(
-            this.#numbered(part.thread, parent),
-            instances[records[from + RECORD * index + Stored.instance] as number] as number,
-          )
+          const instance = instances[records[from + RECORD * index + Stored.instance] as number] as number
+          this.firstUses[instance] ??= traces.count
+          traces.push(this.#numbered(part.thread, parent), instance)
         }
         this.#writer.flush(traces)
       }
@@ -147,14 +154,15 @@ class Resumption {
   }
 
   #refuse(reason: string): never {
-    throw ofAnother(this.#writer, reason)
+    throw ofAnotherSearch(this.#writer.folder, reason)
   }
 }
 
 /**
  * Gives a search that has looked at its initial states all that is in a checkpoint.
  *
- * @returns the states, in batches: each is to be looked up in the visited set before the next one is asked for.
+ * @returns the states, in batches: each is to be looked up in the visited set before the next one is asked for. In the
+ *   end, the first state that each action instance led to.
  * @throws CheckpointFailed where it turns out that this is of another model, or damaged; a ModelError; LimitReached.
  */
 export function* resume(
@@ -162,11 +170,15 @@ export function* resume(
   search: CheckpointedSearch,
   writer: CheckpointWriter,
   numbered = numbering(parts),
-): Generator<Batch> {
+): Generator<Batch, ReadonlyArray<number>> {
   try {
-    yield* new Resumption(parts, search, writer, numbered).all()
+    const resumption = new Resumption(parts, search, writer, numbered)
+    yield* resumption.all()
+    return Object.values(resumption.firstUses)
   } catch (error) {
-    throw error instanceof OutsideDomain ? ofAnother(writer, `${error.slot.name}: ${error.message}`) : error
+    throw error instanceof OutsideDomain
+      ? ofAnotherSearch(writer.folder, `${error.slot.name}: ${error.message}`)
+      : error
   }
 }
 
@@ -178,16 +190,18 @@ export interface Waiting {
 }
 
 /** Some of the states with which a search goes on. */
-export const samplesOf = ({ coming, stride }: LevelFrontier): ReadonlyArray<Waiting> =>
-  coming.filter((_, page) => page % Math.ceil(coming.length / TRIED) === 0).flatMap(({ count, words }) =>
+export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyArray<Waiting> => {
+  const pages = [...waiting, ...coming]
+  return pages.filter((_, page) => page % Math.ceil(pages.length / TRIED) === 0).flatMap(({ count, words }) =>
     [0, count >> 1, count - 1].map((record) => {
       const [lo = 0, hi = 0, state = 0] = words.subarray(record * stride)
       return { state, lo, hi }
     })
   )
+}
 
 /**
- * Functions may do something else than they did though they look the same: they may call others, or depend on constants.
+ * Checks a stored path step by step. The audit shows only that its states are still reached, by whichever actions.
  *
  * @param path - the path to a state; nothing where it has a step that there is not.
  * @throws CheckpointFailed unless it still leads there.
@@ -203,6 +217,6 @@ export const verifyPath = (
     exploration.transitions.layout.fingerprint(leadsTo(exploration, path.initial, path.instances), 0, fingerprint)
   }
   if (path === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
-    throw ofAnother(writer, "the functions of the model do something else")
+    throw ofAnotherSearch(writer.folder, "the model behaves differently now (a stored path leads elsewhere)")
   }
 }

@@ -9,6 +9,9 @@ import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import type { Progress } from "../report.ts"
+import type { Batch } from "../state/visited-set.ts"
+import { audit, Sampler } from "./audit.ts"
+import type { OpenFolder } from "./checkpoint-folder.ts"
 import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import type { Part } from "./checkpoint.ts"
 import { FarTraces } from "./far-traces.ts"
@@ -21,6 +24,7 @@ import { SharedFrontier } from "./shared-frontier.ts"
 import { clock, type SharedMemory, tableBytes, tell, told, Word } from "./shared-memory.ts"
 import { SharedSet } from "./shared-set.ts"
 import type { StateTransfer } from "./state-transfer.ts"
+import { isNearlyFull } from "./suspension.ts"
 
 /** Of another model, a thread would find other states. */
 class AnotherModel extends Error {}
@@ -30,6 +34,8 @@ export class SearchThread {
   readonly search: ExplicitSearch
   readonly barrier: LevelBarrier
   readonly traces: FarTraces
+  readonly #model: Model<any>
+  readonly #options: SearchOptions
   readonly #shared: SharedMemory
   readonly #thread: number
   readonly #initial: number
@@ -41,18 +47,20 @@ export class SearchThread {
   #checkpoint = 0
   /** Writes down what the search finds, if it is kept. */
   readonly #writer: CheckpointWriter | undefined
-  /** From what it goes on, until it has. */
-  #parts: ReadonlyArray<Part> | undefined
+  /** The folder, until its checkpoint has been loaded. */
+  #folder: OpenFolder | undefined
   #frontier: SharedFrontier | undefined
   /** The seconds that it took until the checkpoint from which it goes on. */
   before = 0
+  /** The seconds that it took to load and audit that checkpoint. */
+  loading = 0
   /** How many properties were decided before anybody came to help. */
   decidedAlone = 0
 
   /**
    * @param thread - its number: that of the one which begins is 0.
    * @param options - those that several threads can heed; what is for all together is in the shared memory.
-   * @param parts - the checkpoint from which the search goes on, if there is one.
+   * @param folder - for the first thread of a search with checkpoints.
    * @throws a ModelError.
    */
   constructor(
@@ -60,8 +68,10 @@ export class SearchThread {
     options: SearchOptions,
     shared: SharedMemory,
     thread: number,
-    parts?: ReadonlyArray<Part>,
+    folder?: OpenFolder,
   ) {
+    this.#model = model
+    this.#options = options
     this.#shared = shared
     this.#thread = thread
     this.#initial = model.initial.length
@@ -70,7 +80,7 @@ export class SearchThread {
     const traces = this.traces = new FarTraces(memory)
     const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
     const writer = this.#writer = shared.place && new CheckpointWriter(shared.place, thread)
-    this.#parts = parts
+    this.#folder = folder
     this.search = new ExplicitSearch(model, options, {
       memory,
       kernel: shared.sizes.kernel,
@@ -93,6 +103,7 @@ export class SearchThread {
             barrier,
             traces,
             look: () => this.#look(),
+            finish: () => this.#finish(),
             isViolated: () => this.search.exploration.checks.stopDepth < Infinity,
             leave: (other, transfer) => leave(shared, other, transfer),
             receive: () => receive(shared, thread),
@@ -106,9 +117,14 @@ export class SearchThread {
     // By these, fingerprints are what they were.
     const { names } = this.search.exploration
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
-    for (const [key, areSets] of parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
+    for (const [key, areSets] of folder?.parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
       names?.areSets.set(key, areSets)
     }
+  }
+
+  /** Whether it has looked at the initial states, and loaded its checkpoint if it has one. */
+  get hasBegun(): boolean {
+    return this.#hasBegun
   }
 
   /** Where this thread stands. The one that begins has the table; who comes late has looked at the initial states for the second time. */
@@ -125,7 +141,7 @@ export class SearchThread {
     const { counts: { distinct }, memory } = this.search.exploration
     if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
     this.#hasBegun = true
-    if (this.#writer !== undefined) this.#writeCheckpoint(this.#writer)
+    if (this.#writer !== undefined) this.#betweenPages(this.#writer)
     const isAlone = this.#shared.words[Word.helpers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
     // Where levels are narrow, to tell takes longer than to search. Until somebody helps, only the memory matters.
@@ -135,38 +151,69 @@ export class SearchThread {
     memory.limit = this.#shared.memory - told(this.#shared, "memoryBytes") + memory.held
   }
 
-  /** Goes on from a checkpoint, if it has not yet, and writes what there is to write. */
-  #writeCheckpoint(writer: CheckpointWriter): void {
+  get #checkpointed(): CheckpointedSearch {
     const { exploration } = this.search
-    const kept: CheckpointedSearch = {
-      exploration,
-      frontier: this.#frontier as SharedFrontier,
-      traces: this.traces,
-      counts: () => countsOf(exploration, this.progress()),
-    }
-    const parts = this.#parts
-    this.#parts = undefined
-    if (parts !== undefined) {
-      try {
-        exploration.questions.slice.whole(() => {
-          for (const batch of resume(parts, kept, writer)) this.#set.insert(batch)
-          for (const one of samplesOf(kept.frontier)) verifyPath(exploration, writer, one, this.traces.path(one.state))
-        })
-      } finally {
-        for (const part of parts) part.close()
-      }
-      this.before = parts[0]?.header.counts.seconds ?? 0
-    }
+    const counts = () => countsOf(exploration, this.progress())
+    return { exploration, frontier: this.#frontier as SharedFrontier, traces: this.traces, counts }
+  }
+
+  /** Loads the checkpoint the first time; writes what is due; and suspends the search at a limit. */
+  #betweenPages(writer: CheckpointWriter): void {
+    const { barrier, search: { exploration } } = this
+    const folder = this.#folder
+    this.#folder = undefined
+    const parts = folder?.parts
+    if (parts !== undefined) exploration.questions.slice.whole(() => this.#load(parts, writer))
+    folder?.upgrade()
     writer.flushIfFull(this.traces)
+    const { maxStates, sizes: { rest }, words } = this.#shared
+    if (Atomics.load(words, Word.distinct) > maxStates) barrier.suspend("max-states")
+    // The exploration would drop these states, and a later checkpoint would lack them.
+    else if (this.#frontier?.isAtBound(this.#options.maxDepth) === true) barrier.suspend("max-depth")
+    else if (isNearlyFull(exploration.memory) || this.#set.isNearlyFull) barrier.suspend("memory")
     // All threads are told the same at the end of a level, and before they expand anything of the next one.
-    const { sizes: { rest }, words } = this.#shared
     const number = Atomics.load(words, Word.checkpoint)
     // One that still rests has not begun that level: its part would have none of the states that wait.
     if (number === this.#checkpoint || this.barrier.isResting) return
     this.#checkpoint = number
     const began = clock()
-    writer.checkpoint(kept, { number, helpers: Atomics.load(words, Word.helpers) })
+    this.#write(writer, number, false)
     Atomics.store(words, Word.due, clock() + rest * (1 + clock() - began))
+  }
+
+  #write(writer: CheckpointWriter, number: number, isMidLevel: boolean): void {
+    const { words } = this.#shared
+    writer.checkpoint(this.#checkpointed, { number, isMidLevel, helpers: Atomics.load(words, Word.helpers) })
+  }
+
+  #load(parts: ReadonlyArray<Part>, writer: CheckpointWriter): void {
+    const [model, search, began] = [this.#model, this.#checkpointed, performance.now()]
+    const lookUp = <A>(batches: Generator<Batch, A>): A => {
+      for (let next = batches.next();; next = batches.next()) {
+        if (next.done === true) return next.value
+        this.#set.insert(next.value)
+      }
+    }
+    try {
+      const firstUses = lookUp(resume(parts, search, writer))
+      const { sample } = new Sampler(model, search, writer, { firstUses, size: this.#shared.sizes.audit })
+      lookUp(audit(model, this.#options, search, writer.folder, [sample]))
+      for (const one of samplesOf(search.frontier)) {
+        verifyPath(search.exploration, writer, one, this.traces.path(one.state))
+      }
+    } finally {
+      for (const part of parts) part.close()
+    }
+    this.before = parts[0]?.header.counts.seconds ?? 0
+    this.loading = (performance.now() - began) / 1000
+  }
+
+  /** Writes the checkpoint of a suspended search. All threads are between two pages, and none will take another. */
+  #finish(): void {
+    const { words } = this.#shared
+    // A counterexample that ends the search is never stored: a resumed search finds it again, and stops there too.
+    if (this.barrier.ending !== "suspended" || Atomics.load(words, Word.violated) !== 0) return
+    this.#write(this.#writer as CheckpointWriter, Atomics.load(words, Word.checkpoint) + 1, true)
   }
 
   /** Nothing more is written. */

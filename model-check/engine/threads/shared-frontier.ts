@@ -20,6 +20,8 @@ export interface Host {
   readonly traces: FarTraces
   /** Called before each page. */
   readonly look: () => void
+  /** Called when the search is over. */
+  readonly finish: () => void
   /** Whether this thread has found a counterexample that ends the search. */
   readonly isViolated: () => boolean
   /** Leaves a transfer for another thread; false if there is none, or it is too large. */
@@ -45,11 +47,17 @@ export class SharedFrontier extends LevelFrontier {
 
   /** @throws Paused while it waits for others. */
   take(): boolean {
+    if (this.#take()) return true
+    this.#host.finish()
+    return false
+  }
+
+  #take(): boolean {
     const { barrier, isViolated, look } = this.#host
     for (;;) {
       look()
       if (barrier.ending !== "") return false
-      if (this.now.take()) {
+      if (barrier.suspension === undefined && this.now.take()) {
         this.#share()
         return true
       }

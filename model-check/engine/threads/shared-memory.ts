@@ -29,12 +29,24 @@ export const Word = {
   /** The last checkpoint that all write, and the time from which there may be another one: see {@link clock}. */
   checkpoint: 12,
   due: 13,
+  /** Why the search is to be suspended: the position in `SUSPENSIONS` plus 1, or 0. */
+  suspension: 14,
   /** From here on, how each thread stands. */
   threads: 16,
 } as const
 
 /** Why a search by several threads is over; it is not where this is nothing. */
-export const ENDINGS = ["", "explored", "violation", "max-states", "memory", "error", "stopped", "disk"] as const
+export const ENDINGS = [
+  "",
+  "explored",
+  "violation",
+  "max-states",
+  "memory",
+  "error",
+  "stopped",
+  "disk",
+  "suspended",
+] as const
 export type Ending = (typeof ENDINGS)[number]
 
 /** What each thread tells of itself, in this order. */
@@ -102,6 +114,9 @@ export interface Sizes {
   readonly rest: number
   /** The states that a thread expands before its kernel begins; as many as one that is alone, unless given. */
   readonly kernel?: number
+  /** The states of a probe, and the first states of an audit; see there for the defaults. */
+  readonly probe?: number
+  readonly audit?: number
 }
 
 /**

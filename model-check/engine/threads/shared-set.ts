@@ -15,6 +15,8 @@ import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
 const LOAD = 0.75
 /** … or, when it cannot, goes on until this one. */
 const LAST_LOAD = 0.95
+/** A search with checkpoints is suspended before that. */
+const NEARLY_FULL = 0.92
 
 /** All stand still while it grows, so it does that seldom: up to so many places, as a power of two, it gets four times as large; beyond them twice. */
 const FOURFOLD = 24
@@ -45,7 +47,7 @@ export class SharedSet implements VisitedSet {
       found.fill(FULL, 0, count)
       return
     }
-    const { maxStates, words } = this.#shared
+    const { maxStates, place, words } = this.#shared
     const table = this.#table
     const shift = 32 - (words[Word.log2] as number)
     const end = 2 * (2 ** (words[Word.log2] as number) + BEHIND)
@@ -84,8 +86,8 @@ export class SharedSet implements VisitedSet {
     }
     this.#leave(count - fresh)
     const known = Atomics.add(words, Word.distinct, fresh)
-    // All initial states are looked at.
-    const surplus = Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
+    // All initial states are looked at. A search with checkpoints must drop no state: it is suspended instead.
+    const surplus = place !== undefined || Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
     if (surplus > 0) {
       this.#barrier.end("max-states")
       for (let index = count - 1, left = surplus; index >= 0 && left > 0; index--) {
@@ -96,6 +98,12 @@ export class SharedSet implements VisitedSet {
       }
     }
     this.count += fresh
+  }
+
+  /** Whether the table will soon reject states. */
+  get isNearlyFull(): boolean {
+    const { words } = this.#shared
+    return Atomics.load(words, Word.distinct) > NEARLY_FULL * 2 ** (words[Word.log2] as number) && !this.#canGrow(1)
   }
 
   /** Waits until the table has room for so many more, and keeps it from growing until this thread leaves; false if there is none. */

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { movesFor } from "../../../../model-check/engine/cluster/balance.ts"
+import { ClusterSearch } from "../../../../model-check/engine/cluster/cluster-search.ts"
 import { inCommon } from "../../../../model-check/engine/cluster/common-checkpoint.ts"
 import type { Runners } from "../../../../model-check/engine/cluster/runners.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
@@ -17,7 +18,7 @@ import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
 import { replay } from "../../../replay.ts"
 import { everyKind, listsInstances, load, options } from "../threads/random-source.ts"
 import { ended, outcome, said, verdicts } from "../threads/said.ts"
-import { type Kill, runnersInMemory, searched } from "./runners-in-memory.ts"
+import { type Kill, runnersInMemory, searched, TINY } from "./runners-in-memory.ts"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-cluster-"))
 afterAll(() => fs.rmSync(root, { recursive: true }))
@@ -31,8 +32,16 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks())
 
 /** What each runner says. */
-const together = (model: Model<any>, options: SearchOptions, all: ReadonlyArray<Runners>, isKept = false) =>
-  Promise.all(all.map((runners) => searched(model, options, runners, isKept ? folderOf(runners) : undefined)))
+const together = (
+  model: Model<any>,
+  options: SearchOptions,
+  all: ReadonlyArray<Runners>,
+  isKept = false,
+  sizes = TINY,
+) => Promise.all(all.map((runners) => searched(model, options, runners, isKept ? folderOf(runners) : undefined, sizes)))
+
+/** No regular checkpoint after the first. */
+const SELDOM = { ...TINY, rest: 1e6 }
 
 /** Larger models take the twin too long. */
 const MOST = 200
@@ -51,6 +60,8 @@ it.each(everyKind({ graphs: 140, models: 20, "symmetric models": 25 }))(
         const one = outcome(alone)
         fc.pre(alone.stopped !== "max-states")
         forget()
+        // A limit suspends the search, in the middle of a level.
+        if (kept > 1) await together(model, { ...options, maxStates: 3 * kept }, runnersInMemory(count), true)
         const reports = await together(model, options, runnersInMemory(count, kills), kept > 0)
         // Of several errors in one level, any may come first.
         const told = reports.map((report) =>
@@ -119,6 +130,36 @@ it("ends at a limit with no verdict, and goes on without it", async () => {
   }
   const [report] = await together(model, {}, runnersInMemory(2), true)
   expect(said(report as Report)).toEqual(whole)
+})
+
+/** The states in the last common checkpoint. */
+const stored = async (count: number) =>
+  ((await together(model, { maxDepth: 1 }, runnersInMemory(count), true, SELDOM))[0] as Report).distinct
+
+it.each([{ maxStates: 100 }, { maxDepth: 5 }])("stores all that it has found when it stops at %j", async (limit) => {
+  const [report] = await together(model, limit, runnersInMemory(3), true, SELDOM)
+  expect(await stored(3)).toBe((report as Report).distinct)
+  expect(said((await together(model, {}, runnersInMemory(3), true))[0] as Report)).toEqual(whole)
+})
+
+it("writes a checkpoint before an interrupted runner leaves, while the others wait for it", async () => {
+  let exchanges = 0
+  const searches: Array<ClusterSearch> = []
+  const all = overheard(
+    runnersInMemory(2),
+    (self) => self === 1 && ++exchanges === 150 && searches[1]!.stop("interrupted"),
+  )
+  for (const runners of all) {
+    searches.push(new ClusterSearch(model, {}, { runners, sizes: SELDOM, checkpoint: { folder: folderOf(runners) } }))
+  }
+  const [staying, leaving] = searches as [ClusterSearch, ClusterSearch]
+  await staying.run(0)
+  while (!await leaving.run(Infinity));
+  expect([leaving.stopped, await staying.run(0)]).toEqual(["interrupted", false])
+  for (const search of searches) search.end()
+  expect(leaving.report().distinct).toBeGreaterThan(50)
+  expect(await stored(2)).toBe(leaving.report().distinct)
+  expect(said((await together(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
 })
 
 it("ends everywhere when one runner has no memory left", async () => {
@@ -195,6 +236,15 @@ describe("refuses", () => {
     expect(said((await together(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
   })
 
+  it("to start over where all checkpoints are torn", async () => {
+    await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
+    const files = fs.globSync(join(root, "*/run-1/0.[01]"))
+    for (const file of files) fs.truncateSync(file, 99)
+    const message = "the checkpoints of r1, r2 are damaged; delete all folders to begin anew"
+    expect(messages(await together(model, {}, runnersInMemory(2), true))).toEqual([message, message])
+    expect(files.filter((file) => fs.existsSync(file))).toHaveLength(4)
+  })
+
   it("the folder of another runner", async () => {
     await together(model, { maxDepth: 3 }, runnersInMemory(2), true)
     await expect(searched(model, {}, runnersInMemory(2)[0] as Runners, folderOf({ self: 1 }))).rejects.toThrow(
@@ -205,7 +255,7 @@ describe("refuses", () => {
   it("checkpoints of functions that do something else now", async () => {
     await together(counters(), { maxDepth: 8 }, runnersInMemory(3), true)
     for (const message of messages(await together(counters(-1), {}, runnersInMemory(3), true))) {
-      expect(message).toContain("the functions of the model do something else")
+      expect(message).toContain("the model behaves differently now")
     }
   })
 

@@ -11,7 +11,7 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import type { Model } from "../../../../src/index.ts"
 
 /** States move in the smallest model, and there is a checkpoint at the end of each level. */
-export const TINY: ClusterSizes = { page: 2, batch: 3, gift: [1, 2], rest: 0, kernel: 0 }
+export const TINY: ClusterSizes = { page: 2, batch: 3, gift: [1, 2], rest: 0, kernel: 0, probe: 4, audit: 8 }
 
 class Killed extends Error {}
 
@@ -30,9 +30,8 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
     const all = waiting
     waiting = new Map()
     const [dead = -1, after = Infinity, isSent = true] = left[0] ?? []
-    // Who dies in the last exchange may find nobody left to search with.
-    const isLast = [...all.values()].every(([[{ message }]]) => message?.isOpen === false)
-    const isKill = ++exchanges > after && !(isLast && isSent)
+    // The closing exchange survives a death, by means that `join.ts` has and these runners lack.
+    const isKill = ++exchanges > after && ![...all.values()].every(([[message]]) => message === "finish")
     for (const [to, [, { reject, resolve }]] of all) {
       if (isKill && to === dead % count) reject(new Killed())
       else if (isKill && !isSent) reject(new Regrouped())
@@ -45,17 +44,16 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
     exchanges = 0
     left.shift()
   }
-  return names.map((_, self) => ({
-    names,
-    self,
-    exchange: async (messages) => {
+  return names.map((_, self) => {
+    const exchange: Runners["exchange"] = async (messages) => {
       if (stale.delete(self)) throw new Regrouped()
       const answer = Promise.withResolvers<any>()
       waiting.set(self, [structuredClone(messages), answer])
       if (waiting.size === count) deliver()
       return answer.promise
-    },
-  }))
+    }
+    return { names, self, exchange, finish: async () => void await exchange(names.map(() => "finish")) }
+  })
 }
 
 /** What comes of the search of one runner: its report, or its error. One that is killed is started again. */
@@ -64,11 +62,12 @@ export const searched = async (
   options: SearchOptions,
   runners: Runners,
   folder?: string,
+  sizes = TINY,
 ): Promise<Report | Error> => {
   for (;;) {
     const search = new ClusterSearch(model, options, {
       runners,
-      sizes: TINY,
+      sizes,
       checkpoint: folder === undefined ? undefined : { folder },
     })
     try {

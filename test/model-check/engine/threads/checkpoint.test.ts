@@ -10,7 +10,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type OpenFolder, openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
 import { Part } from "../../../../model-check/engine/threads/checkpoint.ts"
-import { identityOf } from "../../../../model-check/engine/threads/identity.ts"
+import { storedIdentityOf } from "../../../../model-check/engine/threads/identity.ts"
 import { onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import {
@@ -27,16 +27,30 @@ import {
 import { naiveTwin } from "../../../naive-twin.ts"
 import { replay } from "../../../replay.ts"
 import { everyKind, listsInstances, load, options } from "./random-source.ts"
+import { releaseReservedMemory } from "./reserved-memory.ts"
 import { ended, outcome, said, until, verdicts } from "./said.ts"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-checkpoint-"))
+afterAll(releaseReservedMemory)
 afterAll(() => fs.rmSync(root, { recursive: true }))
 
 /** Larger models take the twin too long. */
 const MOST = 200
 
 /** A checkpoint at the end of each level, and pages of one state. */
-const sizes = { alone: 0, again: Infinity, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0, kernel: 0 }
+const sizes = {
+  alone: 0,
+  again: Infinity,
+  page: 1,
+  gift: 1,
+  log2: 1,
+  most: 12,
+  transfer: 2 ** 16,
+  rest: 0,
+  kernel: 0,
+  probe: 4,
+  audit: 8,
+}
 
 const alone = new Threads(0)
 
@@ -54,7 +68,7 @@ const kept = (
     threads,
     source: { module: new URL("random-source.ts", import.meta.url).href, model: model.name, given },
     sizes,
-    folder: openFolder(folder, identityOf(model, options)),
+    folder: openFolder(folder, storedIdentityOf(model, options)),
   })
 
 /** Nothing more comes to the disk from this process. */
@@ -254,7 +268,7 @@ it.each<{ readonly other: Model<any>; readonly options?: CheckOptions; readonly 
   { other: counter({}, { low: language.always((s) => s.n <= 99) }), reason: "the property low is not what it was" },
   { other: counter({}, {}), reason: "the property low is no longer there" },
   { other: counter({ first: 1 }), reason: "the initial states are not what they were" },
-  { other: counter({ step: 2 }), reason: "the functions of the model do something else" },
+  { other: counter({ step: 2 }), reason: "the model behaves differently now (it no longer reaches a stored state)" },
 ])("does not go on where $reason", async ({ options, other, reason }) => {
   const checkpoint = keptAt("other")
   expect(await refusal(other, { ...options, checkpoint })).toContain(`is of another search: ${reason}; `)
@@ -264,7 +278,7 @@ it("does not go on with another constant, or another format", async () => {
   const checkpoint = { ...keptAt("given"), given: { "the region": "eu" } }
   expect(await refusal(counter(), { checkpoint })).toContain("is of another search: the region is new; ")
   fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 1, "search": {} }`)
-  expect(await refusal(counter(), { checkpoint })).toContain("is of format 1, and this version reads 2")
+  expect(await refusal(counter(), { checkpoint })).toContain("is of format 1, and this version reads 2 and 3")
 })
 
 it("says that states are damaged", async () => {

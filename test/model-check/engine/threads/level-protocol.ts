@@ -23,6 +23,8 @@ export type Mistake =
   | "decides alone"
   /** A worker rests before it tells what is wrong. */
   | "tells too late"
+  /** The last one to rest takes a suspended level that has found nothing for the last level. */
+  | "overlooks a suspension"
 
 /** How a worker stands, in one word of shared memory; from 1 on, it rests in the level of that number. */
 const [BUSY, CLAIMED, FED, WAITS, AWAY] = [0, -1, -2, -3, -4]
@@ -31,12 +33,14 @@ const [BUSY, CLAIMED, FED, WAITS, AWAY] = [0, -1, -2, -3, -4]
  * @param workers - how many there are from the beginning.
  * @param late - how many more come at any time.
  * @param pieces - how many are found in all.
+ * @param maySuspend - whether the search may be suspended: workers then rest although they have pieces left.
  */
 export const levelProtocol = (
-  { late = 0, mistake = "none", pieces, workers }: {
+  { late = 0, maySuspend = false, mistake = "none", pieces, workers }: {
     readonly workers: number
     readonly late?: number
     readonly pieces: number
+    readonly maySuspend?: boolean
     readonly mistake?: Mistake
   },
 ): Model<any> => {
@@ -54,7 +58,8 @@ export const levelProtocol = (
     /** Pieces for the next level. */
     found: few,
     isWrong: [false, true],
-    over: ["no", "violated", "explored"],
+    isSuspending: [false, true],
+    over: ["no", "violated", "explored", "suspended"],
     // What a worker alone knows.
     worker: record(
       all,
@@ -82,6 +87,7 @@ export const levelProtocol = (
       members: workers,
       found: 0,
       isWrong: false,
+      isSuspending: false,
       over: "no",
       worker: (w) => ({
         does: w < workers ? "works" : "nothing",
@@ -104,6 +110,8 @@ export const levelProtocol = (
           ...(isWrong && { wrongIn: level }),
         }
       }),
+
+      suspend: action(() => maySuspend && { isSuspending: true }),
 
       // A worker has more than it needs, and another one rests in the same level.
       claim: action({ w: all, other: all }, (s, { other, w }) => {
@@ -132,7 +140,7 @@ export const levelProtocol = (
       // A worker has no piece left. What all must know at the end of the level, it tells before it rests.
       tell: action({ w: all }, (s, { w }) => {
         const { does, hasFoundWrong, now } = s.worker[w]
-        return does === "works" && now === 0 && {
+        return does === "works" && (now === 0 || s.isSuspending) && {
           ...(mistake !== "tells too late" && { isWrong: s.isWrong || hasFoundWrong }),
           worker: { [w]: { does: "rests" } },
         }
@@ -160,7 +168,13 @@ export const levelProtocol = (
       // The last one to rest decides, and wakes one after the other, itself too.
       decide: action({ w: all }, (s, { w }) =>
         s.worker[w].does === "decides" && {
-          over: s.found === 0 ? "explored" : s.isWrong ? "violated" : "no",
+          over: s.isSuspending && mistake !== "overlooks a suspension"
+            ? "suspended"
+            : s.found === 0
+            ? "explored"
+            : s.isWrong
+            ? "violated"
+            : "no",
           found: 0,
           ...(mistake !== "wakes too early" && { resting: 0 }),
           level: s.level + 1,
@@ -185,7 +199,7 @@ export const levelProtocol = (
         s.worker[w].does === "sleeps" && s.word[w] === FED && {
           word: { [w]: BUSY },
           transfer: { [w]: 0 },
-          worker: { [w]: { does: "works", now: s.transfer[w] } },
+          worker: { [w]: { does: "works", now: s.worker[w].now + s.transfer[w] } },
         }),
       goOn: action({ w: all }, (s, { w }) => {
         const { does, next } = s.worker[w]
@@ -221,6 +235,10 @@ export const levelProtocol = (
       // No piece is forgotten.
       complete: always((s) =>
         s.over !== "explored" || all.every((w) => s.worker[w].now + s.worker[w].next + s.transfer[w] === 0)
+      ),
+      // A checkpoint has every piece: none is in transit, and nobody still works.
+      still: always((s) =>
+        s.over !== "suspended" || all.every((w) => s.transfer[w] === 0 && s.worker[w].does !== "works")
       ),
       // Nobody waits for ever: there is no way in a circle, so each behaviour ends, and it does so where all are done.
       ends: deadlockFree((s) => s.over !== "no" && all.every((w) => s.worker[w].does === "nothing")),

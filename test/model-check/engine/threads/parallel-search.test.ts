@@ -23,7 +23,7 @@ const MOST = 200
 const help = (threads: Threads, model: Model<any>, given: unknown, again = 0): Help => ({
   threads,
   source: { module: SOURCE, model: model.name, given },
-  sizes: { alone: 0, again, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0, kernel: 0 },
+  sizes: { alone: 0, again, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0, kernel: 0, probe: 4 },
 })
 
 const counterexamples = (model: Model<any>, { properties }: Report) =>

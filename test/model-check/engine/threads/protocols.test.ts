@@ -21,6 +21,7 @@ it.each([
   { workers: 3, pieces: 4 },
   { workers: 1, late: 2, pieces: 4 },
   { workers: 2, late: 1, pieces: 4 },
+  { workers: 2, late: 1, pieces: 3, maySuspend: true },
 ])("lets $workers threads, and those who come later, agree on levels", (given) => {
   expect(checked(levelProtocol(given))).toMatchObject({ verdict: "holds" })
 })
@@ -33,6 +34,11 @@ it.each<{ readonly mistake: Mistake; readonly violates: string; readonly steps: 
   { mistake: "tells too late", violates: "together", steps: 11 },
 ])("shows what is wrong where a thread $mistake", ({ mistake, steps, violates }) => {
   expect(violated(levelProtocol({ workers: 2, late: 1, pieces: 5, mistake }))).toEqual([[violates, steps]])
+})
+
+it("shows that pieces are forgotten where a thread overlooks a suspension", () => {
+  const model = levelProtocol({ workers: 2, pieces: 2, maySuspend: true, mistake: "overlooks a suspension" })
+  expect(violated(model)).toEqual([["complete", 8]])
 })
 
 it("lets threads agree on who has found a state first", () => {

@@ -1,0 +1,91 @@
+/**
+ * A digest of a model's behaviour, by which threads and runners check that they have loaded the same model. Source
+ * text cannot show that: it says nothing of the values that functions close over.
+ *
+ * The probe is a deterministic beam search: it keeps the first states, and then a few of each level, so that it also
+ * gets deep. It hashes every successor, every read of every function, and the properties that are decided. The digest
+ * depends on the engine, so it is never stored.
+ *
+ * @module
+ */
+import { isModelError } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import { FRESH } from "../abi.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
+import { inMemory } from "../explore/parts.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import { KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { digest, type Searched } from "./identity.ts"
+
+/** The most states that a probe expands. It keeps every state until it has an eighth of them. */
+const STATES = 2_048
+/** The states that it then keeps of each batch of successors. */
+const BEAM = 8
+/** It keeps no more states after so many calls of the model's functions. */
+const CALLS = 20_000
+
+/** An order-sensitive hash of integers. */
+class Hash {
+  #lo = 0
+  #hi = 0
+
+  add(number: number): void {
+    this.#lo = Math.imul(this.#lo ^ (this.#lo >>> 15) ^ number, 0x9e3779b1) + 1
+    this.#hi = Math.imul(this.#hi ^ (this.#hi >>> 13), 0x85ebca6b) + number
+  }
+
+  toString(): string {
+    return `${this.#lo} ${this.#hi}`
+  }
+}
+
+/** Probes a model. An error of the model ends the probe, and is part of its digest. */
+export const probe = (model: Model<any>, { onCall }: SearchOptions, states = STATES): Searched => {
+  const [initial, behaviour] = [new Hash(), new Hash()]
+  const kept = new Set<string>()
+  let [asked, calls] = [0, 0]
+  const visited: VisitedSet = {
+    get count() {
+      return kept.size
+    },
+    insert: ({ count, found, hi, lo }) => {
+      const room = calls > CALLS ? 0 : Math.max(BEAM, states / 8 - kept.size)
+      const most = Math.min(states, kept.size + room)
+      // In the order of their fingerprints, so that the beam does not favour the first actions.
+      const order = Array.from({ length: count }, (_, index) => index)
+        .toSorted((one, other) => (lo[one] as number) - (lo[other] as number))
+      for (const index of order) {
+        const hash = asked++ < model.initial.length ? initial : behaviour
+        hash.add(lo[index] as number)
+        hash.add(hi[index] as number)
+        const { size } = kept
+        if (size < most) kept.add(`${lo[index]} ${hi[index]}`)
+        found[index] = kept.size > size ? FRESH : KNOWN
+      }
+    },
+  }
+  let search: ExplicitSearch | undefined
+  const observed: SearchOptions["onCall"] = (called) => {
+    calls++
+    const over: unknown = onCall?.(called)
+    return () => {
+      for (const read of search?.exploration.questions.recorder.log ?? []) behaviour.add(read)
+      if (typeof over === "function") over()
+    }
+  }
+  let failure = ""
+  try {
+    search = new ExplicitSearch(model, { keepGoing: true, symmetry: false, onCall: observed }, {
+      stores: { ...inMemory, visited: () => visited },
+    })
+    search.run(Infinity)
+  } catch (error) {
+    if (!isModelError(error)) throw error
+    failure = error._tag
+  }
+  const decided = Array.from(search?.found ?? [], ([property, { state }]) => `${property} ${state}`)
+  return {
+    "the set of initial states": digest(String(initial)),
+    "the behaviour of the model's functions": digest([behaviour, failure, ...decided].join()),
+  }
+}

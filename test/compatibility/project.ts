@@ -1,0 +1,32 @@
+/**
+ * A user's project with the files that release 0.3.0 wrote. That release ran in the folder `/project`, and wrote a
+ * checkpoint at the end of each level. Never regenerate or reformat the files: later versions must open them as they are.
+ *
+ * @module
+ */
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { afterAll } from "vitest"
+import { root } from "../model-check/touchstone.ts"
+
+/** Copies the files to a new folder, in which `touchstone` means the sources. It is removed after the tests. */
+export const releasedProject = (): string => {
+  const project = realpathSync(mkdtempSync(join(tmpdir(), "touchstone-release-")))
+  afterAll(() => rmSync(project, { recursive: true }))
+  cpSync(join(import.meta.dirname, "0.3.0"), project, { recursive: true })
+  const installed = join(project, "node_modules/touchstone")
+  mkdirSync(installed, { recursive: true })
+  writeFileSync(join(installed, "package.json"), JSON.stringify({ type: "module", exports: "./index.js" }))
+  writeFileSync(join(installed, "index.js"), `export * from "${pathToFileURL(join(root, "src/index.ts")).href}"`)
+  symlinkSync(join(root, "node_modules/effect"), join(project, "node_modules/effect"))
+  return project
+}
+
+/** What 0.3.0 reports for the models of `models.mjs` without a checkpoint. */
+export const RELEASED = {
+  lossy: { verdict: "holds", distinct: 174, generated: 379, depth: 13 },
+  timed: { verdict: "holds", distinct: 32, generated: 58, depth: 9 },
+  workers: { verdict: "violated", distinct: 49, generated: 169, depth: 10 },
+}

@@ -1,0 +1,32 @@
+import { spawnSync } from "node:child_process"
+import { appendFileSync, renameSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { env, root } from "../model-check/touchstone.ts"
+import { RELEASED, releasedProject } from "./project.ts"
+
+const project = releasedProject()
+
+const touchstoneIn = (cwd: string, ...args: ReadonlyArray<string>) => {
+  const command = [join(root, "model-check/main.ts"), ...args, "--json"]
+  const { stderr, stdout } = spawnSync(process.execPath, command, { cwd, env, encoding: "utf8" })
+  return { stderr, ...JSON.parse(stdout || "{}") }
+}
+
+it.each([
+  ["suite", { configuration: "recovers-1", verdict: "holds", distinct: 476, generated: 886, depth: 15 }],
+  ["spec", { constants: { rms: 2 }, verdict: "holds", distinct: 56, generated: 154, depth: 8 }],
+])("resumes a shipped configuration that 0.3.0 started: %s", (name, result) => {
+  expect(touchstoneIn(tmpdir(), "resume", join(project, "checkpoints", name))).toMatchObject(result)
+})
+
+it("resumes a user's file that 0.3.0 started, wherever the project and the checkpoint have moved", () => {
+  const [folder, moved] = [join(project, "checkpoints/file"), join(project, "moved")]
+  expect(touchstoneIn(tmpdir(), "resume", folder, "--max-depth", "1")).toMatchObject({ distinct: 73 })
+  renameSync(folder, moved)
+  const again = ["check", "../models.mjs/lossy", "--checkpoint", moved]
+  expect(touchstoneIn(join(project, "checkpoints"), ...again)).toMatchObject(RELEASED.lossy)
+  appendFileSync(join(project, "models.mjs"), "// edited\n")
+  expect(touchstoneIn(project, "resume", "moved").stderr).toContain("the file models.mjs is not what it was")
+})

@@ -1,0 +1,104 @@
+import { Effect, Schema } from "effect"
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { afterAll, describe, expect, it } from "vitest"
+import { check } from "../../model-check/check/check.ts"
+import { CheckResult } from "../../model-check/report/result-schema.ts"
+import { isSuite } from "../../model-check/suite-definition/suite.ts"
+import * as twoPhaseCommit from "../../model-check/suites/commit/two-phase-commit.ts"
+import { replay, traceCodec } from "../../model-check/testing/replay.ts"
+import type { Model } from "../../src/index.ts"
+import { run } from "../model-check/cli/in-process.ts"
+import { runnersInMemory, searched } from "../model-check/engine/cluster/runners-in-memory.ts"
+import { releaseReservedMemory } from "../model-check/engine/threads/reserved-memory.ts"
+import { RELEASED, releasedProject } from "./project.ts"
+
+afterAll(releaseReservedMemory)
+
+const project = releasedProject()
+const textOf = (name: string) => readFileSync(join(project, name), "utf8")
+const imported = (name: string): Promise<any> => import(pathToFileURL(join(project, name)).href)
+const examples = await imported("models.mjs")
+
+describe("a checkpoint of 0.3.0", () => {
+  // A symmetric model; a system with faults, written by two threads; a system with a clock.
+  it.each(["workers", "lossy", "timed"] as const)("resumes, and again after its migration: %s", async (name) => {
+    const checkpoint = { folder: join(project, "checkpoints", name) }
+    // A search that started over would stop after the initial state.
+    const loaded = await Effect.runPromise(check(examples[name], { checkpoint, maxDepth: 1 }))
+    expect(loaded.distinct).toBe({ workers: 19, lossy: 101, timed: 16 }[name])
+    expect(JSON.parse(textOf(`checkpoints/${name}/search.json`))).toMatchObject({ format: 3 })
+    expect(await Effect.runPromise(check(examples[name], { checkpoint }))).toMatchObject(RELEASED[name])
+  })
+
+  it("resumes in a cluster", async () => {
+    const together = (maxDepth: number) =>
+      Promise.all(
+        runnersInMemory(2).map((runners) =>
+          searched(examples.lossy, { maxDepth }, runners, join(project, `checkpoints/runner-${runners.self + 1}`))
+        ),
+      )
+    expect(await together(1)).toMatchObject([{ distinct: 101 }, { distinct: 101 }])
+    expect(await together(Infinity)).toMatchObject([RELEASED.lossy, RELEASED.lossy])
+  })
+
+  it.each(
+    [
+      ["workers", "s.done[w] < 3", "s.done[w] <= 2", "the action work is not what it was"],
+      [
+        "lossy",
+        "Pong: (state) => next({ count: state.count + 1 })",
+        "Pong: (state) => next(state)",
+        "behaves differently",
+      ],
+    ] as const,
+  )("rejects an edited model, and stays usable: %s", async (name, from, to, reason) => {
+    const checkpoint = { folder: join(project, `edited-${name}`) }
+    cpSync(join(import.meta.dirname, "0.3.0/checkpoints", name), checkpoint.folder, { recursive: true })
+    writeFileSync(join(project, `${name}.mjs`), textOf("models.mjs").replace(from, to))
+    const edited = (await imported(`${name}.mjs`))[name] as Model<any>
+    await expect(Effect.runPromise(check(edited, { checkpoint }))).rejects.toThrow(reason)
+    expect(await Effect.runPromise(check(examples[name], { checkpoint }))).toMatchObject(RELEASED[name])
+  })
+})
+
+it("a history of 0.3.0 has the same verdict", async () => {
+  const { stdout } = await run("judge", join(project, "history.jsonl"), "--as", "register", "--json")
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "inconsistent",
+    operations: 4,
+    answered: 3,
+    core: [{ line: 1 }, { line: 5 }, { line: 7 }],
+  })
+})
+
+describe("a counterexample of 0.3.0 replays to its violation", () => {
+  const configuration = Object.values(twoPhaseCommit).filter(isSuite).flatMap((suite) => suite.configurations)
+    .find(({ name }) => name === "sabotage-unlogged-commit")!
+  const model = configuration.model(configuration.constants)
+  const outcome = (trace: Parameters<typeof replay>[1]) => {
+    const { difference, trace: { steps }, violation } = replay(model, trace)
+    return [difference, violation?.property, steps.length - 1]
+  }
+
+  it("from a trace", () => {
+    const trace = Schema.decodeUnknownSync(traceCodec(model))(JSON.parse(textOf("trace.json")))
+    expect(outcome(trace)).toEqual([undefined, "agreement", 10])
+  })
+
+  it("from a JSON result, of which no field is lost", () => {
+    const stored: unknown = JSON.parse(textOf("result.json"))
+    const result = Schema.decodeUnknownSync(CheckResult)(stored)
+    expect(result).toEqual(stored)
+    expect(outcome(result.properties.find(({ name }) => name === "agreement")!.trace!)).toEqual([
+      undefined,
+      "agreement",
+      10,
+    ])
+  })
+
+  it("from a path of the explorer", () => {
+    expect(outcome(textOf("explorer-path.txt"))).toEqual([undefined, "agreement", 10])
+  })
+})
