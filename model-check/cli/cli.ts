@@ -75,7 +75,7 @@ const resumeCommand = Command.make(
       Effect.flatMap(([{ checkAll }, { keptCommand }]) => Effect.flatMap(keptCommand(flags), checkAll)),
     ),
 ).pipe(
-  Command.withDescription("Goes on with a search that was kept by `touchstone check … --checkpoint folder`"),
+  Command.withDescription("Resumes a check from the checkpoint that `touchstone check … --checkpoint folder` wrote"),
   Command.withExamples([
     { command: "touchstone resume kept", description: "from the last checkpoint in that folder" },
     { command: "touchstone resume kept --threads 4 --memory 8G", description: "with other limits, or more threads" },
@@ -86,8 +86,10 @@ const clusterCommand = Command.make(
   "cluster",
   clusterFlags,
   (flags) =>
-    Effect.promise(() => import("./check/checking.ts")).pipe(
-      Effect.flatMap(({ checkAll }) => checkAll(asCheck(flags), { runners: flags.runners, self: flags.as })),
+    Effect.promise(() => Promise.all([import("./check/checking.ts"), import("./cluster/cluster-options.ts")])).pipe(
+      Effect.flatMap(([{ checkAll }, { clusterOptions }]) =>
+        Effect.flatMap(clusterOptions(flags), (cluster) => checkAll(asCheck(flags), cluster))
+      ),
     ),
 ).pipe(
   Command.withDescription("Checks one model together with other machines, each of which holds a part of its states"),

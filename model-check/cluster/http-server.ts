@@ -1,12 +1,15 @@
 /**
- * Where a runner listens: Node's HTTP server, which Effect has no layer for without another package.
+ * Where a runner listens: Node's HTTP or HTTPS server, which Effect has no layer for without another package.
  *
  * @module
  */
 import { Effect } from "effect"
 import { once } from "node:events"
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http"
+import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http"
+import { createServer as createSecureServer } from "node:https"
+import type { AddressInfo, Socket } from "node:net"
 import { buffer } from "node:stream/consumers"
+import { exposureWarning, handshakeFailure, isLoopback, looksLikeTls, type TlsSettings } from "../../src/runtime/tls.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
 
 /** Where a runner is. */
@@ -17,41 +20,100 @@ export interface Address {
   readonly port: number
 }
 
+/** How a runner is connected. */
+export interface Transport {
+  /** Where it listens, which need not be the address by which the others reach it. */
+  readonly listen: Address
+  /** Absent for plain HTTP. */
+  readonly tls: TlsSettings | undefined
+  /** Reports a rejected connection, or a doubtful address. */
+  readonly warn: (sentence: string) => void
+}
+
 /** The bytes of the largest message. */
 export const LARGEST = 2 ** 28
+
+/** Milliseconds of silence after which TCP probes a connection, and for which a connection may take to open. */
+export const [KEEP_ALIVE, CONNECT_TIMEOUT] = [5_000, 5_000]
 
 /** Milliseconds for which the last answers may be on their way. */
 const LAST_ANSWERS = 2_000
 
-/** Answers requests until the scope ends. */
-export const serve = ({ host, name, port }: Address, handler: (request: Request) => Promise<Response>) => {
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    // A page in a browser says from where it is, and is no runner.
-    if (!(Number(request.headers["content-length"]) <= LARGEST) || request.headers.origin !== undefined) {
-      return void response.writeHead(400, { connection: "close" }).end("a runner of touchstone listens here\n")
+const SOCKETS = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE }
+
+/** A server that says why it rejects a connection. With TLS, it parses nothing before the handshake has succeeded. */
+const serverFor = ({ tls, warn }: Transport, listener: RequestListener): Server => {
+  const rejected = (socket: Socket, reason: string) =>
+    warn(`rejected a connection${socket.remoteAddress ? ` from ${socket.remoteAddress}` : ""}: ${reason}`)
+  if (tls !== undefined) {
+    return createSecureServer({ ...SOCKETS, ...tls.server, handshakeTimeout: 2 * CONNECT_TIMEOUT }, listener)
+      .on("tlsClientError", (error, socket) => {
+        rejected(socket, handshakeFailure(tls, error, socket))
+        socket.destroy()
+      })
+  }
+  return createServer(SOCKETS, listener).on("clientError", (error: Error & { rawPacket?: Uint8Array }, socket) => {
+    if (error.rawPacket !== undefined && looksLikeTls(error.rawPacket)) {
+      rejected(socket as Socket, "the peer has a secret or certificates, and this runner has none")
     }
-    const answered = await handler(new Request("http://runner/", { method: "POST", body: await buffer(request) }))
-    const body = new Uint8Array(await answered.arrayBuffer())
-    response.writeHead(answered.status).end(body)
-  }
-  const refused = (cause: unknown) => {
-    const { message } = Object(Object(cause).cause ?? cause)
-    return new ClusterFailed(
-      `this runner cannot listen at ${name}: ${message}; give an address of this machine, with another port`,
+    socket.end("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n", () => socket.destroy())
+  })
+}
+
+/** The host by which this machine reaches a server of its own. */
+const ownHost = ({ address, family }: AddressInfo): string =>
+  family === "IPv6" ? `[${address === "::" ? "::1" : address}]` : address === "0.0.0.0" ? "127.0.0.1" : address
+
+/** Answers requests until the scope ends. */
+export const serve = Effect.fnUntraced(
+  function*(transport: Transport, handler: (request: Request) => Promise<Response>) {
+    const { listen: { host, name, port }, tls, warn } = transport
+    const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+      // A page in a browser says from where it is, and is no runner.
+      if (!(Number(request.headers["content-length"]) <= LARGEST) || request.headers.origin !== undefined) {
+        return void response.writeHead(400, { connection: "close" }).end("a runner of touchstone listens here\n")
+      }
+      const answered = await handler(new Request("http://runner/", { method: "POST", body: await buffer(request) }))
+      const body = new Uint8Array(await answered.arrayBuffer())
+      response.writeHead(answered.status).end(body)
+    }
+    const refused = (cause: unknown) => {
+      const { message } = Object(Object(cause).cause ?? cause)
+      return new ClusterFailed(
+        `this runner cannot listen at ${name}: ${message}; give an address of this machine, with another port`,
+      )
+    }
+    const server = serverFor(transport, (request, response) => {
+      answer(request, response).catch(() => response.destroy())
+    })
+    const closed = Effect.promise(() => once(server.close(), "close")).pipe(
+      Effect.interruptible,
+      Effect.timeoutOption(LAST_ANSWERS),
+      Effect.andThen(Effect.sync(() => server.closeAllConnections())),
     )
-  }
-  const server = createServer((request, response) => void answer(request, response).catch(() => response.destroy()))
-  const closed = Effect.promise(() => once(server.close(), "close")).pipe(
-    Effect.interruptible,
-    Effect.timeoutOption(LAST_ANSWERS),
-    Effect.andThen(Effect.sync(() => server.closeAllConnections())),
-  )
-  return Effect.andThen(
-    Effect.acquireRelease(
+    yield* Effect.acquireRelease(
       Effect.tryPromise({ try: () => once(server.listen(port, host), "listening"), catch: refused }),
       () => closed,
-    ),
+    )
+    const bound = server.address() as AddressInfo
     // To some ports, such as 6000, `fetch` never connects: the others would wait for ever.
-    Effect.tryPromise({ try: async () => (await fetch(`http://${name}/`)).text(), catch: refused }),
-  )
+    if (tls === undefined) {
+      const url = `http://${ownHost(bound)}:${port}/`
+      yield* Effect.tryPromise({ try: async () => (await fetch(url)).text(), catch: refused })
+    }
+    for (const warning of addressWarnings(transport, bound.address)) warn(warning)
+  },
+)
+
+/** What is doubtful about the IP address on which a runner has come to listen. */
+export const addressWarnings = (
+  { listen: { host }, tls }: Pick<Transport, "listen" | "tls">,
+  bound: string,
+): ReadonlyArray<string> => {
+  const exposure = exposureWarning(tls, bound)
+  if (exposure !== undefined) return [`this runner ${exposure}`]
+  // Debian resolves a machine's own name to 127.0.1.1.
+  return isLoopback(bound) && !isLoopback(host)
+    ? [`${host} resolves to ${bound} here, which no other machine can reach; give a listen address, such as 0.0.0.0`]
+    : []
 }

@@ -6,24 +6,31 @@
  *
  * @module
  */
-import { Effect, FiberSet, References, type Scope } from "effect"
+import { Effect, FiberSet, Option, References, type Scope } from "effect"
 import { randomUUID } from "node:crypto"
+import { isIPv6 } from "node:net"
 import { deserialize, serialize } from "node:v8"
 import { withKnownKeys } from "../../src/model/definition.ts"
 import { show } from "../../src/model/show.ts"
+import { SECURITY_OPTIONS, type SecurityOptions, tlsSettings } from "../../src/runtime/tls.ts"
 import { ClusterFailed, Regrouped, type Runners } from "../engine/cluster/runners.ts"
-import { type Address, LARGEST } from "./http-server.ts"
+import { type Address, LARGEST, type Transport } from "./http-server.ts"
 import { type Letter, openMailbox } from "./mailbox.ts"
 
 /** Which cluster to join. */
-export interface ClusterOptions {
+export interface ClusterOptions extends SecurityOptions {
   /** Where all runners listen, this one too, each as `host:port`. All runners give the same list. */
   readonly runners: ReadonlyArray<string>
-  /** Which of these this process is. It listens there, and nowhere else. */
+  /** Which of these this process is. It listens there, unless `listen` is given. */
   readonly self: string
+  /** Where this process listens, as `host` or `host:port`: `0.0.0.0` for all interfaces. The default port is that of `self`. */
+  readonly listen?: string | undefined
   /** What the search depends on besides the model and the options, by names that a refusal can use. All runners give the same. */
   readonly given?: Runners["given"]
-  /** Is told, in a sentence, when this runner waits for another one, and when that is there. */
+  /**
+   * Is told, in a sentence, when this runner waits for another one, and when that is there. It also gets the warnings:
+   * a rejected connection, or an exposed port. Without it, these go to `process.emitWarning`.
+   */
   readonly onNotice?: (sentence: string) => void
 }
 
@@ -32,6 +39,12 @@ const [ASK_EVERY, PATIENCE] = [500, 5_000]
 
 /** Milliseconds after which a letter is sent again: its connection may lead to a machine that is gone. */
 const SEND_AGAIN = 60_000
+
+/** Milliseconds for which a runner that has its result waits for runners that do not answer. */
+const LINGER = 10_000
+
+/** The most warnings that are remembered, so that each is given once. Later ones are dropped. */
+const MOST_WARNINGS = 1_000
 
 const MOST_RUNNERS = 1_024
 
@@ -50,6 +63,31 @@ const addressesOf = ({ runners, self }: ClusterOptions): ReadonlyArray<Address> 
   if (twice !== undefined) throw new ClusterFailed(`${twice} is among the runners twice; give each a port of its own`)
   if (runners.includes(self)) return addresses
   throw new ClusterFailed(`this runner, ${self}, is none of ${runners.join(", ")}; write it as it stands there`)
+}
+
+const listenAddress = (listen: unknown, self: Address): Address => {
+  if (listen === undefined) return self
+  const text = isIPv6(String(listen)) ? `[${String(listen)}]` : String(listen)
+  try {
+    return addressOf(/:\d+$/.test(text) ? text : `${text}:${self.port}`)
+  } catch {
+    throw new ClusterFailed(
+      `${show(listen)} is no address to listen on; give a host, like 0.0.0.0, or a host and a port`,
+    )
+  }
+}
+
+/** @throws ClusterFailed or InvalidDefinition. */
+const transportOf = (options: ClusterOptions): Transport => {
+  const { onNotice = (sentence) => process.emitWarning(sentence) } = options
+  // A rejected peer tries again twice a second.
+  const given = new Set<string>()
+  const warn = (sentence: string): void => {
+    if (given.has(sentence) || given.size >= MOST_WARNINGS) return
+    given.add(sentence)
+    onNotice(sentence)
+  }
+  return { listen: listenAddress(options.listen, addressOf(options.self)), tls: tlsSettings("cluster", options), warn }
 }
 
 /** The letters that have come, until they are read. */
@@ -79,10 +117,10 @@ class Inbox {
 }
 
 /**
- * Makes this process a runner of a cluster, until the scope ends: give what comes of it to `check` as `cluster`. The runners may start in any order. They trust whoever reaches
- * their ports, so let them listen only in a network of your own.
+ * Makes this process a runner of a cluster, until the scope ends: give what comes of it to `check` as `cluster`. The runners may start in any order.
+ * Give all of them the same `secret`, or `tls` certificates: without either, they trust whoever reaches their ports.
  *
- * @returns fails with {@link ClusterFailed} where an address is none, or this process cannot listen at its own.
+ * @returns fails with {@link ClusterFailed} where an address or a secret is invalid, or this process cannot listen at its own.
  *
  * @example
  * ```ts
@@ -105,18 +143,21 @@ export const joinCluster = (options: ClusterOptions): Effect.Effect<Runners, Clu
   Effect.provideService(joined(options), References.MinimumLogLevel, "None")
 
 const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
-  const addresses = yield* Effect.try({
-    try: () =>
-      addressesOf(withKnownKeys("the options of a cluster", options, ["runners", "self", "given", "onNotice"])),
+  const [addresses, transport] = yield* Effect.try({
+    try: () => {
+      const known = ["runners", "self", "listen", "given", "onNotice", ...SECURITY_OPTIONS] as const
+      return [addressesOf(withKnownKeys("the options of a cluster", options, known)), transportOf(options)] as const
+    },
     catch: (cause) => cause instanceof ClusterFailed ? cause : new ClusterFailed(Object(cause).message),
   })
   const { given, onNotice = () => {}, runners: names } = options
   const self = names.indexOf(options.self)
-  const [inbox, identity] = [new Inbox(), { incarnation: randomUUID(), runners: names }]
+  const [inbox, identity] = [new Inbox(), { incarnation: randomUUID(), runners: names, finished: "" }]
   const mailboxOf = yield* openMailbox(
     addresses,
     addresses[self] as Address,
-    identity,
+    transport,
+    () => ({ ...identity }),
     (letter) => inbox.receive(letter),
   )
   const run = yield* FiberSet.makeRuntimePromise()
@@ -131,14 +172,22 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     )
 
   const away = new Set<string>()
+  /** Per runner: how often it has answered again after a silence. */
+  const returns = new Map<string, number>()
+  const notePresence = (name: string, isThere: boolean): void => {
+    if (!isThere) {
+      if (!away.has(name)) onNotice(`waiting for ${name}, which does not answer`)
+      away.add(name)
+    } else if (away.delete(name)) {
+      onNotice(`${name} is there`)
+      returns.set(name, (returns.get(name) ?? 0) + 1)
+    }
+  }
   const incarnationOf = Effect.fnUntraced(function*(name: string) {
     const { incarnation, runners } = name === options.self ?
       identity :
-      yield* insisting(mailboxOf(name).Who(), PATIENCE, () => {
-        if (!away.has(name)) onNotice(`waiting for ${name}, which does not answer`)
-        away.add(name)
-      })
-    if (away.delete(name)) onNotice(`${name} is there`)
+      yield* insisting(mailboxOf(name).Who(), PATIENCE, () => notePresence(name, false))
+    notePresence(name, true)
     return runners.join() === names.join() ? incarnation : yield* Effect.fail(
       new ClusterFailed(`${name} has the runners ${runners.join(", ")}; give all the same list, in the same order`),
     )
@@ -147,26 +196,47 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
 
   let known: { readonly view: string; exchanges: number } | undefined
 
+  const regroup = (view: string) =>
+    Effect.suspend(() => {
+      inbox.forget(view)
+      known = undefined
+      onNotice("a runner was replaced; all go back to their last checkpoint, or to the beginning")
+      return Effect.fail(new Regrouped())
+    })
+
   /** Fails once the view is another one. */
   const watched = Effect.fnUntraced(function*(view: string) {
     do yield* Effect.sleep(ASK_EVERY)
     while ((yield* currentView) === view)
-    inbox.forget(view)
-    known = undefined
-    onNotice("a runner was replaced; all go back to their last checkpoint, or to the beginning")
-    return yield* Effect.fail(new Regrouped())
+    return yield* regroup(view)
+  })
+
+  /** Fails a while after a runner is back from a silence: a letter that is still unconfirmed is on a dead connection. */
+  const reconnected = Effect.fnUntraced(function*(name: string) {
+    const before = returns.get(name)
+    do yield* Effect.sleep(ASK_EVERY)
+    while (returns.get(name) === before)
+    yield* Effect.sleep(PATIENCE)
+    return yield* Effect.fail("reconnected")
+  })
+
+  const deliver = (name: string, letter: typeof Letter.Type) =>
+    insisting(Effect.raceFirst(mailboxOf(name).Leave(letter), reconnected(name)), SEND_AGAIN)
+
+  const nextExchange = Effect.gen(function*() {
+    known ??= { view: yield* currentView, exchanges: 0 }
+    return { view: known.view, exchange: known.exchanges++ }
   })
 
   const exchanged = Effect.fnUntraced(function*<A>(messages: ReadonlyArray<A>) {
-    const { view } = known ??= { view: yield* currentView, exchanges: 0 }
-    const exchange = known.exchanges++
+    const { exchange, view } = yield* nextExchange
     const swap = Effect.fnUntraced(function*(name: string, runner: number) {
       if (runner === self) return messages[runner] as A
       const sent = serialize(messages[runner])
       if (sent.length > LARGEST / 2) {
         return yield* Effect.fail(new ClusterFailed(`the states of this model are too large to send them to ${name}`))
       }
-      yield* insisting(mailboxOf(name).Leave({ view, exchange, from: self, bytes: sent }), SEND_AGAIN)
+      yield* deliver(name, { view, exchange, from: self, bytes: sent })
       const bytes = yield* Effect.promise(() => inbox.read({ view, exchange, from: runner }))
       return yield* Effect.try({
         try: () => deserialize(bytes) as A,
@@ -176,6 +246,51 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     return yield* Effect.raceFirst(Effect.forEach(names, swap, together), watched(view))
   })
 
-  const runners: Runners = { names, self, given, exchange: (messages) => run(exchanged(messages)) }
+  /**
+   * The closing exchange, in which each runner says that it has the result. No exchange can end for all or for none, so
+   * this one does not insist: a runner stays only while one that answers still lacks the result.
+   */
+  const finished = Effect.gen(function*() {
+    const { exchange, view } = yield* nextExchange
+    const others = [...names.entries()].filter(([runner]) => runner !== self)
+    const [closing, incarnations] = [`${view} ${exchange}`, view.split(",")]
+    const haveResult = new Set<number>()
+    const swap = ([runner, name]: readonly [number, string]) =>
+      Effect.all([
+        deliver(name, { view, exchange, from: self, bytes: new Uint8Array() }),
+        Effect.promise(() => inbox.read({ view, exchange, from: runner }).then(() => haveResult.add(runner))),
+      ], together)
+    const ask = ([runner, name]: readonly [number, string]) =>
+      mailboxOf(name).Who().pipe(
+        Effect.timeout(PATIENCE),
+        Effect.sandbox,
+        Effect.option,
+        Effect.map(Option.getOrUndefined),
+        Effect.map((answer) => ({ runner, name, answer, isSame: answer?.incarnation === incarnations[runner] })),
+      )
+    const watch = Effect.gen(function*() {
+      for (let neededAt = performance.now(); performance.now() - neededAt < LINGER;) {
+        yield* Effect.sleep(ASK_EVERY)
+        const all = yield* Effect.forEach(others, ask, together)
+        // That runner will not go back, so nobody can.
+        if (all.some(({ answer }) => answer?.finished === closing)) return
+        if (all.every(({ answer }) => answer) && all.some(({ isSame }) => !isSame)) return yield* regroup(view)
+        for (const { answer, name, runner } of all) {
+          if (!haveResult.has(runner)) notePresence(name, answer !== undefined)
+        }
+        if (all.some(({ isSame, runner }) => isSame && !haveResult.has(runner))) neededAt = performance.now()
+      }
+    })
+    yield* Effect.raceFirst(Effect.forEach(others, swap, together), watch)
+    identity.finished = closing
+  })
+
+  const runners: Runners = {
+    names,
+    self,
+    given,
+    exchange: (messages) => run(exchanged(messages)),
+    finish: () => run(finished),
+  }
   return runners
 })

@@ -21,10 +21,16 @@ import {
 } from "effect/cluster"
 import { FetchHttpClient, HttpEffect } from "effect/http"
 import { Rpc, RpcSerialization } from "effect/rpc"
-import { type Address, LARGEST, serve } from "./http-server.ts"
+import { fetchFor } from "./http-client.ts"
+import { type Address, LARGEST, serve, type Transport } from "./http-server.ts"
 
 /** Who a runner is: a process that takes the place of another one is another incarnation. */
-export const Identity = Schema.Struct({ incarnation: Schema.String, runners: Schema.Array(Schema.String) })
+export const Identity = Schema.Struct({
+  incarnation: Schema.String,
+  runners: Schema.Array(Schema.String),
+  /** The last search that it has finished: the view, and the number of the closing exchange. */
+  finished: Schema.String,
+})
 
 /** What one runner tells another in an exchange. The view says among which incarnations that is. */
 export const Letter = Schema.Struct({
@@ -64,13 +70,15 @@ const givenRunners = (runners: ReadonlyArray<Address>, self: Address) =>
 export const openMailbox = Effect.fnUntraced(function*(
   runners: ReadonlyArray<Address>,
   self: Address,
-  identity: typeof Identity.Type,
+  transport: Transport,
+  identity: () => typeof Identity.Type,
   receive: (letter: typeof Letter.Type) => void,
 ) {
   const own = Mailbox.toLayer({
-    Who: () => Effect.succeed(identity),
+    Who: () => Effect.sync(identity),
     Leave: ({ payload }) => Effect.sync(() => receive(payload)),
   })
+  const fetch = yield* fetchFor(transport)
   const services = yield* Layer.build(own.pipe(
     Layer.provideMerge(HttpRunner.layerClient),
     Layer.provide([HttpRunner.layerClientProtocolHttpDefault, givenRunners(runners, self), RunnerHealth.layerNoop]),
@@ -78,7 +86,7 @@ export const openMailbox = Effect.fnUntraced(function*(
       Layer.mergeAll(MessageStorage.layerNoop, RpcSerialization.layerSchemaBinary({ maxFrameSize: LARGEST })),
     ),
     Layer.provide([
-      FetchHttpClient.layer,
+      Layer.provide(FetchHttpClient.layer, Layer.succeed(FetchHttpClient.Fetch, fetch)),
       ShardingConfig.layer({
         runnerAddress: Option.some(RunnerAddress.make(self.host, self.port)),
         availableShardGroups: runners.map(({ name }) => groupOf(name)),
@@ -89,6 +97,6 @@ export const openMailbox = Effect.fnUntraced(function*(
     ]),
   ))
   const answer = yield* Effect.provideContext(HttpRunner.toHttpEffect, services)
-  yield* serve(self, HttpEffect.toWebHandler(answer))
+  yield* serve(transport, HttpEffect.toWebHandler(answer))
   return yield* Effect.provideContext(Mailbox.client, services)
 })
