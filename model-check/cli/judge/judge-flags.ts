@@ -16,7 +16,7 @@ export const names = Object.keys(recordableObjects) as ReadonlyArray<RecordableN
 /** The flags, and the files. */
 export const judgeFlags = {
   files: Argument.String("file").pipe(
-    Argument.withDescription("histories, or traces"),
+    Argument.withDescription("histories, or traces; - is standard input"),
     Argument.variadic({ min: 1 }),
   ),
   as: Flag.String("as").pipe(

@@ -14,7 +14,6 @@ import {
   InvalidHistory,
   judge,
   type JudgeOptions,
-  type ReadingOptions,
   type RecordableName,
   recordableObjects,
   type RecordedOperation,
@@ -22,10 +21,10 @@ import {
 } from "../../oracle/index.ts"
 import { count } from "../../report/text.ts"
 import { Refused } from "../refusal.ts"
+import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
 import { judgeResult } from "./judge-result.ts"
-import { readText } from "./recorded-file.ts"
 
 /** As JSON, if it is some; as EDN, if it is a keyword, a set or tagged, and the history is in EDN; else it is a text. */
 const valueOf = (text: string, isEdn: boolean): unknown => {
@@ -66,11 +65,11 @@ export const objectJudge = Effect.fnUntraced(function*(
   })
   const named = `${/^[aeiou]/.test(as) ? "an" : "a"} ${as}`
   const judgeFile = Effect.fnUntraced(function*(file: string) {
-    const reader = new HistoryReader(as, flags as ReadingOptions)
-    const operations = yield* readText(file, {
-      read: (piece) => reader.readText(piece),
-      end: () => reader.end(flags),
-    }, flags.format !== "jepsen-log")
+    const { reader, recorded: operations } = yield* readHistoryText(
+      file,
+      flags,
+      (format) => new HistoryReader(as, { ...flags, format }),
+    )
     const began = performance.now()
     const staleness = { versions: flags.staleVersions, time: flags.staleTime }
     const verdict = yield* Effect.try({

@@ -17,9 +17,9 @@ import {
   transactionText,
 } from "../../oracle/index.ts"
 import { Refused } from "../refusal.ts"
+import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
-import { readText } from "./recorded-file.ts"
 
 /** Judges histories of transactions by an isolation level. */
 export const transactionJudge = (
@@ -29,12 +29,11 @@ export const transactionJudge = (
 ): HistoryJudge => ({
   asked: level.replace("snapshot-isolation", "consistent with snapshot isolation").replaceAll("-", " "),
   judge: Effect.fnUntraced(function*(file: string) {
-    const { format } = flags
-    const reader = new TransactionReader(format === "itf" ? "json-lines" : format)
-    const transactions = yield* readText(file, {
-      read: (piece) => reader.readText(piece),
-      end: () => reader.end(flags),
-    }, format !== "jepsen-log")
+    const { reader, recorded: transactions } = yield* readHistoryText(
+      file,
+      flags,
+      (format) => new TransactionReader(format),
+    )
     const began = performance.now()
     const verdict = yield* Effect.try({
       try: () => judgeTransactions(level, transactions, limits),

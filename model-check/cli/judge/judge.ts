@@ -11,6 +11,7 @@ import type { TraceFormat } from "../../oracle/traces/trace-reader.ts"
 import type { IsolationLevel } from "../../oracle/transactions/isolation-level.ts"
 import { Refused } from "../refusal.ts"
 import { formatOf, type JudgeFlags, judgeFlags, type Kind, misplaced, names } from "./judge-flags.ts"
+import { STANDARD_INPUT } from "./recorded-file.ts"
 
 /** The command. */
 export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
@@ -26,6 +27,9 @@ export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
       : as === "transactions"
       ? "transactions"
       : "trace"
+    if (files.filter((file) => file === STANDARD_INPUT).length > 1) {
+      return yield* new Refused("standard input can be read only once; give - once")
+    }
     const flag = misplaced(flags, kind)
     if (flag !== undefined) {
       const judged = kind === "transactions" ? "history of transactions" : kind

@@ -14,6 +14,9 @@ interface Reader<A> {
   readonly end: () => A
 }
 
+/** The name of a file that stands for standard input. */
+export const STANDARD_INPUT = "-"
+
 /** A million operations take less than half of this, even if each is written with its times and the stack of an error. */
 const LARGEST = 2 ** 31
 
@@ -32,14 +35,15 @@ const linesBefore = (bytes: Uint8Array): number => {
 
 /** The text of a file, piece by piece. It is UTF-8, or UTF-16 as some programs on Windows write it. Its lines end with a line feed, whatever they end with. */
 async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> {
-  const { isFile, size } = await stat(path).then((found) => ({ isFile: found.isFile(), size: found.size }))
+  const found = path === STANDARD_INPUT ? undefined : await stat(path)
   const tooLarge = () => new Refused(`${path}: it has more than ${LARGEST / 2 ** 30} GiB; give a part of it`)
-  if (isFile && size > LARGEST) throw tooLarge()
+  if (found?.isFile() === true && found.size > LARGEST) throw tooLarge()
   let decoder: InstanceType<typeof TextDecoder> | undefined
   let [line, read] = [1, 0]
   /** A carriage return, if one was the last character: a line feed may belong to it. */
   let last = ""
-  for await (const bytes of createReadStream(path, { highWaterMark: 2 ** 18 }) as AsyncIterable<Uint8Array>) {
+  const stream = found === undefined ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 18 })
+  for await (const bytes of stream as AsyncIterable<Uint8Array>) {
     read += bytes.length
     if (read > LARGEST) throw tooLarge()
     decoder ??= new TextDecoder(encodingOf(bytes), { fatal: isStrict })

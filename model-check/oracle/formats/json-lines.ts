@@ -12,8 +12,9 @@ import type { WrittenValue } from "./text-values.ts"
 import { isTime, type TimedOperation } from "./written-time.ts"
 
 /** Who did it. */
-export const Process = Schema.String.annotate({
-  description: "who invoked the operation: a client, a connection, a thread. It does one after the other",
+export const Process = Schema.Union([Schema.String, Schema.Int]).annotate({
+  description:
+    "who invoked the operation: a client, a connection, a thread. It does one after the other. 7 and \"7\" are the same",
 })
 const Operation = Schema.Unknown.annotate({ description: "what the object was asked, like {\"_tag\":\"Read\"}" })
 const Result = Schema.Unknown.annotate({ description: "what it answered, like {\"_tag\":\"ReadOk\",\"value\":1}" })
@@ -114,9 +115,10 @@ export const jsonLine = ({ operations, results }: RecordableObject) => {
     json.must(isRecorded ? recorded : event)
     if ("operation" in value) json.must(operation, ["operation"])
     if ("result" in value) json.must(result, ["result"])
-    if (!isRecorded) return value as HistoryEvent
+    const process = String(value.process)
+    if (!isRecorded) return { ...value, process } as HistoryEvent
     const timed = outcomeIn(json)
     if (timed.outcome._tag === "Ok") json.must(result, ["outcome", "result"])
-    return { process: value.process, operation: value.operation, ...timed }
+    return { process, operation: value.operation, ...timed }
   }
 }

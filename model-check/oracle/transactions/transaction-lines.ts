@@ -75,9 +75,9 @@ export const transactionLine = (written: WrittenValue): TimedOperation => {
   const json = new JsonText(written)
   json.mustNotMisspell(["process", "steps", "invoked", "outcome"])
   json.must(shape)
-  const { process, steps } = json.value as { readonly process: string; readonly steps: ReadonlyArray<any> }
+  const { process, steps } = json.value as { readonly process: string | number; readonly steps: ReadonlyArray<any> }
   steps.forEach((_, index) => json.must(step, ["steps", index]))
   // In Go, an empty list is written so.
   const operation = steps.map((step) => step._tag === "ReadList" ? { ...step, values: step.values ?? [] } : step)
-  return { process, operation, ...outcomeIn(json) }
+  return { process: String(process), operation, ...outcomeIn(json) }
 }

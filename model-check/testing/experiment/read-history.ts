@@ -26,7 +26,9 @@ const isEvent = eventValidator()
 const eventIn = (text: string, line: number, column: number): HistoryEvent<any, any> => {
   const json = new JsonText({ text, line, column })
   json.must(isEvent)
-  return json.value as HistoryEvent<any, any>
+  const event = json.value as HistoryEvent<any, any>
+  // The file may have a number.
+  return { ...event, process: String(event.process) }
 }
 
 /** The event that follows a torn one on the same line, if there is one: that of the process that was the next to append something. */

@@ -2,7 +2,8 @@ import { Ajv2020 } from "ajv/dist/2020.js"
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { describe, expect, it } from "vitest"
+import { Readable } from "node:stream"
+import { describe, expect, it, vi } from "vitest"
 import { judgeResultJsonSchema, judgeResultsJsonSchema } from "../../../../model-check/cli/judge/judge-result.ts"
 import { transactionLineJsonSchema } from "../../../../model-check/oracle/index.ts"
 import { root } from "../../touchstone.ts"
@@ -30,6 +31,49 @@ describe("touchstone judge", () => {
     const { status, stderr, stdout } = await touchstone("judge", good, "--as", "register")
     expect([status, stderr]).toEqual([0, ""])
     expect(stdout).toContain(`${good} is linearizable as a register\n2 operations of 2 processes`)
+  })
+
+  it("reads - from standard input, once", async () => {
+    const input = Readable.from([Buffer.from([...write, ...read(2)].join("\n"))])
+    const stdin = vi.spyOn(process, "stdin", "get").mockReturnValue(input as never)
+    const { status, stdout } = await touchstone("judge", "-", "--as", "register").finally(() => stdin.mockRestore())
+    expect([status, stdout]).toEqual([1, expect.stringContaining("- is not linearizable as a register")])
+    expect((await touchstone("judge", "-", "-", "--as", "register")).stderr).toContain("can be read only once")
+  })
+
+  it.each([
+    ["register", { process: 7, _tag: "Invoked", operation: { _tag: "Write", value: 1 } }, {
+      process: "7",
+      _tag: "Ok",
+      result: { _tag: "WriteOk" },
+    }],
+    ["register", {
+      process: 7,
+      operation: { _tag: "Write", value: 1 },
+      invoked: 1,
+      outcome: { _tag: "Ok", at: 2, result: { _tag: "WriteOk" } },
+    }],
+    ["transactions", {
+      process: 7,
+      steps: [{ _tag: "Append", key: "x", value: 1 }],
+      invoked: 1,
+      outcome: { _tag: "Ok", at: 2 },
+    }],
+  ])("takes a number for a process, as %s", async (as, ...lines) => {
+    const numbered = file("numbered.jsonl", ...lines.map((line) => JSON.stringify(line)))
+    const { status, stdout } = await touchstone("judge", numbered, "--as", as)
+    expect([status, stdout]).toEqual([0, expect.stringContaining("of 1 process,")])
+  })
+
+  it.each([
+    ["register", "jepsen", "{:process 0, :type :invoke, :f :write, :value 1}"],
+    ["register", "jepsen", `{"process":0,"type":"invoke","f":"write","value":1}`],
+    ["register", "jepsen-log", "INFO  jepsen.util - 0\t:invoke\t:write\t1"],
+    ["transactions", "jepsen", "{:process 0, :type :invoke, :f :txn, :value [[:append :x 1]]}"],
+    ["register", undefined, `{"process":0}`],
+  ])("suggests a format only where it would work: %s, %s", async (as, format, line) => {
+    const { status, stderr } = await touchstone("judge", file("history.txt", line), "--as", as)
+    expect([status, /try --format (\S+)/.exec(stderr)?.[1]]).toEqual([2, format])
   })
 
   it("judges an object for each key, where Jepsen's values are pairs", async () => {

@@ -89,7 +89,7 @@ describe("lines of JSON", () => {
       "line 1, column 53: an operation is one of Read, Write, not Reed, at operation._tag",
     ],
     [[asked.replace(`"Read"`, `"Write"`)], "line 1, column 45: Missing key, at operation.value"],
-    [[asked.replace(`"a"`, "1")], "line 1, column 12: Expected string, at process"],
+    [[asked.replace(`"a"`, "true")], "line 1, column 12: Expected string | number, at process"],
     [
       [asked.replace(`"Read"`, `"Read","value":1`)],
       "line 1, column 68: Expected no excess property, at operation.value",
