@@ -65,6 +65,18 @@ const whole = (what: string, number: number, least: number): number => {
 }
 
 /**
+ * Windows has neither `ps`, by which an experiment finds the processes that it may touch, nor SIGSTOP.
+ *
+ * @throws InvalidDefinition
+ */
+const refuseOnWindows = ({ faults = [], servers = {} }: ExperimentOptions): void => {
+  if (process.platform !== "win32" || (faults.length === 0 && Object.keys(servers).length === 0)) return
+  const reason =
+    "an experiment with servers or faults needs ps and SIGSTOP, which Windows lacks; run it on Linux, macOS or WSL"
+  throw new InvalidDefinition({ reason })
+}
+
+/**
  * The file of a client.
  *
  * @param caller - the file that asks for it, if that is known.
@@ -194,5 +206,6 @@ export const experiment = async <Operation, Result>(
   whole("answersWithin", answersWithin, 1)
   whole("maxSeconds", maxSeconds, 1)
   whole("the seed", seed, Number.MIN_SAFE_INTEGER)
+  refuseOnWindows(options)
   return Effect.runPromise(Effect.scoped(conducted(options, caller)), signal && { signal })
 }

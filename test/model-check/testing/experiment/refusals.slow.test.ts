@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { type AddressInfo, createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, describe, expect, it } from "vitest"
+import { afterAll, describe, expect, it, vi } from "vitest"
 import { mutex } from "../../../../model-check/oracle/index.ts"
 import {
   cut,
@@ -31,6 +31,20 @@ const reading = client(`export default ({ call }) => call({ _tag: "Read" }, () =
 
 const tried = (options: Partial<ExperimentOptions>) =>
   experiment({ object: register(0), clients: { file: reading, count: 1, turns: 2 }, ...options })
+
+it("says in one sentence what cannot work on Windows, before it starts anything", async () => {
+  const server = { name: "store", pid: process.pid, port: 1 }
+  const platform = vi.spyOn(process, "platform", "get").mockReturnValue("win32")
+  const refused = [
+    tried({ faults: [pause({ milliseconds: 1 })] }),
+    tried({ faults: [kill({})] }),
+    tried({ servers: { server } }),
+  ]
+  platform.mockRestore()
+  for (const { reason } of await Promise.allSettled(refused) as Array<PromiseRejectedResult>) {
+    expect(reason.message).toContain("needs ps and SIGSTOP, which Windows lacks; run it on Linux, macOS or WSL")
+  }
+})
 
 describe("a client that is none", () => {
   it.each([
