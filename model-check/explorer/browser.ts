@@ -303,6 +303,8 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
       ...(near.more === 0 ? [] : [element("p", { class: "quiet" }, `and ${near.more} more states`)]),
     )
     part("test").textContent = test
+    // Not the address: that of a local server has a secret, with which one can run code. Step names contain no `'`.
+    part("share").textContent = `--way '#/${way.join("/")}'`
     part("back").disabled = way.length === 0
     part("forward").disabled = undone.length === 0
     if (hadFocus) document.querySelector(".choice")?.focus({ preventScroll: true })
@@ -338,7 +340,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     const expression = part("wanted").value || part("wanted").placeholder
     if (expression !== "") find({ expression })
   })
-  // Whoever copies the address shares the way, also if nobody has taken a step yet.
+  // The address has the path from the start, so that reloading keeps it.
   const isBeginning = location.hash === ""
   if (isBeginning) history.replaceState(null, "", `#/${begins.way.join("/")}`)
   const again = (): void => void look(wayInAddress())

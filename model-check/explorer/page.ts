@@ -82,6 +82,7 @@ ${setup}
     <h2>What is claimed</h2><ul id="claims"></ul>
   </section>
 </div>
+<details><summary>Share this path</summary><p>Others follow it with <code>touchstone explore</code>, the same model, and this option.</p><pre id="share" tabindex="0"></pre></details>
 <details><summary>This way as a test</summary><pre id="test" tabindex="0"></pre></details>
 </main>
 <footer><kbd>1</kbd>–<kbd>9</kbd> a step · a letter breaks something · <kbd>←</kbd><kbd>→</kbd> back and forward · <kbd>Home</kbd> the beginning · <kbd>/</kbd> a condition</footer>

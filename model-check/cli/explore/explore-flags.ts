@@ -14,7 +14,7 @@ export const exploreFlags = (target: Argument.Argument<string>) => ({
     Flag.withDefault({}),
   ),
   way: Flag.String("way").pipe(
-    Flag.withDescription("where to begin: a way that was shared, or the address that ends with it"),
+    Flag.withDescription("where to start: a path from \"Share this path\" on the page"),
     Flag.withDefault(""),
   ),
   watch: toggle("watch", "takes up your file again whenever it changes, or what it imports, and goes the same way"),

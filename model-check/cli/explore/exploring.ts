@@ -98,7 +98,9 @@ export const explore = Effect.fnUntraced(function*({ open, port, set, target, wa
       ),
   })
   const { address, close, tellOfChange, ticket } = yield* Effect.tapError(server, () => Effect.sync(() => model.end()))
-  yield* Console.log(`${name}: open ${address}\nPress Ctrl-C to stop.`)
+  yield* Console.log(
+    `${name}: open ${address}\nKeep this address to yourself: it allows running code as you. Press Ctrl-C to stop.`,
+  )
   if (open && process.stdout.isTTY) openBrowser(ticket)
   while (yield* Effect.promise(() => changed(watch ? [...files] : [], began))) {
     model.end()

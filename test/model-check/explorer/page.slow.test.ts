@@ -47,6 +47,8 @@ describe("the page of the explorer", () => {
         }
         const way = "#/deliver(coordinator~p1:Prepare)/p1.vote(true)/stop(coordinator)"
         expect(await page.value("location.hash")).toBe(way)
+        // What is offered for sharing lacks the secret of the address.
+        expect(await page.value(`document.querySelector("#share").textContent`)).toBe(`--way '${way}'`)
         await page.press("ArrowLeft")
         await page.until(steps(2))
         await page.press("ArrowRight")
