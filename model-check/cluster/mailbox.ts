@@ -29,7 +29,7 @@ export const Identity = Schema.Struct({
   incarnation: Schema.String,
   runners: Schema.Array(Schema.String),
   /** The last search that it has finished: the view, and the number of the closing exchange. */
-  finished: Schema.String,
+  finished: Schema.optionalKey(Schema.String),
 })
 
 /** What one runner tells another in an exchange. The view says among which incarnations that is. */

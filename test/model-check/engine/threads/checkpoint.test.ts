@@ -219,7 +219,8 @@ it("loses no state where a level ends while a thread that rests looks at the wor
     fs.rmSync(join(root, "kept"), { recursive: true, force: true })
     const search = kept(model, {}, { threads: helpers[2], given })
     until(() => search.run(0) || search.progress().distinct >= states)
-    search.stop("interrupted")
+    // Not an interrupt, which would write one more checkpoint.
+    search.stop("error")
     ended(search)
     expect(said(ended(kept(model, {})))).toEqual(one)
   }
