@@ -9,7 +9,7 @@ import type { AnyProcess } from "../system/process.ts"
 import { describeObjection, Objection, Stamp, succession } from "./incarnation.ts"
 import type { Tolerance } from "./journal.ts"
 import type { NodeOptions, RunnableSystem } from "./options.ts"
-import type { Answer, Transport } from "./ports.ts"
+import type { AnswerPeer, Transport } from "./ports.ts"
 
 const readStamp = Schema.decodeUnknownOption(Schema.fromJsonString(Stamp))
 const isObjection = Schema.is(Objection)
@@ -45,7 +45,7 @@ export const askPeers =
   }
 
 /** Answers {@link askPeers} from the `known` stamps. It changes nothing: the process that asks may never start. */
-export const answerPeers = (known: ReadonlyMap<string, Stamp>): Answer => (from, question) => {
+export const answerPeers = (known: ReadonlyMap<string, Stamp>): AnswerPeer => (from, question) => {
   const stamp = Option.getOrUndefined(readStamp(question))
   const relation = stamp && succession(known.get(from), stamp)
   return isObjection(relation) ? relation : undefined

@@ -11,7 +11,7 @@ export { inMemoryNetwork, inMemoryStore } from "./memory.ts"
 export { NodeStopped, type ProcessNode, start } from "./node.ts"
 export type { Milliseconds, NodeOptions, RunnableSystem } from "./options.ts"
 export {
-  type Answer,
+  type AnswerPeer,
   type Changes,
   Environment,
   ListenFailed,

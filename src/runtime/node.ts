@@ -266,11 +266,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     })
   const known = (input: string, args: unknown, instance: string) =>
     attempt<InvalidDefinition>()(() => {
-      const reason = instances.isForgetful
-        ? invalidName(instance)
-        : instances.has(instance)
-        ? undefined
-        : `${name} has no instance ${instance}; begin it, unless it has ended`
+      if (!instances.isForgetful && !instances.has(instance)) {
+        throw new InvalidDefinition({ reason: `${name} has no instance ${instance}; begin it, unless it has ended` })
+      }
+      const reason = invalidName(instance)
       if (reason !== undefined) throw new InvalidDefinition({ reason })
       return instances.argumentsOf(input, args)
     })

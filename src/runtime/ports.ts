@@ -40,7 +40,7 @@ export class Nonsense extends Data.TaggedError("Nonsense")<{
 export type Receive = (from: string, text: string) => Effect.Effect<void, Nonsense>
 
 /** Answers the question of another process immediately, or not at all. */
-export type Answer = (from: string, question: string) => string | undefined
+export type AnswerPeer = (from: string, question: string) => string | undefined
 
 /**
  * Carries texts between processes. What two of them send each other over one connection arrives in order; a text may be lost, and its sender is
@@ -48,7 +48,11 @@ export type Answer = (from: string, question: string) => string | undefined
  */
 export class Transport extends Context.Service<Transport, {
   /** Lets others reach the process `name`, until the scope ends. */
-  readonly listen: (name: string, receive: Receive, answer?: Answer) => Effect.Effect<void, ListenFailed, Scope.Scope>
+  readonly listen: (
+    name: string,
+    receive: Receive,
+    answer?: AnswerPeer,
+  ) => Effect.Effect<void, ListenFailed, Scope.Scope>
   /** Sends at once, or not at all. */
   readonly send: (from: string, to: string, text: string) => Effect.Effect<void>
   /**

@@ -26,7 +26,7 @@ import {
 const Life = Schema.Literals(["unopened", "open", "forgotten"])
 
 /** The state of a forgetful process whose own state is `S`. Only its model tells `unopened` from `forgotten`. */
-export type ForgetfulState<S> = S & { readonly life: typeof Life.Type }
+export type ForgetfulState<S> = S & { readonly life: "unopened" | "open" | "forgotten" }
 
 /** Whether a process was made by {@link forgetful}. */
 export const isForgetful = (process: AnyProcess): boolean => "isForgetful" in process

@@ -101,11 +101,8 @@ export const openConnection = (
     if (tls !== undefined && phase === "handshake") end({ failure: handshakeFailure(tls, error), isRejection: true })
     // The error for a host with several addresses has no message of its own.
     else if (phase === "connecting") end({ failure: error.message || String(error.code) })
-    else {end(
-        phase === "accepted" && ["ECONNRESET", "EPIPE"].includes(error.code ?? "") ? {} : {
-          failure: phase === "greeted" ? unaccepted : error.message,
-        },
-      )}
+    else if (phase === "greeted") end({ failure: unaccepted })
+    else end(error.code === "ECONNRESET" || error.code === "EPIPE" ? {} : { failure: error.message })
   })
   socket.on("close", () => {
     clearTimeout(deadline)

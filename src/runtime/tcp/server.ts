@@ -7,7 +7,7 @@ import { Effect, FiberSet, type Scope } from "effect"
 import { createServer, type Socket } from "node:net"
 import { createServer as createTlsServer } from "node:tls"
 import { show } from "../../model/show.ts"
-import { type Answer, ListenFailed, Nonsense, type Receive } from "../ports.ts"
+import { type AnswerPeer, ListenFailed, Nonsense, type Receive } from "../ports.ts"
 import { handshakeFailure, looksLikeTls, type TlsSettings } from "../tls.ts"
 import { type Address, SOCKET_OPTIONS } from "./client.ts"
 import { type Farewell, HEARTBEAT, readGreeting, writeFarewell } from "./handshake.ts"
@@ -23,7 +23,7 @@ export interface ServerSettings {
   readonly messageBytes: number
   readonly connections: number
   readonly receive: Receive
-  readonly answer: Answer | undefined
+  readonly answer: AnswerPeer | undefined
 }
 
 /** Milliseconds for the TLS handshake, and then for the greeting. */
