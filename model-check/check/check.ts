@@ -13,6 +13,7 @@ import { ClusterFailed } from "../engine/cluster/runners.ts"
 import { GraphSearch, TooLarge } from "../engine/explore/graph.ts"
 import type { Search } from "../engine/explore/search.ts"
 import { LimitReached, Memory } from "../engine/memory.ts"
+import { auditView } from "../engine/reduce/view-audit.ts"
 import type { Report, StateGraph, Stopped } from "../engine/report.ts"
 import { CheckpointFailed } from "../engine/threads/checkpoint.ts"
 import { ExitStatus } from "../report/exit-status.ts"
@@ -181,6 +182,18 @@ const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
   throw new InvalidDefinition({ reason: `the slice is ${show(slice)}; give a number of milliseconds from 0` })
 }
 
+/** Audits the view of a model in slices. If the view is unsound, nothing that was found under it is reported. */
+const audited = Effect.fnUntraced(function*(model: Model<any>, { generated }: Report, options: CheckOptions) {
+  const report = () => nothingFound(model)
+  const audit = yield* attempt(model, () => auditView(model, generated), report)
+  const isOver = (): boolean => {
+    const end = performance.now() + sliceOf(options)
+    while (audit.next().done !== true) if (performance.now() > end) return false
+    return true
+  }
+  while (options.signal?.aborted !== true && !(yield* attempt(model, isOver, report))) yield* Effect.yieldNow
+})
+
 /** Explores other models in the same way, within other limits. */
 const exploredAgain = (options: CheckOptions) => {
   const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...how } = options
@@ -214,6 +227,7 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
     if (!over) return yield* Effect.as(Effect.yieldNow, undefined)
     const report = withGrowth(model, search)
     if (!isFirst || HURRIED.has(report.stopped)) return report
+    if (model.numbers !== undefined) yield* audited(model, report, options)
     const { maxSeconds } = options
     const faults = (property: string) => search.faults(property)
     return yield* withFewestFaults(model, { report, faults, maxSeconds, again: exploredAgain(options) })

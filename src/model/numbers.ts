@@ -1,12 +1,13 @@
 /**
  * Numbers that grow: a view under which states count as one that differ only in how high some numbers are.
  *
- * Ballots, versions and requests only go up. So no state ever comes back, a search finds no end, and what goes on for ever has no cycle. Mostly a
- * protocol compares such numbers with each other, and does not care how high they are. Then one state can stand for all that are like it: the one with
- * the lowest numbers. TLC has a `VIEW` for that, and trusts it; here it is checked.
+ * Ballots, versions and request numbers only increase. So no state recurs, the search never ends, and an infinite
+ * behaviour has no cycle. Most protocols only compare such numbers with each other. Then the state with the lowest
+ * numbers can represent all equivalent states, as with TLC's `VIEW`.
  *
- * A function `f` of the state does not care if it is *equivariant*: `f(π s) = π f(s)` for all ways `π` to give numbers out anew. So whenever an action or a
- * property is asked, it is asked again about states with other numbers, some of them much higher, and must come to the same, in these numbers.
+ * That is sound if every function `f` of the model is *equivariant*: `f(π s) = π f(s)` for all renumberings `π`. There
+ * are infinitely many, so a view remains the user's assumption. It is tested in two ways: here, each call is repeated
+ * under several renumberings; and `check` compares a bounded search without the view (`engine/reduce/view-audit.ts`).
  *
  * @module
  */
@@ -69,25 +70,54 @@ export class ToldApart extends Error {}
 
 const FAR = 1_000_000
 
-/** The ways to give numbers out anew that are tried: to numbers a little higher, and to much higher ones; of what does not matter, to any. */
-const renumberings = (multiple: number): ReadonlyArray<Renumbering> =>
-  [1, 3, FAR].map((by, way): Renumbering => ({
-    to: (number, kind, place) =>
-      kind === "difference"
-        ? number + by * multiple
-        : kind === "nothing"
-        ? number ^ (place + by)
-        : number <= 0
-        ? number
-        : (way + 1) * number + by,
-    from: (number, kind, place) => {
-      if (kind === "difference") return number - by * multiple
-      if (kind === "nothing") return number ^ (place + by)
-      if (number <= 0) return number
-      const before = (number - by) / (way + 1)
-      return Number.isInteger(before) && before > 0 ? before : undefined
-    },
-  }))
+/** How one trial changes the numbers of each kind. */
+interface Trial {
+  /** What is added to all numbers of which the difference matters, in multiples. */
+  readonly shift: number
+  /** A strictly increasing function on the positive numbers, which never lowers one. */
+  readonly stretch: (number: number) => number
+  /** The bits that are flipped in a number of which nothing matters. In a representative, all of these are 0. */
+  readonly mask: (place: number) => number
+}
+
+/**
+ * The trials. Between them they have every residue of a shift up to modulo 6; gaps that are narrow, wide, and both in
+ * turn; and irrelevant numbers that are equal, close, and far apart in both orders.
+ */
+const TRIALS: ReadonlyArray<Trial> = [
+  { shift: 1, stretch: (n) => n + 1, mask: (place) => place + 1 },
+  { shift: 3, stretch: (n) => 2 * n + 3, mask: (place) => 2 ** 21 - place },
+  { shift: FAR, stretch: (n) => 3 * n + FAR, mask: (place) => place + FAR },
+  { shift: 2, stretch: (n) => Math.max(n, 1_000 * n - 999), mask: () => 1 },
+  { shift: 4, stretch: (n) => n + 100 * Math.floor(n / 2), mask: () => 2 },
+  { shift: 5, stretch: (n) => n + 100 * Math.ceil(n / 2), mask: (place) => place % 4 },
+]
+
+/** The positive integer that a stretch maps to a number, if there is one, by binary search. */
+const unstretched = (stretch: Trial["stretch"], number: number): number | undefined => {
+  let [low, high] = [1, Math.min(Math.ceil(number), Number.MAX_SAFE_INTEGER)]
+  while (low < high) {
+    const middle = low + Math.floor((high - low) / 2)
+    if (stretch(middle) < number) low = middle + 1
+    else high = middle
+  }
+  return stretch(low) === number ? low : undefined
+}
+
+/** @param onUse - called whenever a number is renumbered that some trial changes. */
+const renumberingOf = ({ mask, shift, stretch }: Trial, multiple: number, onUse: () => void): Renumbering => ({
+  to: (number, kind, place) => {
+    if (kind === "order" && number <= 0) return number
+    onUse()
+    return kind === "order" ? stretch(number) : kind === "nothing" ? number ^ mask(place) : number + shift * multiple
+  },
+  from: (number, kind, place) => {
+    if (kind === "order" && number <= 0) return number
+    onUse()
+    if (kind === "order") return unstretched(stretch, number)
+    return kind === "nothing" ? number ^ mask(place) : number - shift * multiple
+  },
+})
 
 /** What an action returned, as plain data: whatever is computed from what a variable holds has been. */
 const settled = (update: unknown, current: unknown): unknown => {
@@ -124,8 +154,9 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
  * In counterexamples, numbers are counted anew after each step, from the lowest that is left. What is fair is so for whatever counts as one:
  * a message that is sent again and again, with a higher ballot each time, arrives at some time.
  *
- * Whatever the model asks is asked once more with other numbers. If that makes a difference, the model is refused with a `StatesToldApart` that names the
- * action or the property. Some higher numbers are tried for each question, one of them a million higher, and not all.
+ * A view is your assumption: it is tested, not proved. Each call of an action or property is repeated with other
+ * numbers, and `check` also runs a bounded search without the view. A difference fails the check with a
+ * `StatesToldApart` that names the function. One that shows only at a number which neither test reaches is missed.
  *
  * @param numbers - what matters of which numbers. They are sought in variables and fields of these names, at any depth.
  * @throws {@link InvalidDefinition}
@@ -196,7 +227,8 @@ export const underView = (model: Model<any>): Viewed => {
   const { multiplesOf = 1 } = numbers
   const kindOf = kindsOf(numbers)
   const leaves = leavesOf(variables, kindOf)
-  const lenses = renumberings(multiplesOf).map((renumbering) => lens(leaves, renumbering, kindOf))
+  let uses = 0
+  const lenses = TRIALS.map((trial) => lens(leaves, renumberingOf(trial, multiplesOf, () => uses++), kindOf))
 
   /** Tells the numbers of a state, until this returns true. */
   const some = (s: AnyState, isWanted: (number: number, kind: Kind) => boolean): boolean =>
@@ -237,6 +269,7 @@ export const underView = (model: Model<any>): Viewed => {
   const checked = <F extends (...given: ReadonlyArray<any>) => unknown>(run: F, states = 1): F =>
     Object.assign((...given: ReadonlyArray<any>) => {
       const answer = run(...given)
+      const before = uses
       for (const lens of lenses) {
         let again: unknown
         try {
@@ -247,6 +280,8 @@ export const underView = (model: Model<any>): Viewed => {
         if (!isSame(given[0] as AnyState, answer, again, lens)) {
           throw new ToldApart("with other numbers it comes to something else")
         }
+        // A call that involves no such number would be the same in every other trial.
+        if (uses === before) break
       }
       return answer
     }, run)

@@ -161,33 +161,34 @@ export const lens = (leaves: ReadonlyArray<Leaf>, { from, to }: Renumbering, kin
       [VIEW]: true,
     }
   }
-  const part = (below: ReadonlyArray<Leaf>, depth: number, read: () => any): any => {
+  /** Builds the function that shows one part of the state, given a function that reads that part. */
+  const viewer = (below: ReadonlyArray<Leaf>, depth: number): (read: () => any) => unknown => {
     const [leaf] = below as readonly [Leaf]
     if (leaf.path.length === depth) {
-      const value: unknown = read()
-      return typeof value === "object" && value !== null && isView(value)
-        ? members(value as FiniteSet<unknown>, leaf)
-        : renumbered(
-          Array.isArray(value) ? [...value as ReadonlyArray<unknown>] : value,
-          to,
-          kindOf,
-          leaf.kind,
-          leaf.place,
-        )
+      return (read) => {
+        const value: unknown = read()
+        if (typeof value === "object" && value !== null && isView(value)) {
+          return members(value as FiniteSet<unknown>, leaf)
+        }
+        const plain = Array.isArray(value) ? [...value as ReadonlyArray<unknown>] : value
+        return renumbered(plain, to, kindOf, leaf.kind, leaf.place)
+      }
     }
-    const parts = Map.groupBy(below, ({ path }) => path[depth] as string)
-    return Object.defineProperties(
-      {},
-      Object.fromEntries(
-        Array.from(
-          parts,
-          ([name, of]) => [name, { enumerable: true, get: () => part(of, depth + 1, () => read()[name]) }],
-        ),
-      ),
+    const parts = Array.from(
+      Map.groupBy(below, ({ path }) => path[depth] as string),
+      ([name, of]) => [name, viewer(of, depth + 1)] as const,
     )
+    return (read) => {
+      const shown = {}
+      for (const [name, show] of parts) {
+        Object.defineProperty(shown, name, { enumerable: true, get: () => show(() => read()[name]) })
+      }
+      return shown
+    }
   }
+  let show: ReturnType<typeof viewer> | undefined
   return {
     value: (value) => renumbered(value, to, kindOf),
-    state: (s) => part(leaves, 0, () => s) as AnyState,
+    state: (s) => (show ??= viewer(leaves, 0))(() => s) as AnyState,
   }
 }

@@ -1,0 +1,259 @@
+/**
+ * The audit of a view: a bounded search of the model without its view.
+ *
+ * A view is sound if mapping each state to its representative is a bisimulation: a reachable state and its
+ * representative satisfy the same predicates, and the same actions lead from both to the same representatives. The
+ * audit checks this in every state that it visits. That is stronger than comparing verdicts, and covers liveness, of
+ * which a bounded search alone says nothing.
+ *
+ * Half of the budget goes to a breadth-first search, which finds the shortest difference. The rest goes to random
+ * walks, which reach higher numbers. Both are deterministic. Passing the audit is evidence, not a proof.
+ *
+ * @module
+ */
+import type { AnyState, DependentParameters } from "../../../src/model/action.ts"
+import { encode } from "../../../src/model/encoding.ts"
+import { type Asked, isModelError, StatesToldApart, ValueOutsideDomain } from "../../../src/model/errors.ts"
+import type { Model, Property } from "../../../src/model/model.ts"
+import { underView, type Viewed } from "../../../src/model/numbers.ts"
+import { renumbered } from "../../../src/model/renumbering.ts"
+import { DISABLED } from "../abi.ts"
+import { bind } from "../step/bindings.ts"
+import { CompiledModel, type CompiledState, type CompiledStep } from "../step/compiled-model.ts"
+import type { Instance } from "../step/transitions.ts"
+import { Backtracking } from "./backtracking.ts"
+
+/** A transition costs this plus the number of slots of a state. So wide models get fewer, in about the same time. */
+const TRANSITION = 10
+/** The least and the greatest budget, in those units. In between, it is a share of the search under the view. */
+const [LEAST, GREATEST, SHARE] = [60_000, 1_000_000, 0.1]
+const WALK_LENGTH = 1_000
+
+type Holds = (...given: ReadonlyArray<any>) => unknown
+
+/** A function of a property, with its arguments bound. */
+interface Predicate {
+  readonly asked: Asked
+  /** Identifies it in every state, whatever numbers its arguments have there. */
+  readonly label: string
+  readonly members: ReadonlyArray<number>
+  readonly isAboutSteps: boolean
+  readonly holds: Holds
+}
+
+/** Everything that the checker can observe in a state, up to the view. */
+interface Behaviour {
+  /** Each observation, and the function that it comes from. */
+  readonly observations: ReadonlyMap<string, Asked>
+  readonly steps: ReadonlyArray<CompiledStep>
+}
+
+/** A state of the model without its view, and a path to it. */
+interface Node {
+  readonly state: CompiledState
+  readonly from?: { readonly node: Node; readonly step: CompiledStep }
+}
+
+const functionsOf = (property: Property): readonly [DependentParameters, ReadonlyArray<Holds>] => {
+  switch (property.about) {
+    case "states":
+    case "steps":
+      return [property.parameters, [property.holds]]
+    case "cycles":
+      return [property.parameters, property.after === undefined ? [property.holds] : [property.holds, property.after]]
+    case "ends":
+      return [{}, [property.mayEnd]]
+    default:
+      return [{}, []]
+  }
+}
+
+/** The members of sets are renumbered in the representative, so their numbers cannot identify an instance. */
+const labelOf = ({ kind, name, parameters }: Asked, members: ReadonlyArray<number>): string =>
+  encode([kind, name, members.length === 0 ? parameters : renumbered(parameters, () => 0, () => "nothing")])
+
+/** Compares the reachable states of one model with their representatives. */
+class ViewAudit {
+  readonly #model: Model<any>
+  readonly #compiled: CompiledModel
+  readonly #predicates: Array<Predicate> = []
+  /** A property for which it matters whether a step changes the state at all. */
+  readonly #deadlock: Asked | undefined
+  /** By fingerprint: the steps from each state that was compared, and the behaviour of each representative. */
+  readonly #steps = new Map<string, ReadonlyArray<CompiledStep>>()
+  readonly #expected = new Map<string, Behaviour | undefined>()
+  readonly #representatives = new Map<string, CompiledState>()
+  #spent = 0
+
+  constructor(model: Model<any>) {
+    const { numbers: _, ...plain } = this.#model = model
+    // The functions are the model's own, and `#represent` alone applies the view.
+    this.#compiled = new CompiledModel({ ...plain, represent: underView(model).represent } as Viewed)
+    for (const [name, property] of Object.entries(model.properties)) {
+      if (property.about === "ends") this.#deadlock = { kind: "property", name, parameters: {} }
+      const [parameters, functions] = functionsOf(property)
+      bind(this.#compiled.layout, `property ${name}`, parameters, (parameters, members) => {
+        const asked: Asked = { kind: "property", name, parameters }
+        functions.forEach((holds, index) => {
+          const label = `${labelOf(asked, members)} ${index}`
+          this.#predicates.push({ asked, label, members, isAboutSteps: property.about === "steps", holds })
+        })
+      })
+    }
+  }
+
+  /** Yields after each state. */
+  *run(transitions: number): Generator<undefined, void> {
+    const budget = Math.min(GREATEST, LEAST + SHARE * transitions * this.#cost)
+    const initial = this.#model.initial.map((_, index): Node => ({ state: this.#compiled.initial(index) }))
+    const queue = [...initial]
+    let next = 0
+    for (; next < queue.length && this.#spent < budget / 2; next++) {
+      const node = queue[next] as Node
+      if (this.#steps.has(this.#key(node.state))) continue
+      for (const step of this.#visit(node)) queue.push({ state: step.state, from: { node, step } })
+      yield
+    }
+    if (next === queue.length) return
+    const random = new Backtracking()
+    random.start(Infinity)
+    while (this.#spent < budget) {
+      let node = random.choose(initial)
+      for (let length = 0; length < WALK_LENGTH && this.#spent < budget; length++) {
+        this.#spent++
+        const steps = this.#visit(node)
+        yield
+        if (steps.length === 0) break
+        const unvisited = steps.filter(({ state }) => !this.#steps.has(this.#key(state)))
+        const step = random.choose(unvisited.length > 0 ? unvisited : steps)
+        node = { state: step.state, from: { node, step } }
+      }
+    }
+  }
+
+  get #cost(): number {
+    return TRANSITION + this.#compiled.layout.slots.length
+  }
+
+  /** Compares a state with its representative, once, and returns the steps to follow from it. */
+  #visit(node: Node): ReadonlyArray<CompiledStep> {
+    const key = this.#key(node.state)
+    const steps = this.#steps.get(key) ?? this.#compare(node)
+    this.#steps.set(key, steps)
+    return steps
+  }
+
+  #compare(node: Node): ReadonlyArray<CompiledStep> {
+    let expected: Behaviour | undefined
+    let found: Behaviour
+    try {
+      expected = this.#expectedOf(this.#represent(node.state))
+      if (expected === undefined) return []
+      found = this.#behaviour(node.state)
+    } catch (error) {
+      if (!isModelError(error)) throw error
+      // An error in a representative is for the search to report. A domain may hold only the numbers that the view leaves.
+      if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
+      throw this.#toldApart(node, error.asked as Asked, `it fails (${error.message}), but not in its representative`)
+    }
+    for (const [one, other] of [[found, expected], [expected, found]] as const) {
+      for (const [observation, asked] of one.observations) {
+        if (other.observations.has(observation)) continue
+        const what = asked.kind === "action" ? "has other successors" : "has another result"
+        throw this.#toldApart(node, asked, `it ${what} than in its representative`)
+      }
+    }
+    return found.steps
+  }
+
+  /** The behaviour of a representative; nothing if the constraint ends the search there. */
+  #expectedOf(representative: CompiledState): Behaviour | undefined {
+    const key = this.#key(representative)
+    if (!this.#expected.has(key)) {
+      const { constraint, name } = this.#model
+      const isInside = constraint === undefined ||
+        this.#evaluate({ kind: "constraint", name, parameters: {} }, constraint, [representative]) === true
+      this.#expected.set(key, isInside ? this.#behaviour(representative) : undefined)
+    }
+    return this.#expected.get(key)
+  }
+
+  #behaviour(state: CompiledState): Behaviour {
+    const compiled = this.#compiled
+    const { transitions } = compiled
+    const observations = new Map<string, Asked>()
+    const observe = (states: ReadonlyArray<CompiledState>, context: string): void => {
+      for (const { asked, holds, isAboutSteps, label, members } of this.#predicates) {
+        if (isAboutSteps !== states.length > 1 || members.some((field) => (state[field] ?? 0) === 0)) continue
+        observations.set(`${label} ${context} ${String(this.#evaluate(asked, holds, states))}`, asked)
+      }
+    }
+    observe([state], "")
+    const { instances, words } = compiled.look(state)
+    // Nothing may be packed before all outcomes are known: that would overwrite `words`.
+    const enabled = Array.from(instances).flatMap((number) => {
+      const outcome = transitions.outcome(number, words, 0)
+      return outcome === DISABLED ? [] : [{
+        instance: transitions.instances[number] as Instance,
+        after: compiled.written(state, compiled.writes(state, outcome)),
+        isFault: transitions.faults[outcome],
+      }]
+    })
+    this.#spent += (1 + enabled.length) * this.#cost
+    const steps = enabled.map(({ after, instance: { members, question: { asked } }, isFault }): CompiledStep => {
+      const target = this.#key(this.#represent(after))
+      observations.set(`${labelOf(asked, members)} ${isFault} ${target}`, asked)
+      observe([state, after], target)
+      if (this.#deadlock !== undefined && this.#key(after) !== this.#key(state)) {
+        observations.set(`changes ${isFault}`, this.#deadlock)
+      }
+      return { action: asked.name, parameters: asked.parameters, state: after }
+    })
+    return { observations, steps }
+  }
+
+  #evaluate(asked: Asked, holds: Holds, states: ReadonlyArray<CompiledState>): unknown {
+    const { questions } = this.#compiled.transitions
+    const { recorder } = questions
+    states.forEach((state, side) => recorder.load(side as 0 | 1, this.#compiled.pack(state).slice(), 0))
+    recorder.begin(false)
+    const views = recorder.views.slice(0, states.length) as ReadonlyArray<AnyState>
+    return questions.run(asked, () => holds(...views, asked.parameters))
+  }
+
+  #represent(state: CompiledState): CompiledState {
+    const compiled = this.#compiled
+    const key = this.#key(state)
+    const known = this.#representatives.get(key)
+    if (known !== undefined) return known
+    const outcome = compiled.transitions.represented(compiled.pack(state))
+    const representative = outcome === DISABLED ? state : compiled.written(state, compiled.writes(state, outcome))
+    this.#representatives.set(key, representative)
+    return representative
+  }
+
+  #key(state: CompiledState): string {
+    this.#compiled.layout.settle()
+    return this.#compiled.fingerprint(state)
+  }
+
+  #toldApart(last: Node, asked: Asked, difference: string): StatesToldApart {
+    const steps: Array<CompiledStep> = []
+    let node = last
+    for (; node.from !== undefined; node = node.from.node) steps.push(node.from.step)
+    return new StatesToldApart({
+      asked,
+      reason: `without the view, the model reaches a state in which ${difference}`,
+      trace: this.#compiled.trace(node.state, steps.toReversed()),
+    })
+  }
+}
+
+/**
+ * Audits the view of a model. The iterator yields after each state.
+ *
+ * @param transitions - how many the search under the view has generated; a larger search earns a longer audit.
+ * @throws StatesToldApart, with a trace of the model without its view.
+ */
+export const auditView = (model: Model<any>, transitions: number): Iterator<undefined, void> =>
+  new ViewAudit(model).run(transitions)
