@@ -44,6 +44,11 @@ export const transactionJudge = (
         : Effect.die(error)
     ))
     const seconds = (performance.now() - began) / 1_000
+    if (verdict.verdict === "consistent" && !reader.hasInvocations && level.startsWith("strict")) {
+      return yield* new Refused(
+        `${file} has no invocations, so its real-time order is unknown; record them, or give --consistency serializable`,
+      )
+    }
     yield* withEvidence(file, verdict, transactions.length, flags)
     const numbers = new Map(transactions.map((transaction, index) => [transaction, index]))
     const numberOf = (transaction: RecordedTransaction): number => numbers.get(transaction) as number

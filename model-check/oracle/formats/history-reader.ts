@@ -32,7 +32,9 @@ export const valuesOf = (format: HistoryFormat): TextValues | TextLines =>
   format === "jepsen-log" ? new TextLines() : new TextValues(format === "jepsen" ? "edn" : "json")
 
 /** Reads an operation of Jepsen's. */
-export const jepsenReader = (format: HistoryFormat): (written: WrittenValue) => JepsenOperation | undefined =>
+export const jepsenReader = (
+  format: HistoryFormat,
+): (written: WrittenValue, mayBeAnonymous?: boolean) => JepsenOperation | undefined =>
   format === "jepsen" ? jepsenMap : jepsenLogLine
 
 /** How to read a history. */

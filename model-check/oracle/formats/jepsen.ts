@@ -160,6 +160,9 @@ const TYPES = ["invoke", "ok", "fail", "info"]
 /** What only asks, under any of its names: whether it took effect is all the same. */
 const READS = new Set(["read", "get"])
 
+/** Why an operation without a process cannot be read. */
+export const NO_PROCESS = "an operation has a :process, which is a number"
+
 /** An operation of Jepsen's, and where its fields are. */
 export interface JepsenOperation {
   readonly process: string
@@ -180,21 +183,22 @@ export interface JepsenOperation {
 const jepsenOperation = (
   { f, key, process, type, value = null }: { readonly [name in "f" | "key" | "process" | "type" | "value"]?: unknown },
   refuse: JepsenOperation["refuse"],
+  mayBeAnonymous = false,
 ): JepsenOperation | undefined => {
-  if (process === undefined || process === null) {
-    return refuse("process", "an operation has a :process, which is a number")
-  }
-  if (!/^\d+$/.test(String(process))) return undefined
+  const isAnonymous = process === undefined || process === null
+  if (isAnonymous && !mayBeAnonymous) return refuse("process", NO_PROCESS)
+  if (!isAnonymous && !/^\d+$/.test(String(process))) return undefined
   if (!TYPES.includes(nameOf(type))) refuse("type", `a :type is one of ${TYPES.map((type) => `:${type}`).join(", ")}`)
-  return { process: String(process), type: nameOf(type), f: nameOf(f ?? ""), key, value, refuse }
+  return { process: String(process ?? ""), type: nameOf(type), f: nameOf(f ?? ""), key, value, refuse }
 }
 
 /**
  * Reads an operation that is written as a map of EDN, or as an object of JSON.
  *
+ * @param mayBeAnonymous - whether it may lack a process; its process is then `""`.
  * @throws {@link UnreadableHistory}
  */
-export const jepsenMap = (written: WrittenValue): JepsenOperation | undefined => {
+export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): JepsenOperation | undefined => {
   const isJson = /^\{\s*"(?:[^"\\]|\\.)*"\s*:/.test(written.text)
   const values = isJson ? [new JsonText(written).value] : parseEdn(written)
   // A value that is left out by #_ is none.
@@ -207,7 +211,7 @@ export const jepsenMap = (written: WrittenValue): JepsenOperation | undefined =>
   return jepsenOperation(fields, (field, reason) => {
     const found = written.text.search(new RegExp(`[:"]${field}(?![\\w-])`))
     throw new UnreadableHistory({ ...place(Math.max(0, found)), reason })
-  })
+  }, mayBeAnonymous)
 }
 
 /**

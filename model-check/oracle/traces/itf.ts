@@ -14,6 +14,7 @@ const file = validator(
   Schema.StructWithRest(
     Schema.Struct({
       params: Schema.optionalKey(Schema.Array(Schema.String)),
+      loop: Schema.optionalKey(Schema.Int),
       states: Schema.Array(Schema.Record(Schema.String, Schema.Unknown)),
     }),
     [Schema.Record(Schema.String, Schema.Unknown)],
@@ -83,20 +84,25 @@ const chosenFor = (parameters: object, chosen: unknown, plain: (value: unknown, 
   )
 
 /**
- * The events of a trace: its states, each with the action that led to it where that is known.
+ * The events of a trace: its states, each with the action that led to it where that is known. A lasso has one more,
+ * which returns to the state at which its `loop` starts.
  *
  * @throws UnreadableHistory
  */
 export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<TraceEvent> => {
   json.must(file)
   const plain = reading(json)
-  const { params = [], states } = json.value as {
+  const { loop, params = [], states } = json.value as {
+    readonly loop?: number
     readonly params?: ReadonlyArray<string>
     readonly states: ReadonlyArray<Values>
   }
+  if (loop !== undefined && !(loop >= 0 && loop < states.length)) {
+    json.refuse(["loop"], `loop is the index of a state, and there is no state ${loop}`)
+  }
   // Apalache puts constants into the first state.
   const isConstant = (name: string) => params.includes(name) && !Object.hasOwn(model.variables, name)
-  return states.map((state, index): TraceEvent => {
+  const events = states.map((state, index): TraceEvent => {
     const { [ACTION]: taken, [CHOSEN]: chosen } = state
     const variables = new Map<string, unknown>()
     for (const [whole, value] of Object.entries(state)) {
@@ -119,4 +125,5 @@ export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<Trac
       state: Object.fromEntries(variables),
     }
   })
+  return loop === undefined ? events : [...events, { action: null, parameters: {}, state: events[loop]?.state ?? {} }]
 }

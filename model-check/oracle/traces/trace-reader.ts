@@ -165,7 +165,9 @@ export class TraceReader {
   #events(written: WrittenValue): ReadonlyArray<TraceEvent> {
     const json = new JsonText(written)
     if (this.#format === "itf") {
-      return itfEvents(json, this.#model).map((event, index) => this.#known(json, event, ["states", index]))
+      const events = itfEvents(json, this.#model)
+      const { length } = (json.value as { readonly states: ReadonlyArray<unknown> }).states
+      return events.map((event, index) => this.#known(json, event, index < length ? ["states", index] : ["loop"]))
     }
     json.mustNotMisspell(this.#fields)
     json.must((value) => line(this.#compared(value)))

@@ -3,10 +3,12 @@
  *
  * @module
  */
+import { encode } from "../../../src/model/encoding.ts"
 import { show } from "../../../src/model/show.ts"
 import { type HistoryFormat, jepsenReader, valuesOf } from "../formats/history-reader.ts"
-import { type JepsenOperation, naming } from "../formats/jepsen.ts"
+import { type JepsenOperation, naming, NO_PROCESS } from "../formats/jepsen.ts"
 import { RecordingReader } from "../formats/recording-reader.ts"
+import type { TimedOperation } from "../formats/written-time.ts"
 import type { HistoryEvent, RecordedOperation } from "../histories/recorded-operation.ts"
 import type { RecordedTransaction, TransactionStep, TransactionValue } from "./recorded-transaction.ts"
 import { transactionLine } from "./transaction-lines.ts"
@@ -27,17 +29,85 @@ interface ElleStep {
   readonly value: unknown
 }
 
+/** What an invocation and its completion must agree on: everything but the values that are read. */
+const requestOf = ({ does, key, value }: ElleStep): string =>
+  does === "Read" ? `read ${key}` : `${does.toLowerCase()} ${show(value)} to ${key}`
+
+const isSameRequest = (one: ElleStep, other: ElleStep | undefined): boolean =>
+  one.does === other?.does && one.key === other.key &&
+  (one.does === "Read" || encode(one.value) === encode(other.value))
+
 /** Reads the steps of Elle's transactions, and finds out which keys are lists. */
 class ElleSteps {
   readonly #lists = new Set<string>()
   readonly #nameOf = naming()
+  /** Per process: the steps of its pending invocation. */
+  readonly #pending = new Map<string, ReadonlyArray<ElleStep>>()
+  /** In a history without invocations: the number of completions, and the position of each process's latest. */
+  #completions = 0
+  readonly #latest = new Map<string, number>()
 
-  /** What has happened to a transaction of Jepsen's. */
-  event({ process, refuse, type, value }: JepsenOperation): HistoryEvent {
+  /** Whether the history has invocations. Its first operation decides that. */
+  get hasInvocations(): boolean {
+    return this.#completions === 0
+  }
+
+  read(operation: JepsenOperation, isFirst: boolean): HistoryEvent | TimedOperation {
+    const isCompletionOnly = isFirst ? operation.type !== "invoke" : !this.hasInvocations
+    return isCompletionOnly ? this.#completion(operation) : this.#event(operation)
+  }
+
+  #event(operation: JepsenOperation): HistoryEvent {
+    const { process, refuse, type } = operation
+    if (process === "") refuse("process", NO_PROCESS)
+    const invoked = this.#pending.get(process)
+    this.#pending.delete(process)
     if (type === "fail") return { process, _tag: "Failed" }
     if (type === "info") return { process, _tag: "Unknown" }
+    const steps = this.#steps(operation)
+    if (type === "invoke") {
+      this.#pending.set(process, steps)
+      return { process, _tag: "Invoked", operation: steps }
+    }
+    // The recorder rejects a completion without an invocation.
+    if (invoked !== undefined) {
+      if (invoked.length !== steps.length) {
+        refuse("value", `the transaction was invoked with ${invoked.length} steps, but completed with ${steps.length}`)
+      }
+      const at = invoked.findIndex((step, index) => !isSameRequest(step, steps[index]))
+      if (at >= 0) {
+        const [request, response] = [invoked, steps].map((all) => requestOf(all[at] as ElleStep))
+        refuse("value", `step ${at + 1} was invoked as "${request}", but completed as "${response}"`)
+      }
+    }
+    return { process, _tag: "Ok", result: steps }
+  }
+
+  /**
+   * A transaction of which only the completion is recorded. It may have started at any time after its process's
+   * previous one, so the earliest such time is assumed.
+   */
+  #completion(operation: JepsenOperation): TimedOperation {
+    const { refuse, type } = operation
+    if (type === "invoke") {
+      refuse("type", "the history starts with a completion, so it must have no :invoke; is its beginning missing?")
+    }
+    const at = 2 * ++this.#completions
+    const process = operation.process === "" ? `#${this.#completions}` : operation.process
+    const invoked = (this.#latest.get(process) ?? 0) + 1
+    this.#latest.set(process, at)
+    const steps = this.#steps(operation)
+    const outcome = type === "ok"
+      ? { _tag: "Ok", result: steps, at } as const
+      : type === "fail"
+      ? { _tag: "Failed", at } as const
+      : { _tag: "Unknown" } as const
+    return { process, operation: steps, invoked, outcome }
+  }
+
+  #steps({ refuse, value }: JepsenOperation): ReadonlyArray<ElleStep> {
     if (!Array.isArray(value)) refuse("value", "a transaction is a list of steps, like [[:append x 1] [:r y nil]]")
-    const steps = (value as ReadonlyArray<unknown>).map((step): ElleStep => {
+    return (value as ReadonlyArray<unknown>).map((step): ElleStep => {
       const [name, key, value] = Array.isArray(step) && step.length === 3 ? step : []
       const what = does[String(name).replace(/^:/, "")]
       if (what === undefined) {
@@ -50,14 +120,14 @@ class ElleSteps {
       if (what === "Append" || Array.isArray(value)) this.#lists.add(known.key)
       return known
     })
-    return type === "invoke" ? { process, _tag: "Invoked", operation: steps } : { process, _tag: "Ok", result: steps }
   }
 
   /** In our words. */
   step({ does, key, value }: ElleStep): TransactionStep {
     if (does !== "Read") return { _tag: does, key, value: this.#valueOf(value) }
-    return this.#lists.has(key)
-      ? { _tag: "ReadList", key, values: (value as ReadonlyArray<unknown> ?? []).map((value) => this.#valueOf(value)) }
+    // A single value that is read from a list stays a read of a register, which the judge rejects by its key.
+    return this.#lists.has(key) && (value === null || Array.isArray(value))
+      ? { _tag: "ReadList", key, values: (value ?? []).map((value) => this.#valueOf(value)) }
       : { _tag: "Read", key, value: value === null ? null : this.#valueOf(value) }
   }
 
@@ -90,8 +160,8 @@ export class TransactionReader {
       const [read, elle] = [jepsenReader(format), new ElleSteps()]
       this.#elle = elle
       this.#recording = new RecordingReader(valuesOf(format), (written) => {
-        const operation = read(written)
-        return operation && elle.event(operation)
+        const operation = read(written, true)
+        return operation && elle.read(operation, this.lines.length === 0)
       })
     }
   }
@@ -99,6 +169,14 @@ export class TransactionReader {
   /** For each transaction, in the order of {@link end}, the line on which it was invoked. */
   get lines(): ReadonlyArray<number> {
     return this.#recording.lines
+  }
+
+  /**
+   * Whether it is known when the transactions started. A history in Elle's format may list only completions. Its
+   * real-time order is then mostly unknown, so `consistent` at a strict level proves little more than at `serializable`.
+   */
+  get hasInvocations(): boolean {
+    return this.#elle?.hasInvocations ?? true
   }
 
   /**

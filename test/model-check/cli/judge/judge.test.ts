@@ -76,6 +76,15 @@ describe("touchstone judge", () => {
     expect([status, /try --format (\S+)/.exec(stderr)?.[1]]).toEqual([2, format])
   })
 
+  it("does not call transactions strictly serializable if their invocations are not recorded", async () => {
+    const completions = file("completions.edn", "{:type :ok :value [[:append :a 1]]} {:type :ok :value [[:r :a nil]]}")
+    const judged = ["judge", completions, "--as", "transactions"]
+    expect((await touchstone(...judged)).status).toBe(0)
+    const { status, stderr } = await touchstone(...judged, "--consistency", "strict-serializable")
+    expect(status).toBe(2)
+    expect(stderr).toContain("has no invocations, so its real-time order is unknown")
+  })
+
   it("judges an object for each key, where Jepsen's values are pairs", async () => {
     const edn = (type: string, f: string, value: string) => `{:process 0, :type :${type}, :f :${f}, :value ${value}}`
     const keyed = file(
