@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { Effect } from "effect"
 import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
 import type { Variables } from "../../src/model/variable.ts"
@@ -15,6 +16,9 @@ import { traceLines } from "../report/trace.ts"
 import { showAction } from "../report/value.ts"
 import { NotAsExpected } from "./not-as-expected.ts"
 import { type SeenState, unlike } from "./observation.ts"
+
+/** The `cloneMethod` of fast-check, which is an optional dependency and cannot be imported here. */
+const CLONE = Symbol.for("fast-check/cloneMethod")
 
 /** Where the model is in a run: the steps that have been taken. */
 export interface ModelRun {
@@ -34,7 +38,10 @@ export interface ModelCommand<S> {
 
 /** What a system `S` does for each action of a model with the variables `V`, and what is learned then of the state: `{}` if that is nothing. */
 export type Acting<V extends Variables, A, S> = {
-  readonly [action in keyof A]: (system: S, parameters: A[action]) => SeenState<V> | PromiseLike<SeenState<V>>
+  readonly [action in keyof A]: (
+    system: S,
+    parameters: A[action],
+  ) => SeenState<V> | PromiseLike<SeenState<V>> | Effect.Effect<SeenState<V>, unknown>
 }
 
 /** What it takes to let fast-check run a model. */
@@ -84,28 +91,30 @@ export const commandsOf = <V extends Variables, A, S>(
 ): ModelCommands<S> => {
   const compiled = new CompiledModel({ ...model, properties: {} } as Model<any>)
   const stateOf = ({ start, steps }: ModelRun): CompiledState => steps.at(-1)?.state ?? start
-  return {
-    begin: () => ({ start: compiled.initial(), steps: [] }),
-    command: (number) => {
-      let text = `command ${number}`
-      return {
-        check: (run) => compiled.enabled(stateOf(run)).length > 0,
-        run: async (run, system) => {
-          const rank = ({ action, parameters }: CompiledStep) => key(number, [], encode([action, parameters]))[0]
-          const step = compiled.enabled(stateOf(run)).reduce((one, other) => rank(other) < rank(one) ? other : one)
-          run.steps.push(step)
-          const { action, parameters } = step
-          text = showAction(action, parameters)
-          const seen = await actions[action as keyof A](system, parameters as A[keyof A])
-          const lines = [...unlike(model.variables, compiled.plain(step.state), seen)]
-          if (lines.length === 0) return
-          const trace = traceLines(model, compiled.trace(run.start, run.steps))
-          throw new NotAsExpected({
-            message: [`${model.name}: the system does something else`, ...trace, ...lines].join("\n  "),
-          })
-        },
-        toString: () => text,
-      }
-    },
+  const command = (number: number): ModelCommand<S> => {
+    let text = `command ${number}`
+    const made: ModelCommand<S> = {
+      check: (run) => compiled.enabled(stateOf(run)).length > 0,
+      run: async (run, system) => {
+        const rank = ({ action, parameters }: CompiledStep) => key(number, [], encode([action, parameters]))[0]
+        const step = compiled.enabled(stateOf(run)).reduce((one, other) => rank(other) < rank(one) ? other : one)
+        run.steps.push(step)
+        const { action, parameters } = step
+        text = showAction(action, parameters)
+        const given = await actions[action as keyof A](system, parameters as A[keyof A])
+        const seen = Effect.isEffect(given) ? await Effect.runPromise(given as Effect.Effect<SeenState<V>>) : given
+        const lines = [...unlike(model.variables, compiled.plain(step.state), seen)]
+        if (lines.length === 0) return
+        const trace = traceLines(model, compiled.trace(run.start, run.steps))
+        throw new NotAsExpected({
+          message: [`${model.name}: the system does something else`, ...trace, ...lines].join("\n  "),
+        })
+      },
+      toString: () => text,
+    }
+    // A command prints the step that it took. Each attempt at shrinking needs its own copy, or it would overwrite the
+    // text of the run that failed.
+    return Object.assign(made, { [CLONE]: () => command(number) })
   }
+  return { begin: () => ({ start: compiled.initial(), steps: [] }), command }
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Data } from "effect"
+import { Data, Effect } from "effect"
 
 /**
  * What came of an operation:
@@ -198,17 +198,21 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
    * Does an operation on the real system, and records when it was invoked and what it was answered. Where it throws, its outcome is
    * `Unknown`: it is not known whether it took effect.
    *
-   * @param perform - does it, and gives the answer in the words of the object by which the history will be judged.
-   * @throws whatever `perform` throws.
+   * @param perform - does it, and gives the answer in the words of the object by which the history will be judged:
+   *   directly, as a promise, or as an Effect, which is run.
+   * @throws whatever `perform` throws or fails with.
    */
   async run<Answered extends Result>(
     process: string,
     operation: Operation,
-    perform: () => Answered | PromiseLike<Answered>,
+    perform: () => Answered | PromiseLike<Answered> | Effect.Effect<Answered, unknown>,
   ): Promise<Answered> {
     this.record({ process, _tag: "Invoked", operation })
     try {
-      const result = await perform()
+      const given = await perform()
+      const result = Effect.isEffect(given)
+        ? await Effect.runPromise(given as Effect.Effect<Answered>)
+        : given as Answered
       this.record({ process, _tag: "Ok", result })
       return result
     } catch (error) {

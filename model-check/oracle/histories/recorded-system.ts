@@ -3,14 +3,15 @@
  *
  * @module
  */
+import type { Effect } from "effect"
 import type { JudgedObject } from "./consistency.ts"
 import { HistoryRecorder, type RecordedOperation } from "./recorded-operation.ts"
 
-/** What a system does for each kind of operation, by its tag. */
+/** What a system does for each kind of operation, by its tag. It answers directly, by a promise, or by an Effect. */
 export type Serving<Operation extends { readonly _tag: string }, Result> = {
   readonly [Tag in Operation["_tag"]]?: (
     operation: Extract<Operation, { readonly _tag: Tag }>,
-  ) => Result | PromiseLike<Result>
+  ) => Result | PromiseLike<Result> | Effect.Effect<Result, unknown>
 }
 
 /** A system that answers operations, each of which is recorded. */

@@ -1,8 +1,9 @@
+import { Effect } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { commandsOf } from "../../../model-check/testing/testing.ts"
 import { twoPhaseCommit } from "../../../src/commit/two-phase-commit.ts"
-import { append, list, tail, unordered, variables } from "../../../src/index.ts"
+import { append, list, range, tail, unordered, variables } from "../../../src/index.ts"
 
 const { action, model } = variables({ waiting: list(["a", "b"], 4), served: ["nobody", "a", "b"] })
 const queue = model({
@@ -59,6 +60,33 @@ describe("commands from a model", () => {
     expect(String(errorInstance)).toMatch(
       /queue: the system does something else\n[^]*4 serve\n[^]*served is nobody, expected ./,
     )
+  })
+
+  it("print the steps of the run that failed, although shrinking has run them in other states since", async () => {
+    const { action, model } = variables({ n: range(0, 50) })
+    const actions = Object.fromEntries(
+      range(0, 2).map((turn) => [`turn${turn}`, action((s) => s.n < 50 && s.n % 3 === turn && { n: s.n + 1 })]),
+    )
+    // The real counter stops at 4, so every failing run is the same.
+    const count = (real: { n: number }) => ({ n: real.n = Math.min(real.n + 1, 4) })
+    const { begin, command } = commandsOf(
+      model({ name: "turns", initial: { n: 0 }, actions }),
+      { turn0: count, turn1: count, turn2: count },
+    )
+    const property = fc.asyncProperty(
+      fc.commands([fc.nat().map(command)]),
+      (commands) => fc.asyncModelRun(() => ({ model: begin(), real: { n: 0 } }), commands),
+    )
+    for (const seed of range(1, 5)) {
+      const { counterexample } = await fc.check(property, { seed })
+      expect(String(counterexample?.[0]).replace(/ \/\*.*/, "")).toBe("turn0,turn1,turn2,turn0,turn1")
+    }
+  })
+
+  it("run the Effect that a system returns", async () => {
+    const wrong = () => Effect.succeed({ served: "b" } as const)
+    const { begin, command } = commandsOf(queue, { arrive: wrong, serve: wrong })
+    await expect(command(0).run(begin(), undefined)).rejects.toThrow("served is b, expected nobody")
   })
 
   it("take what turns up later, as the messages of a system", async () => {
