@@ -139,7 +139,14 @@ const parallelSearch = (
 const ALONE: ThreadOptions = { count: 1, module: "" }
 
 /** What the compiler would say, for those who have none; and what it cannot say of numbers. */
-const refuseWrong = ({ count, module }: { readonly count?: unknown; readonly module?: unknown }): void => {
+const refuseWrong = (threads: unknown): void => {
+  if (typeof threads !== "object" || threads === null) {
+    const count = Number.isInteger(threads) ? threads : 2
+    const reason = `the option threads is ${show(threads)}, but other threads must load the model from a module; ` +
+      `give { count: ${count}, module: new URL("./model.ts", import.meta.url) }`
+    throw new InvalidDefinition({ reason })
+  }
+  const { count, module } = threads as { readonly count?: unknown; readonly module?: unknown }
   if (!Number.isInteger(count) || Number(count) < 1 || Number(count) > MOST_THREADS) {
     const reason = `the count of threads is ${show(count)}; give an integer from 1 to ${MOST_THREADS}`
     throw new InvalidDefinition({ reason })

@@ -10,6 +10,7 @@ import type { PlainState } from "../../src/model/trace.ts"
 import { partOf } from "../../src/system/part.ts"
 import type { Sample } from "../engine/explore/levels.ts"
 import type { Growing } from "../engine/report.ts"
+import { PartDomain } from "./part-domain.ts"
 import { at, shownSlots } from "./trace.ts"
 import { showValue } from "./value.ts"
 
@@ -40,8 +41,14 @@ const held = (how: Size["how"], elements: ReadonlyArray<unknown>): Size => {
   return { how, size: elements.length, kinds }
 }
 
-/** The sizes of a value and of its parts, by name. */
-function* sizesOf(name: string, value: unknown, depth = 0): Generator<readonly [name: string, Size]> {
+/** The sizes of a value and of its parts, by name. Parts with a finite domain are left out: they cannot keep growing. */
+function* sizesOf(
+  name: string,
+  value: unknown,
+  domain: PartDomain,
+  depth = 0,
+): Generator<readonly [name: string, Size]> {
+  if (domain.isFinite) return
   if (typeof value === "number" || typeof value === "bigint") {
     yield [name, { how: "number", size: Number(value), kinds: new Map() }]
   } else if (typeof value === "string") yield [name, { how: "longer", size: value.length, kinds: new Map() }]
@@ -58,11 +65,11 @@ function* sizesOf(name: string, value: unknown, depth = 0): Generator<readonly [
     ? []
     : Object.entries(plainOf(value) ?? {})
   if (!isPlain && parts.length > FIELDS) return
-  for (const [key, part] of parts) yield* sizesOf(`${name}.${key}`, part, depth + 1)
+  for (const [key, part] of parts) yield* sizesOf(`${name}.${key}`, part, domain.of(key), depth + 1)
 }
 
 /** The sizes of all that can be without end in a state. */
-const sizesIn = (model: Model<any>, state: PlainState): ReadonlyMap<string, Size> =>
+const sizesIn = (model: Model<any>, domain: PartDomain, state: PlainState): ReadonlyMap<string, Size> =>
   new Map(
     shownSlots(model, state).flatMap(({ kind, name, path, values }) => {
       const value = at(state, path)
@@ -71,7 +78,7 @@ const sizesIn = (model: Model<any>, state: PlainState): ReadonlyMap<string, Size
           ? []
           : [[name, held("more", value as ReadonlyArray<unknown>)]]
       }
-      return values === undefined ? [...sizesOf(name, value)] : []
+      return [...sizesOf(name, value, path.reduce((whole, key) => whole.of(String(key)), domain))]
     }),
   )
 
@@ -80,6 +87,8 @@ const NOTHING: Size = { how: "more", size: 0, kinds: new Map() }
 
 const average = (numbers: ReadonlyArray<number>): number =>
   numbers.reduce((sum, number) => sum + number, 0) / numbers.length
+
+const largest = (sizes: ReadonlyArray<Size>): number => Math.max(...sizes.map(({ size }) => size))
 
 /** What most of that is by which something has grown from some states to others. */
 const mostly = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string | undefined => {
@@ -97,9 +106,10 @@ const mostly = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string
  */
 export const growingIn = (model: Model<any>, samples: ReadonlyArray<Sample>): ReadonlyArray<Growing> => {
   const deepest = Math.max(...samples.map(({ depth }) => depth))
+  const domain = PartDomain.ofState(model.variables)
   const levels = [deepest / 4, deepest / 2, deepest].map((most) => {
     const depth = Math.max(...samples.filter(({ depth }) => depth <= most).map(({ depth }) => depth))
-    return samples.filter((sample) => sample.depth === depth).map(({ state }) => sizesIn(model, state))
+    return samples.filter((sample) => sample.depth === depth).map(({ state }) => sizesIn(model, domain, state))
   })
   if (levels.some(({ length }) => length === 0)) return []
   const names = new Set(levels.flat().flatMap((sizes) => [...sizes.keys()]))
@@ -110,6 +120,8 @@ export const growingIn = (model: Model<any>, samples: ReadonlyArray<Sample>): Re
     const [, before = [], after = []] = found
     if (!grows) return undefined
     const { how } = after.find((size) => size !== NOTHING) ?? NOTHING
+    // A text that only takes a longer one of the same few values more often does not grow.
+    if (how === "longer" && largest(after) <= largest(before)) return undefined
     const most = mostly(before, after)
     const word = how !== "number" ? how : to > from ? "higher" : "lower"
     return { variable: name, how: word, from, to, ...(most !== undefined && { mostly: most }) } satisfies Growing

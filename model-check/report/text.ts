@@ -78,9 +78,13 @@ export const columns = (head: ReadonlyArray<string>, rows: ReadonlyArray<Readonl
 export const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most - 1)}…`
 
-const reasonOf = ({ outside = 0, stopped }: ReportInWords): string => {
+const reasonOf = ({ outside = 0, properties, remarks = [], stopped }: ReportInWords): string => {
   if (stopped !== undefined) return STOPPED[stopped]
-  return outside > 0 ? "what was not reached within the constraint may be reached beyond it" : "it was completed"
+  if (outside > 0) return "what was not reached within the constraint may be reached beyond it"
+  // The search was complete, so a bound of the model left a property open. A remark names the bound.
+  const open = properties.filter(({ verdict }) => verdict === "incomplete").map(({ name }) => name)
+  return remarks.find((remark) => open.some((name) => remark.startsWith(`${name} is left open`))) ??
+    `a bound of the model leaves ${open.join(", ")} open`
 }
 
 /** A verdict, and whether it is one within a constraint. */

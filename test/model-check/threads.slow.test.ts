@@ -37,6 +37,11 @@ it("says why nobody helps", async () => {
 })
 
 it.each([
+  {
+    threads: 3 as never,
+    reason: "the option threads is 3, but other threads must load the model from a module; " +
+      `give { count: 3, module: new URL("./model.ts", import.meta.url) }`,
+  },
   { threads: { count: 0, module }, reason: "the count of threads is 0; give an integer from 1 to 32" },
   {
     threads: { count: 2 } as ThreadOptions,
