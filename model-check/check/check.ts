@@ -20,6 +20,7 @@ import { ExitStatus } from "../report/exit-status.ts"
 import { growingIn } from "../report/growth.ts"
 import { type CheckOptions, OPTIONS, searchOf } from "./chosen-search.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
+import { withObligations } from "./obligations.ts"
 import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
 
 export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./chosen-search.ts"
@@ -230,7 +231,9 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
     if (model.numbers !== undefined) yield* audited(model, report, options)
     const { maxSeconds } = options
     const faults = (property: string) => search.faults(property)
-    return yield* withFewestFaults(model, { report, faults, maxSeconds, again: exploredAgain(options) })
+    const again = exploredAgain(options)
+    const shortest = yield* withFewestFaults(model, { report, faults, maxSeconds, again })
+    return yield* withObligations(model, shortest, again, maxSeconds)
   })
   return { next, search, end: Effect.sync(() => search.end()) }
 })

@@ -222,9 +222,10 @@ export const isSuite = (value: unknown): value is Suite =>
   typeof value === "object" && value !== null && SuiteTypeId in value
 
 /**
- * What shows that a part refines its specification, so that this `standsFor` it: a configuration of a suite, in which these properties hold.
+ * Names the evidence for `standsFor`: properties of a suite's configuration, of which one is the refinement of the
+ * specification. They are checked together with the system that relies on them.
  *
- * @throws InvalidDefinition when the suite has no such configuration, it is not one that holds, or nothing of that name is claimed there.
+ * @throws InvalidDefinition when the suite has no such configuration, it is not expected to hold, or nothing of that name is claimed there.
  *
  * @example
  * ```ts
@@ -251,10 +252,14 @@ export const shown = (
   if (found.expected.verdict !== "holds") {
     throw refuse(`the configuration ${configuration} of ${name} shows that something is wrong`)
   }
-  const claimed = Object.keys(found.model(found.constants).properties)
+  const model = found.model(found.constants)
+  const claimed = Object.keys(model.properties)
   const unclaimed = properties.find((property) => !claimed.includes(property))
   if (unclaimed !== undefined) {
     throw refuse(`the configuration ${configuration} of ${name} does not claim ${unclaimed}, but ${claimed.join(", ")}`)
   }
-  return new Shown(`${name} (${configuration}: ${properties.join(", ")})`)
+  return new Shown(`${name} (${configuration}: ${properties.join(", ")})`, {
+    ...model,
+    properties: Object.fromEntries(Object.entries(model.properties).filter(([name]) => properties.includes(name))),
+  })
 }

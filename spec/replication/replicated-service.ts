@@ -20,6 +20,8 @@ import {
   type Reachable,
   type SequentialObject,
 } from "../../src/index.ts"
+import { atomicService } from "../../src/replication/atomic-service.ts"
+import { implyingRefinement } from "../../src/system/specification.ts"
 
 /** The history, and who is up. */
 export type ServiceVariables = Pick<CommonVariables<Processes>, "status"> & { readonly history: Schema.Schema<History> }
@@ -42,7 +44,8 @@ export const replicatedService = (
   { always, reachable }: Pick<Language<ServiceVariables>, "always" | "reachable">,
   { object, requests }: { readonly object: SequentialObject<any, any, any>; readonly requests: number },
 ): { readonly linearizable: Always; readonly mayAnswerAll: Reachable } => ({
-  linearizable: always(({ history }) => isLinearizable(object, history)),
+  // Linearizability is observational refinement of the atomic object (Filipović, O'Hearn, Rinetzky and Yang, 2010).
+  linearizable: implyingRefinement(atomicService, always(({ history }) => isLinearizable(object, history))),
   mayAnswerAll: reachable(({ history }) =>
     Object.values(history).reduce((sum, { completed }) => sum + completed.length, 0) === requests
   ),

@@ -383,6 +383,7 @@ export const variant = <V extends Variables>(
     ...(numbers !== undefined && { numbers }),
     ...(symmetric !== undefined && { symmetric }),
     ...(alike !== undefined && { alike }),
+    ...(base.obligations !== undefined && { obligations: base.obligations }),
     ...(base.nameEncoding !== undefined && { nameEncoding: base.nameEncoding }),
   }
 }

@@ -9,6 +9,7 @@ import { ModelTypeId } from "./definition.ts"
 import type { Liveness } from "./liveness.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
 import type { NameEncoding } from "./name-encoding.ts"
+import type { Obligation } from "./obligation.ts"
 import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./property.ts"
 import type { Numbers } from "./renumbering.ts"
 import type { Initial, Plain, Variables } from "./variable.ts"
@@ -57,6 +58,8 @@ export interface Model<V extends Variables, A = any> {
   readonly milestones?: ReadonlyArray<Milestone>
   /** What a report says if some behaviour does it: an update of a step that does contains this sentence, as if it were a milestone. */
   readonly remarks?: ReadonlyArray<string>
+  /** Checks of other models on which its verdict rests: see {@link standsFor}. */
+  readonly obligations?: ReadonlyArray<Obligation>
   /**
    * Which states are explored further; all unless given. A state in which it is false is *outside*: it is counted, and what is
    * claimed of states and of steps to them is checked there, but no step out of it is taken.

@@ -8,6 +8,7 @@ import type { Parameters } from "../model/action.ts"
 import { withKnownKeys } from "../model/definition.ts"
 import { enumerate } from "../model/domain.ts"
 import { DuplicateProcess, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
+import type { Model } from "../model/model.ts"
 import { placeOf } from "../model/user-code.ts"
 import type { Budget } from "./budget.ts"
 import { type Clock, clock as clockOf, type PlannedClock } from "./clock.ts"
@@ -74,6 +75,8 @@ export interface SystemDefinition<
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
   /** What every report on the system says: warnings about values with which it is not what it should be. None unless given. */
   readonly remarks?: ReadonlyArray<string>
+  /** Checks on which verdicts about the system rest. {@link standsFor} sets them. */
+  readonly obligations?: Model<any>["obligations"]
 }
 
 /** A system, ready to be compiled. */
@@ -192,6 +195,7 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
     "ghosts",
     "alike",
     "remarks",
+    "obligations",
   ])
   if (!Array.isArray(definition.processes)) {
     const reason = `the processes of the system ${definition.name} are no list; give one: [named("a", process), …]`

@@ -191,5 +191,6 @@ export const composedSystem = <
       ),
       ...definition.remarks ?? [],
     ],
+    obligations: [...subsystems, { definition }].flatMap(({ definition }) => definition.obligations ?? []),
   } as SystemDefinition<ComposedProcesses<L, S>, N, C, R, G>)
 }

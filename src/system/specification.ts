@@ -1,29 +1,49 @@
 /**
- * Specifications in the place of parts: where a whole is too large, a part of it is replaced by something smaller that does all that the part can
- * do, as far as the others see. Then what holds of the whole with the specification holds with the part as well.
+ * Specifications in place of parts. If a system is too large, a part is replaced by a smaller specification that has
+ * all the part's observable behaviours. What holds of the whole with the specification then holds with the part.
  *
- * That the part *refines* its specification is a check of its own. Nobody can leave that out: a {@link Specification} is no system, and becomes one
- * only with what {@link Shown | has been shown}.
+ * That the part *refines* its specification is a check of its own. A {@link Specification} becomes a system only
+ * together with a reference to that check, and every report says whether the check was run or is only assumed.
  *
  * @module
  */
+import type { AnyState } from "../model/action.ts"
+import { variables } from "../model/language.ts"
+import type { Model, Property, Refines } from "../model/model.ts"
 import type { SystemDefinition } from "./blueprint.ts"
+import { system } from "./system.ts"
 
-/** That a configuration of a suite shows a property. It can only be had of a suite that has it, from `shown` in `touchstone/model-check`. */
+/** The specification of which a property states the refinement. By identity: a modified copy states something else. */
+const refined = new WeakMap<Property, Specification<any, any>>()
+
+/** Records that a property implies the refinement of a specification. Only a theorem justifies that, so it is not exported to users. */
+export const implyingRefinement = <P extends Property>(specification: Specification<any, any>, property: P): P => {
+  refined.set(property, specification)
+  return property
+}
+
+/** A reference to properties of a suite's configuration. Made by `shown` of `touchstone/model-check`. */
 export class Shown {
   readonly #by: string
+  readonly #model: Model<any> | undefined
 
-  constructor(by: string) {
+  constructor(by: string, model?: Model<any>) {
     this.#by = by
+    this.#model = model
   }
 
-  /** The suite, its configuration, and the property. */
+  /** The suite, its configuration, and the properties. */
   get by(): string {
     return this.#by
   }
+
+  /** The model of the configuration, with those properties alone. */
+  get model(): Model<any> | undefined {
+    return this.#model
+  }
 }
 
-/** A function that makes systems, which stand for others. Made by {@link specification}. */
+/** A function that makes systems which stand for others. Made by {@link specification}. */
 export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinition<any>> {
   readonly #definition: (...given: A) => D
 
@@ -31,12 +51,36 @@ export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinit
     this.#definition = definition
   }
 
-  /** What the specification makes, with a remark on who has shown that it may stand for something. */
-  standing(shown: Shown): (...given: A) => D {
+  /**
+   * The property that a part refines this specification. {@link standsFor} accepts it as evidence.
+   *
+   * @param given - the arguments of the specification.
+   * @param mapping - as for `refines`: a function of the part's state for each variable of the specification's model.
+   * @throws InvalidDefinition if the mapping lacks a variable, or has an unknown one.
+   */
+  refinement(given: A, mapping: { readonly [variable: string]: (state: AnyState) => unknown }): Refines {
+    const abstract: Model<any> = system<any, any, any, any, any>(this.#definition(...given)).model()
+    return implyingRefinement(this, variables<any>({}).refines(abstract, mapping as never))
+  }
+
+  /** The systems of the specification, each with a remark on what justifies it in place of a part. */
+  standing({ by, model }: Shown): (...given: A) => D {
+    const isEvidence = model !== undefined &&
+      Object.values(model.properties).some((property) => refined.get(property) === this)
     return (...given) => {
       const definition = this.#definition(...given)
-      const remark = `${definition.name} stands for a part that refines it, as ${shown.by} shows`
-      return { ...definition, remarks: [...definition.remarks ?? [], remark] }
+      const { name, obligations = [], remarks = [] } = definition
+      if (!isEvidence) {
+        const remark = `${name} stands for a part: assumed, not checked; ${by} is not a refinement of it`
+        return { ...definition, remarks: [...remarks, remark] }
+      }
+      const assumed = `${name} stands for ${model.name}, by ${by}: assumed, not checked`
+      const checked = `${name} stands for ${model.name}, which refines it, as ${by} shows`
+      return {
+        ...definition,
+        remarks: [...remarks, assumed],
+        obligations: [...obligations, { model, source: by, assumed, checked }],
+      }
     }
   }
 }
@@ -61,10 +105,14 @@ export const specification = <const A extends ReadonlyArray<any>, D extends Syst
 ): Specification<A, D> => new Specification(definition)
 
 /**
- * A specification that stands for a part of a system: a function that makes what is put in the place of the part, as a {@link subsystem}. Each report on the whole
- * says what has shown that it may.
+ * Lets a specification replace a part of a system: returns the function that makes the {@link subsystem}.
  *
- * @param shownBy - which checked claim says that the part refines the specification: `shown(suite, configuration, property)` of `touchstone/model-check`.
+ * Before `check` reports that the whole holds, it checks the configuration that `shownBy` names, and the report names
+ * the part that was checked there. The report says "assumed, not checked" instead if that check does not hold, or if none of
+ * the properties is a refinement of this specification: {@link Specification.refinement}, or for `atomicService` the
+ * property `linearizable` of `replicatedService`.
+ *
+ * @param shownBy - `shown(suite, configuration, property)` of `touchstone/model-check`.
  *
  * @example
  * ```ts

@@ -340,6 +340,7 @@ export const system = <
       processes,
       handlers,
       ...(alike.length > 0 && { alike, nameEncoding: nameEncodingOf(plan) }),
+      ...(definition.obligations?.length && { obligations: definition.obligations }),
       ...bounds,
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {

@@ -152,7 +152,7 @@ it("a shop refuses an order for what it does not have, and says what there is", 
   expect(ordered({ ...book, card: "Bob's" })).toThrow("there is no Bob's in the payment store; there are: Ann's")
   expect(ordered(book)().definition.remarks).toEqual(
     ["inventory", "payment"].map((part) =>
-      `${part}: an atomic service stands for a part that refines it, as replication/primary-backup (stops: linearizable) shows`
+      `${part}: an atomic service stands for primary-backup replication, by replication/primary-backup (stops: linearizable): assumed, not checked`
     ),
   )
 })
