@@ -59,5 +59,5 @@ export const withObligations = Effect.fnUntraced(function*(
     const outcome = failure === undefined ? checked : `${assumed}; ${failure}`
     remarks = remarks.map((remark) => remark.endsWith(assumed) ? remark.slice(0, -assumed.length) + outcome : remark)
   }
-  return { ...report, ...(remarks.length > 0 && { remarks }), seconds }
+  return { ...report, ...(remarks.length > 0 && { remarks }) }
 })

@@ -58,7 +58,11 @@ export interface Model<V extends Variables, A = any> {
   readonly milestones?: ReadonlyArray<Milestone>
   /** What a report says if some behaviour does it: an update of a step that does contains this sentence, as if it were a milestone. */
   readonly remarks?: ReadonlyArray<string>
-  /** Checks of other models on which its verdict rests: see {@link standsFor}. */
+  /**
+   * Checks of other models on which its verdict rests: see {@link standsFor}.
+   *
+   * @internal
+   */
   readonly obligations?: ReadonlyArray<Obligation>
   /**
    * Which states are explored further; all unless given. A state in which it is false is *outside*: it is counted, and what is
@@ -85,7 +89,11 @@ export interface Model<V extends Variables, A = any> {
   readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
   /** The same of processes of a system: these count only where a check is told so, by `symmetry: true`. */
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
-  /** Where its representation of states singles out one of those names. */
+  /**
+   * Where its representation of states singles out one of those names.
+   *
+   * @internal
+   */
   readonly nameEncoding?: NameEncoding
   /** What matters of numbers that grow: see {@link view}. All does, unless given. */
   readonly numbers?: Numbers

@@ -8,7 +8,7 @@ import type { Parameters } from "../model/action.ts"
 import { withKnownKeys } from "../model/definition.ts"
 import { enumerate } from "../model/domain.ts"
 import { DuplicateProcess, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
-import type { Model } from "../model/model.ts"
+import type { Obligation } from "../model/obligation.ts"
 import { placeOf } from "../model/user-code.ts"
 import type { Budget } from "./budget.ts"
 import { type Clock, clock as clockOf, type PlannedClock } from "./clock.ts"
@@ -75,8 +75,12 @@ export interface SystemDefinition<
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
   /** What every report on the system says: warnings about values with which it is not what it should be. None unless given. */
   readonly remarks?: ReadonlyArray<string>
-  /** Checks on which verdicts about the system rest. {@link standsFor} sets them. */
-  readonly obligations?: Model<any>["obligations"]
+  /**
+   * Checks on which verdicts about the system rest. {@link standsFor} sets them.
+   *
+   * @internal
+   */
+  readonly obligations?: ReadonlyArray<Obligation>
 }
 
 /** A system, ready to be compiled. */

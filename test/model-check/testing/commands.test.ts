@@ -68,7 +68,7 @@ describe("commands from a model", () => {
       range(0, 2).map((turn) => [`turn${turn}`, action((s) => s.n < 50 && s.n % 3 === turn && { n: s.n + 1 })]),
     )
     // The real counter stops at 4, so every failing run is the same.
-    const count = (real: { n: number }) => ({ n: real.n = Math.min(real.n + 1, 4) })
+    const count = (real: any) => ({ n: real.n = Math.min(real.n + 1, 4) })
     const { begin, command } = commandsOf(
       model({ name: "turns", initial: { n: 0 }, actions }),
       { turn0: count, turn1: count, turn2: count },

@@ -202,16 +202,17 @@ it("never lets a random view hide a shallow violation, and never rejects a sound
         properties: { good: always((s) => !isBad(s)) },
       })
       const outcome = outcomeOf(view(plain, { [kind]: ["a", "b"] }), { maxStates: 100 })
-      if (reached.values().some(isBad)) expect(outcome).not.toBe("holds")
-      else if (reached.size < 100) expect(outcome).not.toBe("violated")
+      const wrong = reached.values().some(isBad) ? ["holds"] : reached.size < 100 ? ["violated"] : []
+      expect(wrong).not.toContain(outcome)
       const pieces: ReadonlyArray<Piece<unknown>> = [
         GUARDS[bad],
         ...rules.flatMap(({ effect, guard }) => [GUARDS[guard], EFFECTS[effect]]),
       ]
-      if (pieces.every(([, sound]) => sound.includes(kind))) {
-        expect(outcome).not.toBeInstanceOf(StatesToldApart)
-        seen.sound++
-      } else if (outcome instanceof StatesToldApart) seen.rejected++
+      const isSound = pieces.every(([, sound]) => sound.includes(kind))
+      const isRejected = outcome instanceof StatesToldApart
+      expect(isSound && isRejected).toBe(false)
+      if (isSound) seen.sound++
+      if (isRejected) seen.rejected++
     }),
     { numRuns: models(60), ...replay },
   )

@@ -1,3 +1,4 @@
+import { Result } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { judgeTransactions, TransactionReader } from "../../../../model-check/oracle/index.ts"
@@ -39,8 +40,10 @@ describe("a completion", () => {
         (invoked, at, removed, inserted) => {
           const completed = invoked.toSpliced(at, removed, ...inserted)
           const history = () => read(event("invoke", edn(invoked, "nil"), 0), event("ok", edn(completed, "[7]"), 0))
-          if (edn(invoked, "nil") === edn(completed, "nil")) expect(history().transactions).toHaveLength(1)
-          else expect(history).toThrow(/was invoked (as|with)/)
+          const outcome = Result.match(Result.try(history), { onSuccess: () => "accepted", onFailure: String })
+          expect(outcome).toMatch(
+            edn(invoked, "nil") === edn(completed, "nil") ? /^accepted$/ : /was invoked (as|with)/,
+          )
         },
       ),
       { numRuns: models(300), ...replay },
