@@ -57,6 +57,7 @@ class Request {
 
   constructor(connection: Connection, caller: Actor) {
     const { network, remote } = connection
+    const lane = connection.lanesOf(caller)?.requests
     this.#connection = connection
     this.#caller = caller
     this.#event = {
@@ -64,7 +65,8 @@ class Request {
       actor: caller,
       serial: caller.nextSerial(),
       content: remote.id,
-      lane: connection.lanesOf(caller)?.requests,
+      lane,
+      thread: lane,
       stack: network.stack(),
       run: () => this.#arrive(),
       describe: () => `${caller.name} → ${this.#text}`,
@@ -225,6 +227,7 @@ class Request {
       serial: this.#event.serial,
       content: options.volatile ? mix(0, Number(isError)) : fingerprintAll(0, results),
       lane: connection.lanesOf(caller)?.replies,
+      thread: this.#event.thread,
       stack: this.#event.stack,
       run: () => this.#deliver(results, isError),
       describe: () => `${caller.name} ← ${this.#last.name}: ${text}`,

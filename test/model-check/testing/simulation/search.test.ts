@@ -143,7 +143,7 @@ describe("a replay token", () => {
   })
 
   it("of format 1 still opens", async () => {
-    const result = await simulate(counter(2, "racy"), { replay: "1:0.0.0.0.60000:2.1:sy6tob" })
+    const result = await simulate(counter(2, "racy"), { replay: "1:0.0.0.0.60000:2.1:1sl1mjz" })
     expect(result.verdict).toBe("violated")
   })
 
