@@ -4,8 +4,7 @@
  * @module
  */
 import { Effect } from "effect"
-import type { Model } from "../../src/model/model.ts"
-import type { Obligation } from "../../src/model/obligation.ts"
+import type { Model, Obligation } from "../../src/model/model.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { Report } from "../engine/report.ts"
 

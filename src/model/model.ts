@@ -9,7 +9,6 @@ import { ModelTypeId } from "./definition.ts"
 import type { Liveness } from "./liveness.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
 import type { NameEncoding } from "./name-encoding.ts"
-import type { Obligation } from "./obligation.ts"
 import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./property.ts"
 import type { Numbers } from "./renumbering.ts"
 import type { Initial, Plain, Variables } from "./variable.ts"
@@ -37,6 +36,20 @@ export interface Refines {
   }
   /** Whether fair behaviours are fair to the abstract actions too, and do in the end what must happen there. */
   readonly liveness?: boolean
+}
+
+/**
+ * A check of another model on which a verdict rests, such as the refinement that lets a specification replace a part.
+ * `check` runs it before it reports `holds`.
+ */
+export interface Obligation {
+  /** The model whose properties must all hold. */
+  readonly model: Model<any>
+  /** Where those come from, for the report: a suite and its configuration. */
+  readonly source: string
+  /** The remark that reports contain until the obligation is discharged, and the one that replaces it then. */
+  readonly assumed: string
+  readonly checked: string
 }
 
 /** Any property. */
