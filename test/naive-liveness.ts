@@ -177,6 +177,9 @@ const unexcused = (
       const isSo = {
         taken: taken[step - 1 - (cycle[0] as number)]?.some(keeping(promise)) === true,
         disabled: strength === "weak" && cycle.includes(step) && !isEnabled(step),
+        // Only systems and views keep obligations in these ways.
+        reset: false,
+        renumbered: false,
         "never enabled": !cycle.some(isEnabled),
       }[kept]
       return [promise, isSo] as const

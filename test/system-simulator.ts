@@ -461,9 +461,9 @@ export const simulator = (
       const before = { ...s, broken: s.broken.filter((other) => other !== broken) }
       return { event: "closed", args: { end: broken }, process, reaction, on: { _tag: "Closed", from: to }, before }
     })
-  /** What it takes for a timer to fire: the state in which that is paid for, if it may fire. */
-  const suspected = (s: Core, { process, timer }: Timer): ReadonlyArray<Core> => {
-    if (kind === undefined || kind === "unreliable" || !watched.includes(timer)) return [s]
+  /** Whether a timer suspects nobody wrongly when it fires. */
+  const isRight = (s: Core, { process, timer }: Timer): boolean => {
+    if (kind === undefined || !watched.includes(timer)) return true
     const isFlushed = kind !== "failStop" || !s.flying.some(({ from, to }) => from === timer && to === process)
     const silent = isApart(s, { from: timer, to: process })
     // Something has befallen it from which it came back, for less is left of that than there was.
@@ -471,7 +471,11 @@ export const simulator = (
       ["crashRecovery", "replacement"].includes(fault) && s.leftOf[fault]?.[timer] !== each[timer]
     )
     const isBack = recovered === "suspected" && !isGone(s, timer) && wasGone
-    if (silent || isBack || (isGone(s, timer) && isFlushed)) return [s]
+    return silent || isBack || (isGone(s, timer) && isFlushed)
+  }
+  /** What it takes for a timer to fire: the state in which that is paid for, if it may fire. */
+  const suspected = (s: Core, timer: Timer): ReadonlyArray<Core> => {
+    if (kind === "unreliable" || isRight(s, timer)) return [s]
     return kind === "eventuallyPerfect" && isLeft(s, "wrongSuspicions") ? [spent(s, "wrongSuspicions")] : []
   }
   const timeouts = (state: Core): ReadonlyArray<Occurrence> =>
@@ -787,9 +791,9 @@ export const simulator = (
     return { ...after, due: [...due, ...sent.filter((envelope, index) => !has(sent.slice(0, index), envelope))] }
   }
   /** What depends on the state: whether a message arrives once more, and whether a timer suspects somebody wrongly. */
-  const isFault = (s: Core, [event, args, to]: Row): boolean =>
+  const isFault = (s: Core, [event, args]: Row): boolean =>
     FAULTS.has(event) || event.endsWith("AndCrash") || event.endsWith("AndStop") ||
-    to.left["wrongSuspicions"] !== s.left["wrongSuspicions"] ||
+    (event === "timeout" && !isRight(s, args["timer"] as Timer)) ||
     (event === "deliver" && remembers && !s.due.some((envelope) => isEqual(argsOf(s, envelope), args)))
   const goesOn = (s: Core): boolean =>
     clock?.horizon === s.clock &&

@@ -7,6 +7,7 @@
 import { differences, type Expected, isAsExpected, type Outcome, showConstants } from "../../model-check/index.ts"
 import { escaped } from "../../model-check/report/markup.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
+import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/assumption.ts"
 import { PROBLEMS } from "./problems.ts"
 import { folded, inline, proseMarkup, sitePage, tableMarkup } from "./site-page.ts"
 import { sourcePageOf } from "./source-page.ts"
@@ -169,6 +170,28 @@ const results = (subject: Subject): string => {
   ].join("\n")
 }
 
+/** Everything that the verdicts rest on, taken from the models. Each row names the configurations that share it. */
+const assumptions = ({ suite }: Subject): string => {
+  const configurations = suite?.configurations ?? []
+  const all = configurations.flatMap(({ constants, model, name }) =>
+    assumptionsOf(model(constants)).map((assumption) => ({ ...assumption, name }))
+  )
+  if (all.length === 0) return ""
+  const rows = [...Map.groupBy(all, ({ description, kind }) => `${kind} ${description}`).values()]
+    .map((same) => ({ ...same[0]!, names: [...new Set(same.map(({ name }) => name))] }))
+    .toSorted((one, other) => ASSUMPTION_KINDS.indexOf(one.kind) - ASSUMPTION_KINDS.indexOf(other.kind))
+    .map(({ description, kind, names }) => [
+      escaped(description),
+      kind,
+      names.length === configurations.length ? "all" : names.map((name) => `<code>${escaped(name)}</code>`).join(", "),
+    ])
+  return folded(
+    "Assumptions of the checks",
+    "Each verdict holds only under the fairness, guards, views, constraints and bounds listed for its configuration.",
+    tableMarkup(["Assumption", "Kind", "Configurations"], rows, "Assumptions of the checks"),
+  )
+}
+
 /** `two-phase-commit` as the function of that name is called. */
 const inCamelCase = (name: string): string => name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase())
 
@@ -217,6 +240,7 @@ export const specificationPage = (subject: Subject, links: Links): string =>
       opening(subject, links),
       stories(subject, links),
       results(subject),
+      assumptions(subject),
       source(subject, links),
       "</main>",
       footer(subject, links),

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Fairness } from "../../src/model/action.ts"
+import type { Assumption } from "../../src/model/assumption.ts"
 import type { Property } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 
@@ -21,8 +22,11 @@ export interface KeptFairness {
   /** The arguments for which fairness is promised of the action. */
   readonly parameters: { readonly [name: string]: unknown }
   readonly strength: Fairness
-  /** In the cycle, the action is taken; it is not enabled somewhere, which excuses it where its fairness is weak; or nowhere. */
-  readonly kept: "taken" | "disabled" | "never enabled"
+  /**
+   * In the cycle, the action is `taken`; its timer is `reset`; a view has `renumbered` its arguments, which then name
+   * another instance; it is `disabled` somewhere, which satisfies weak fairness; or it is `never enabled`.
+   */
+  readonly kept: "taken" | "reset" | "renumbered" | "disabled" | "never enabled"
   /** The entry of the trace that the step leads to, or in whose state the action is not enabled. */
   readonly step?: number
 }
@@ -132,6 +136,8 @@ export interface Report<S = PlainState> extends Progress {
   readonly reached?: ReadonlyArray<string>
   /** What has happened and a reader should know, one sentence each: see {@link touchstone!Model.remarks}. Absent where there is nothing. */
   readonly remarks?: ReadonlyArray<string>
+  /** Everything that the verdicts rest on besides the model's actions. Absent if there is nothing. */
+  readonly assumptions?: ReadonlyArray<Assumption>
   /** The most bytes that the exploration held at any time. */
   readonly peakMemoryBytes: number
   /** An upper bound of the probability that a fingerprint collision hid a state; 0 in exact mode. */

@@ -33,6 +33,10 @@ const whyKept = ({ action, kept, parameters, step, strength }: KeptInWords): str
   switch (kept) {
     case "taken":
       return `${name} is taken in step ${step}`
+    case "reset":
+      return `${name} need not fire: the timer is set anew in step ${step}`
+    case "renumbered":
+      return `${name} is renumbered by the view in step ${step}`
     case "disabled":
       return `${name} is ${strength === "weak" ? "only weakly fair, and " : ""}not enabled ${
         step === 0 ? "in the initial state" : `after step ${step}`

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { ASSUMPTION_KINDS } from "../../src/model/assumption.ts"
 import { jsonSchemaOf } from "../../src/model/json-schema.ts"
 import { ConstantValue } from "../suite-definition/constant.ts"
 
@@ -64,7 +65,7 @@ export const CheckResult = Schema.Struct({
       action: Schema.String,
       parameters: Values,
       strength: Schema.Literals(["weak", "strong"]),
-      kept: Schema.Literals(["taken", "disabled", "never enabled"]),
+      kept: Schema.Literals(["taken", "reset", "renumbered", "disabled", "never enabled"]),
       step: Schema.optionalKey(Count),
     }))).annotate({
       description:
@@ -103,6 +104,10 @@ export const CheckResult = Schema.Struct({
   remarks: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
     description: "what has happened and you should know, such as a process whose `start` ran again after a crash",
   }),
+  assumptions: Schema.optionalKey(Schema.Array(Schema.Struct({
+    kind: Schema.Literals(ASSUMPTION_KINDS),
+    description: Schema.String,
+  }))).annotate({ description: "everything that the verdicts rest on; absent if there is nothing" }),
   distinct: Count.annotate({ description: "distinct states; 0 in a search by walks, which does not count them" }),
   generated: Count.annotate({
     description: "initial states, plus one per enabled action instance of each distinct state; the steps of walks",

@@ -39,6 +39,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     ...((report.outside ?? 0) > 0 && { withinConstraint: true }),
     ...(report.vacuous !== undefined && { vacuous: report.vacuous }),
     ...(report.remarks !== undefined && { remarks: report.remarks }),
+    ...(report.assumptions !== undefined && { assumptions: report.assumptions }),
     distinct: report.distinct,
     generated: report.generated,
     depth: report.depth,

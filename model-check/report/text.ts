@@ -313,6 +313,10 @@ const vacuousLines = ({ vacuous = [] }: ReportInWords, paint: Paint): ReadonlyAr
 const remarkLines = ({ remarks = [] }: ReportInWords): ReadonlyArray<string> =>
   grouped(remarks).map((remark) => `  ${remark}`)
 
+/** What the verdicts rest on. */
+const assumptionLines = ({ assumptions = [] }: ReportInWords): ReadonlyArray<string> =>
+  assumptions.map(({ description, kind }) => `  assumes (${kind}): ${description}`)
+
 /** How often each action was enabled, and how many new states it gave. */
 const coverageLines = ({ coverage }: ReportInWords): ReadonlyArray<string> =>
   columns(
@@ -372,6 +376,7 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
     ...stutteringLines(outcome, paint),
     ...vacuousLines(report, paint),
     ...remarkLines(report),
+    ...assumptionLines(report),
     ...(error === undefined ? differences(report, expected) : [])
       .map((difference) => `  ${paint("red", `NOT AS EXPECTED: ${difference}`)}`),
     ...(isAsExpected(outcome) && expected.verdict === "violated" ? [`  ${paint("green", "as expected")}`] : []),
@@ -386,6 +391,8 @@ export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string 
     ...(outcome.allowStutters.length > 0 ? stutteringLines(outcome, paint) : []),
     ...vacuousLines(outcome.report, paint),
     ...remarkLines(outcome.report),
+    // The bounds of a system alone are no reason to single it out: its definition states them.
+    ...(outcome.report.assumptions?.some(({ kind }) => kind !== "bound") ? assumptionLines(outcome.report) : []),
   ]
   return lines.length === 0 ? undefined : [paint("bold", nameOf(outcome)), ...lines, ""].join("\n")
 }

@@ -66,6 +66,8 @@ export const failStop = (model: Model<any>): Model<any> => {
   const isCutOff = (s: State<FailStopVariables>, one: string, other: string): boolean =>
     s.cut !== null && s.cut.includes(one) !== s.cut.includes(other)
   return variant(model, `${model.name}, fail-stop`, () => ({
+    assumption:
+      "fail-stop: a timer fires only if the process that it waits for is cut off, or is down and has nothing in flight to its owner",
     actions: Object.fromEntries(
       Object.entries(model.actions).filter(([name]) => ["timeout", "timeoutAndCrash", "timeoutAndStop"].includes(name))
         .map(([name, timeout]) => [

@@ -92,6 +92,8 @@ const simulate = (known: Simulated, all: Servers, name: string, after: Server): 
 /** The model of a cluster with the ghost {@link simulatedRaft}, which remembers in each step what that means to {@link Raft}. */
 export const simulatingRaft = (model: Model<any>): Model<any> =>
   variant(model, model.name, () => ({
+    // Recording a ghost restricts no step.
+    assumption: null,
     actions: Object.fromEntries(
       Object.entries(model.actions).map(([name, action]): [string, Action<any>] => [name, {
         ...action,

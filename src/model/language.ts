@@ -321,7 +321,8 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
  * @param model - the model to start from.
  * @param change - given the constructors over the model's variables, returns what differs: actions to replace or add, and
  *   all properties, all initial states and the constraint, where these are given. What replaces a fault is one; what replaces a
- *   `fair` action is fair only if it says so.
+ *   `fair` action is fair only if it says so. `assumption` says in words what the changed actions take for granted, for reports;
+ *   `null` says that they assume nothing.
  *
  * @example
  * ```ts
@@ -346,14 +347,15 @@ export const variant = <V extends Variables>(
     readonly properties?: Properties
     readonly initial?: ReadonlyArray<Initial<V>>
     readonly constraint?: (state: State<V>) => boolean
+    readonly assumption?: string | null
   },
 ): Model<V> => {
   const language = variables(model.variables)
-  const { actions, constraint = model.constraint, initial = model.initial, properties = model.properties } =
+  const { actions, assumption, constraint = model.constraint, initial = model.initial, properties = model.properties } =
     withKnownKeys(
       `what differs in the model ${name}`,
       change(language),
-      ["actions", "properties", "initial", "constraint"],
+      ["actions", "properties", "initial", "constraint", "assumption"],
     )
   // Whoever has changed the actions of a model has made another one.
   const isAsMade = model.withProperties?.(model.properties).actions === model.actions
@@ -372,12 +374,24 @@ export const variant = <V extends Variables>(
     remarks: base.remarks ?? [],
     ...(constraint !== undefined && { constraint }),
   })
-  const { assumes, boundOf, goesOn, numbers, processes, symmetric, alike } = base
+  const { assumes, boundOf, fairnessRules, goesOn, numbers, processes, symmetric, timing, alike } = base
+  // A verdict on a system is about the system as defined, so any change to its actions is an assumption.
+  const unexplained = processes === undefined || replaced.length === 0
+    ? null
+    : `the variant "${name}" changes these actions of the system: ${replaced.map(([of]) => of).join(", ")}`
+  const guard = assumption === undefined ? unexplained : assumption
+  const assumptions = [
+    ...base.assumptions ?? [],
+    ...guard === null ? [] : [{ kind: "guard", description: guard } as const],
+  ]
   return {
     ...changed,
     ...(goesOn !== undefined && { goesOn }),
     ...(boundOf !== undefined && { boundOf }),
     ...(assumes !== undefined && { assumes }),
+    ...(assumptions.length > 0 && { assumptions }),
+    ...(fairnessRules !== undefined && { fairnessRules }),
+    ...(timing !== undefined && { timing }),
     ...(processes !== undefined && { processes }),
     ...(base.handlers !== undefined && { handlers: base.handlers }),
     ...(numbers !== undefined && { numbers }),

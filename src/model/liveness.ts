@@ -35,6 +35,10 @@ export interface Liveness {
   readonly after?: Holds
 }
 
+/** Whether a property is judged on fair behaviours: a liveness property, or a refinement that includes liveness. */
+export const isLiveness = (property: { readonly about: string; readonly liveness?: boolean }): boolean =>
+  property.about === "cycles" || property.liveness === true
+
 type Claim<V extends Variables> = {
   (holds: (state: State<V>) => boolean): Liveness
   <const E, const P extends object>(

@@ -5,7 +5,9 @@
  * @module
  */
 import type { Action, AnyState } from "./action.ts"
+import type { Assumption } from "./assumption.ts"
 import { ModelTypeId } from "./definition.ts"
+import type { FairnessRules } from "./fairness-rules.ts"
 import type { Liveness } from "./liveness.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
 import type { NameEncoding } from "./name-encoding.ts"
@@ -94,6 +96,21 @@ export interface Model<V extends Variables, A = any> {
    * report. See {@link faultsEnd}.
    */
   readonly assumes?: string
+  /** Assumptions that are built into its actions, such as guards and fault budgets. Reports list them. */
+  readonly assumptions?: ReadonlyArray<Assumption>
+  /**
+   * The fairness of a system, given the model as it is checked: its actions may have been replaced.
+   *
+   * @internal
+   */
+  readonly fairnessRules?: (model: Model<any>) => FairnessRules
+  /**
+   * What timing assumptions need to know of a system: the names of its timers, and whether some message can be
+   * delivered in a state. The latter is absent with a clock, and with unbounded duplication.
+   *
+   * @internal
+   */
+  readonly timing?: { readonly timers: ReadonlyArray<string>; readonly canDeliver?: (state: AnyState) => boolean }
   /** The names of the processes, where it is a system that compiles into the model. */
   readonly processes?: ReadonlyArray<string>
   /** Of a system: the functions that its actions call, by name. A checkpoint is rejected if their source text differs. */

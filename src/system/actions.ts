@@ -24,7 +24,7 @@ import type { Fault } from "./fault.ts"
 import { ageOf, type Travelling, unqueued } from "./in-flight.ts"
 import { type Channel, channelName, type Envelope } from "./network.ts"
 import { type AnyProcess, ignore } from "./process.ts"
-import { type CrashInStep, SystemSteps } from "./step.ts"
+import type { CrashInStep, SystemSteps } from "./step.ts"
 import { TimeActions } from "./time.ts"
 import { channelsOf } from "./variables.ts"
 
@@ -51,14 +51,11 @@ const FAULTS: ReadonlySet<string> = new Set([
   "jump",
 ])
 
-/**
- * What is owed, so that something happens in the end. A message that can arrive again and again arrives at some time; a timer that stays
- * set fires; time passes; and a process is down, paused or cut off for a while only. No input is owed, unless it is `due`, and no fault is.
- */
+/** The fairness that the actions of a system declare. `fairness.ts` refines it into the list of the liveness guide. */
 const OWED: { readonly [action: string]: Fairness } = {
   deliver: "strong",
   timeout: "weak",
-  tick: "weak",
+  tick: "strong",
   closed: "weak",
   restart: "weak",
   replace: "weak",
@@ -82,9 +79,9 @@ export class SystemActions {
   /** The processes that a budget may keep from going on. */
   readonly #exhaustible: ReadonlyArray<string>
 
-  constructor(blueprint: Blueprint) {
+  constructor(blueprint: Blueprint, steps: SystemSteps) {
     this.#blueprint = blueprint
-    this.#steps = new SystemSteps(blueprint)
+    this.#steps = steps
     this.#time = new TimeActions(blueprint, this.#steps)
     this.#exhaustible = blueprint.names.filter((name) => blueprint.processes.get(name)?.exhausted !== undefined)
   }
@@ -101,12 +98,16 @@ export class SystemActions {
       const { exhausted } = this.#blueprint.processes.get(name) as AnyProcess
       return this.#steps.isUp(s, name) && exhausted?.(s.state[name]) === true
     })
-    return spent && `the budget of ${spent}`
+    if (spent !== undefined) return `the budget of ${spent}`
+    // A cycle in which some timer is always overdue takes no time: it is an artefact of timers of 0 ticks.
+    const isStill = this.#blueprint.clock !== undefined &&
+      Array.from<Timer>(s.timers).some((timer) => this.#steps.isOverdue(s, timer))
+    return isStill ? "time that stands still, because some timer is always overdue," : undefined
   }
 
   /** Whether any state may be like that. */
   get isBounded(): boolean {
-    return this.#blueprint.clock?.horizon !== undefined || this.#exhaustible.length > 0
+    return this.#blueprint.clock !== undefined || this.#exhaustible.length > 0
   }
 
   all(language: Language<any>): Actions<any> {

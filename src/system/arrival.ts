@@ -9,11 +9,15 @@
  * repeats a message goes on only if the repetition changes something when it arrives: processes that ask for ever, and get no answer, are
  * stuck. Equal messages from one process to another are one, as in the variable `network`.
  *
+ * So some copies are *untracked*: they were sent, and their arrival looks like a duplicate. `fairness.ts` lets them arrive even after
+ * faults have ended.
+ *
  * @module
  */
 import type { Observation } from "../history/history.ts"
 import type { AnyState } from "../model/action.ts"
 import { encode } from "../model/encoding.ts"
+import { isLiveness } from "../model/liveness.ts"
 import type { Properties } from "../model/model.ts"
 import { changes, FAULT, type Update } from "../model/update.ts"
 import type { Status } from "./fault.ts"
@@ -30,7 +34,7 @@ export const keepsArrived = ({ duplication, order }: AnyNetwork): boolean =>
 /** Whether one of these properties is about what happens in the end. */
 export const askForEnd = (properties: Properties): boolean =>
   Object.values(properties).some((property) =>
-    property.about === "graph" || property.about === "cycles" ||
+    property.about === "graph" || isLiveness(property) ||
     (property.about === "ends" && property.faults !== "allowed")
   )
 
@@ -54,9 +58,11 @@ interface Steps {
 /** Remembers which messages have yet to arrive. */
 export class Arrivals {
   readonly #steps: Steps
+  readonly #remembersIgnored: boolean
 
-  constructor(steps: Steps) {
+  constructor(steps: Steps, remembersIgnored: boolean) {
     this.#steps = steps
+    this.#remembersIgnored = remembersIgnored
   }
 
   /** These need not arrive any more. */
@@ -79,7 +85,7 @@ export class Arrivals {
   after(s: AnyState, process: string, update: Update): Update {
     const sent = sentIn(update)
     const isIgnored = (envelope: Envelope): boolean =>
-      this.#steps.arrival(s, envelope, update["state"][envelope.to])?._tag === "Ignored"
+      !this.#remembersIgnored && this.#steps.arrival(s, envelope, update["state"][envelope.to])?._tag === "Ignored"
     const isSaidAgain = !this.#changes(s, update)
     return {
       [YET_TO_ARRIVE]: {
@@ -87,6 +93,22 @@ export class Arrivals {
         remove: [...sent, ...s[YET_TO_ARRIVE].where({ to: process }) as ReadonlyArray<Envelope>].filter(isIgnored),
       },
     }
+  }
+
+  /**
+   * The messages of which a step leaves a copy in flight without tracking it.
+   *
+   * @param delivered - the message that the step delivers, if any.
+   */
+  untracked(s: AnyState, update: Update, delivered: Envelope | undefined): ReadonlyArray<Envelope> {
+    const sent = sentIn(update)
+    const { add = [], remove = [] } = update[YET_TO_ARRIVE] ?? {}
+    return [...sent, ...remove as ReadonlyArray<Envelope>].filter((envelope) => {
+      const copiesIn = (some: ReadonlyArray<unknown>) => some.filter((one) => encode(one) === encode(envelope)).length
+      const wasTracked = s[YET_TO_ARRIVE].has(envelope) as boolean
+      const inFlight = Number(wasTracked && copiesIn([delivered ?? null]) === 0) + copiesIn(sent)
+      return inFlight > Number(copiesIn(add) > 0 || (wasTracked && copiesIn(remove) === 0))
+    })
   }
 
   /** Whether a step changes anything besides what is remembered here. */

@@ -99,12 +99,14 @@ export interface Blueprint {
   readonly budgets: ReadonlyMap<string, number>
   /** Whether states have the messages that are yet to arrive, apart from those that may arrive once more. */
   readonly remembersArrivals: boolean
-  /** Whether a timer fires too early where a message can still arrive, and a detector that is not reliable suspects wrongly: both are faults then. */
+  /** Whether these include messages that their receiver would ignore, so that a timer has to wait for them too. */
+  readonly remembersIgnored: boolean
+  /** Whether it is a fault for a timer to fire while a message can still arrive. */
   readonly isPatient: boolean
 }
 
 /** What is known of a system before its processes are asked. */
-type Planned = Omit<Blueprint, "ghosts" | "drifts" | "budgets" | "remembersArrivals" | "isPatient">
+type Planned = Omit<Blueprint, "ghosts" | "drifts" | "budgets" | "remembersArrivals" | "remembersIgnored" | "isPatient">
 
 /** All combinations of arguments. */
 export const bindings = (parameters: Parameters, of: string): ReadonlyArray<{ readonly [name: string]: unknown }> =>
@@ -242,6 +244,7 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
       budgets.flatMap(([name, value]) => value === "unbounded" || value === 0 ? [] : [[name, value] as const]),
     ),
     remembersArrivals: false,
+    remembersIgnored: false,
     isPatient: false,
   }
 }

@@ -353,6 +353,7 @@ export const composedProcess = <const R extends ProcessRoles>(
     exhausted: all.some(([, { exhausted }]) => exhausted !== undefined)
       ? (state) => all.some(([role, { exhausted }]) => exhausted?.(own(role, state)) === true)
       : undefined,
+    unwatched: all.flatMap(([role, { unwatched = [] }]) => unwatched.map((timer) => `${role}.${timer}`)),
     awaits: Object.fromEntries(
       all.flatMap(([role, process]) =>
         Object.keys(process.timers).flatMap((timer) => {

@@ -5,7 +5,7 @@
  * |---|---|
  * | the network, the clock | those of the whole. They must promise each subsystem what it was made for |
  * | faults | those of the whole and of all subsystems. A process is hit only where each budget that concerns it has something left |
- * | the detector | that of the whole, which must be enough for each subsystem; or that which all of them have, with all that they may suspect wrongly |
+ * | the detector | that of the whole, which must be enough for each subsystem; or that which all of them have, with all that they may suspect wrongly. In that case, a plain timeout of a subsystem stays one |
  * | ghosts | those of the whole, and those of subsystems, named after them |
  * | what a history notes | what the whole says; or what its subsystem says, if one alone has a recording |
  *
@@ -14,13 +14,14 @@
 import type { Recording } from "../history/history.ts"
 import { encode } from "../model/encoding.ts"
 import { InvalidDefinition } from "../model/errors.ts"
-import type { Processes, SystemDefinition } from "./blueprint.ts"
+import { named, type Processes, type SystemDefinition } from "./blueprint.ts"
 import type { Budget } from "./budget.ts"
 import type { Clock } from "./clock.ts"
 import type { Detector, DetectorKind } from "./detector.ts"
 import { type FaultBudget, type FaultGroup, FAULTS, type Faults, plan, type PlannedFault } from "./fault.ts"
 import type { Ghosts } from "./ghost.ts"
 import type { AnyNetwork } from "./network.ts"
+import type { AnyProcess } from "./process.ts"
 import type { Subsystem } from "./subsystem.ts"
 import { type System, system } from "./system.ts"
 
@@ -116,6 +117,16 @@ const detecting = (
   }
 }
 
+/** A process whose plain timeouts wait for nobody, so that the detector of another subsystem does not govern them. */
+const withPlainTimeouts = (process: AnyProcess): AnyProcess => {
+  const { awaits = {}, unwatched = [] } = process
+  if (unwatched.length === 0) return process
+  return {
+    ...process,
+    awaits: Object.fromEntries(Object.entries(awaits).filter(([timer]) => !unwatched.includes(timer))),
+  }
+}
+
 /** What the history notes: one system has one history. */
 const recordingOf = (subsystems: ReadonlyArray<Subsystem>): Recording | undefined => {
   const [first, second] = subsystems.filter(({ recording }) => recording !== undefined)
@@ -174,7 +185,9 @@ export const composedSystem = <
   },
 ): System<ComposedProcesses<L, S>, N, C, R, G> => {
   for (const subsystem of subsystems) refuseWeaker(subsystem, definition)
-  const all: Processes = [...subsystems.flatMap(({ processes }) => processes), ...processes ?? []]
+  const given: Processes = [...subsystems.flatMap(({ processes }) => processes), ...processes ?? []]
+  const isInherited = definition.detector === undefined && subsystems.some(({ detector }) => detector !== undefined)
+  const all = isInherited ? given.map(({ name, process }) => named(name, withPlainTimeouts(process))) : given
   const own = plan(definition.faults ?? {}, all.map(({ name }) => name))
   const detector = detecting(definition.detector, subsystems)
   const recording = definition.recording ?? recordingOf(subsystems)

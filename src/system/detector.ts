@@ -10,7 +10,7 @@
  * | `failStop` | only if that process is down, and nothing that it has sent is still on its way to the one that waits |
  * | `perfect` (*P*) | only if that process is down |
  * | `eventuallyPerfect` (◇*P*) | if that process is down, and so many times, in all, if it is not |
- * | `unreliable` | whenever it likes |
+ * | `unreliable` | at any time; but a wrong suspicion need not happen, whereas a plain timer must fire |
  *
  * *Down* is a process that has crashed and has not come back: `down`, `wiped` or `stopped`. One that is paused is not down, so to suspect
  * it is wrong. The detector suspects a process only while another one waits for it, and need not: a timer may always fire later.

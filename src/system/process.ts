@@ -212,6 +212,8 @@ export interface Process<
   readonly exhausted?: ((state: S) => boolean) | undefined
   /** The process for which each timer waits, if it waits for one. Unless given, a timer waits for the process after which it is named. */
   readonly awaits?: { readonly [timer: string]: string }
+  /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */
+  readonly unwatched?: ReadonlyArray<string>
   /** What it was defined with and only calls indirectly. A checkpoint compares the source text of these functions too. */
   readonly wrapped?: {
     readonly start?: Function | undefined

@@ -52,7 +52,7 @@ export class SystemSteps {
   constructor(blueprint: Blueprint) {
     this.#blueprint = blueprint
     this.#mayBeDown = new Set(blueprint.faults.flatMap(({ kind, of }) => kind === "pause" ? [] : of))
-    this.arrivals = blueprint.remembersArrivals ? new Arrivals(this) : undefined
+    this.arrivals = blueprint.remembersArrivals ? new Arrivals(this, blueprint.remembersIgnored) : undefined
     this.#isConnected = blueprint.definition.network.order === "connections"
     this.#mayLoseWrites = new Set(
       blueprint.faults.flatMap(({ kind, of }) => kind === "crashRecovery" ? of : [])
@@ -133,9 +133,20 @@ export class SystemSteps {
   /** Lets a timer fire: in a patient system it does so too early where a message can still arrive, and that is a fault. */
   fires(s: AnyState, timer: Timer): Update | false {
     const suspected = this.#suspects(s, timer)
-    const isEarly = this.#blueprint.isPatient &&
-      this.next(s).some((envelope) => this.arrival(s, envelope) !== undefined)
+    const isEarly = this.#blueprint.isPatient && this.canDeliver(s)
     return suspected && isEarly ? { ...suspected, [FAULT]: true } : suspected
+  }
+
+  /** Whether some message can be delivered now. */
+  canDeliver(s: AnyState): boolean {
+    return this.next(s).some((envelope) => this.arrival(s, envelope) !== undefined)
+  }
+
+  /** The process that a timer waits for, if the failure detector watches that process. */
+  watchedBy({ process, timer }: Timer): string | undefined {
+    const { detector, processes } = this.#blueprint
+    const other = detector && awaitedBy(processes.get(process) as AnyProcess, timer)
+    return other !== undefined && detector?.of.includes(other) === true ? other : undefined
   }
 
   /**
@@ -143,11 +154,10 @@ export class SystemSteps {
    *
    * @returns what that spends, or false.
    */
-  #suspects(s: AnyState, { process, timer }: Timer): Update | false {
-    const { detector, isPatient, processes } = this.#blueprint
-    const other = detector && awaitedBy(processes.get(process) as AnyProcess, timer)
-    if (detector === undefined || other === undefined || !detector.of.includes(other)) return {}
-    if (detector.kind === "unreliable" && !isPatient) return {}
+  #suspects(s: AnyState, timer: Timer): Update | false {
+    const { detector } = this.#blueprint
+    const [process, other] = [timer.process, this.watchedBy(timer)]
+    if (detector === undefined || other === undefined) return {}
     if (this.isCut(s, { from: other, to: process })) return {}
     const isRight = this.isDown(s, other)
       ? detector.kind !== "failStop" || !this.#isOnItsWay(s, other, process)
@@ -195,6 +205,22 @@ export class SystemSteps {
     const { clock } = this.#blueprint
     // The clock is read only if the process looks at it.
     const now = () => clock?.horizon === undefined ? refuseTime(name, event, clock) : this.now(s, name)
+    return this.#react(s, name, event, from, state, now)
+  }
+
+  /** How a process would react to an event if `now` told the time. */
+  reactAt(s: AnyState, name: string, event: Event, from: string | undefined, now: () => number): Reaction<any> {
+    return this.#react(s, name, event, from, s.state[name], now)
+  }
+
+  #react(
+    s: AnyState,
+    name: string,
+    event: Event,
+    from: string | undefined,
+    state: any,
+    now: () => number,
+  ): Reaction<any> {
     const context: Context = {
       get now() {
         return now()

@@ -103,7 +103,7 @@ export const subsystem = <const N extends string, const L extends Processes, con
     return [`${name}.${ghost}`, seenInside({ ...own, of: all(own.of) }, inside)] as const
   })
   const processes = definition.processes.map(({ name, process }) =>
-    [name, inWhole(process, name, { inside, outside })] as const
+    [name, inWhole(process, name, { inside, outside }, detector?.of ?? [])] as const
   )
   return {
     name,
@@ -139,7 +139,12 @@ const renamed = (command: Command, names: ReadonlyMap<string, string>): Command 
   command._tag === "Send" ? { ...command, to: names.get(command.to) ?? command.to } : command
 
 /** A process of a subsystem, as the whole sees it: it sends to, hears from and waits for processes of the whole. */
-const inWhole = (process: AnyProcess, name: string, { inside, outside }: Names): AnyProcess => {
+const inWhole = (
+  process: AnyProcess,
+  name: string,
+  { inside, outside }: Names,
+  watched: ReadonlyArray<string>,
+): AnyProcess => {
   const sending = (command: Command): Command => {
     if (command._tag === "Send" && !outside.has(command.to)) {
       throw new UnknownProcess({ from: name, to: command.to, sent: command.message, known: [...outside.keys()] })
@@ -174,6 +179,7 @@ const inWhole = (process: AnyProcess, name: string, { inside, outside }: Names):
       saying((state, context) => inside.has(context.from) ? closed(state, hearing(context)) : ignore),
     restart: restarting,
     startAgain: startAgain && (startAgain === restart ? restarting as typeof startAgain : saying(startAgain)),
+    unwatched: Object.keys(timers).filter((timer) => !watched.includes(awaitedBy(process, timer) ?? "")),
     awaits: Object.fromEntries(
       Object.keys(timers).flatMap((timer) => {
         const awaited = outside.get(awaitedBy(process, timer) ?? "")

@@ -9,11 +9,14 @@
 import { InvalidDefinition } from "../model/errors.ts"
 import type { Model } from "../model/model.ts"
 
+const FAULTS_END = "faults eventually stop"
+
 const assuming = (model: Model<any>, assumes: string): Model<any> => {
   const { withProperties } = model
   return {
     ...model,
-    assumes,
+    // Eventual synchrony includes the end of faults, and must stay in the report.
+    assumes: assumes === FAULTS_END ? model.assumes ?? assumes : assumes,
     ...(withProperties !== undefined && {
       withProperties: (properties) => assuming(withProperties(properties), assumes),
     }),
@@ -44,7 +47,7 @@ const assuming = (model: Model<any>, assumes: string): Model<any> => {
  * Effect.runSync(check(faultsEnd(letter))).verdict // => "holds"
  * ```
  */
-export const faultsEnd = <M extends Model<any>>(model: M): M => assuming(model, "faults end") as M
+export const faultsEnd = <M extends Model<any>>(model: M): M => assuming(model, FAULTS_END) as M
 
 /**
  * The same model of a system, where the network is synchronous in the end (Dwork, Lynch and Stockmeyer, *Consensus in the presence of
@@ -98,5 +101,8 @@ export const eventuallySynchronous = <M extends Model<any>>(model: M): M => {
         `eventuallySynchronous takes the model of a system without a clock, as the system has made it, and ${model.name} is none; where there is a clock, give the network a delay`,
     })
   }
-  return assuming(model.patient(), "faults end, and time-outs are long enough then") as M
+  return assuming(
+    model.patient(),
+    "faults eventually stop, and from then on no timer fires while a message can be delivered",
+  ) as M
 }

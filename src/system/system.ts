@@ -62,15 +62,18 @@ import type { Schema } from "effect"
 import type { History, Recording } from "../history/history.ts"
 import type { AnyState } from "../model/action.ts"
 import { type Language, variables as languageOf } from "../model/language.ts"
+import { isLiveness } from "../model/liveness.ts"
 import type { Model, Properties } from "../model/model.ts"
 import type { BagOf, Initial, RecordOf, SetOf, State, StructOf, Variables } from "../model/variable.ts"
 import { SystemActions } from "./actions.ts"
 import { alikeIn, nameEncodingOf } from "./alike.ts"
 import { askForEnd, keepsArrived } from "./arrival.ts"
 import { type Blueprint, blueprint, type Named, type Processes, type SystemDefinition } from "./blueprint.ts"
+import { boundsOf } from "./bounds.ts"
 import type { Budget } from "./budget.ts"
 import type { Clock, Timer } from "./clock.ts"
 import { milestonesOf, remarksOf } from "./coverage-goals.ts"
+import { fairnessRules } from "./fairness.ts"
 import type { BudgetName, Fault, Status } from "./fault.ts"
 import type { Ghosts } from "./ghost.ts"
 import { handlersOf } from "./handlers.ts"
@@ -87,6 +90,7 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process.ts"
+import { SystemSteps } from "./step.ts"
 import type { Unforced } from "./unforced.ts"
 import { initialOf, variablesOf } from "./variables.ts"
 
@@ -245,15 +249,26 @@ export interface System<
 /** The variables of the model that a blueprint compiles into, with their constructors; its initial state; and its actions. */
 const compile = <V extends Variables>(plan: Blueprint) => {
   const variables = variablesOf(plan)
-  const steps = new SystemActions(plan)
+  const steps = new SystemSteps(plan)
+  const system = new SystemActions(plan, steps)
+  const actions = system.all(languageOf<any>(variables))
   return {
     // Which variables there are depends on what may happen, which the types do not tell apart.
     language: languageOf(variables as V),
     initial: initialOf(plan, variables) as Initial<V>,
-    actions: steps.all(languageOf<any>(variables)),
+    actions,
+    assumed: {
+      assumptions: boundsOf(plan),
+      fairnessRules: (model: Model<any>) => fairnessRules(plan, steps, actions, model),
+      timing: {
+        timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
+        ...(plan.clock === undefined && !keepsArrived(plan.definition.network) &&
+          { canDeliver: (s: AnyState) => steps.canDeliver(s) }),
+      },
+    },
     bounds: {
-      ...(plan.clock?.horizon !== undefined && { goesOn: (s: AnyState) => steps.goesOn(s) }),
-      ...(steps.isBounded && { boundOf: (s: AnyState) => steps.boundOf(s) }),
+      ...(plan.clock?.horizon !== undefined && { goesOn: (s: AnyState) => system.goesOn(s) }),
+      ...(system.isBounded && { boundOf: (s: AnyState) => system.boundOf(s) }),
     },
   }
 }
@@ -304,7 +319,9 @@ export const system = <
   const alike = alikeIn(plan)
   /** Those that are made when they are needed. */
   const others = new Map<string, typeof compiled>()
-  const compiledFor = (needed: Pick<Blueprint, "isPatient" | "remembersArrivals">): typeof compiled => {
+  const compiledFor = (
+    needed: Pick<Blueprint, "isPatient" | "remembersArrivals" | "remembersIgnored">,
+  ): typeof compiled => {
     if (!needed.isPatient && !needed.remembersArrivals) return compiled
     const key = JSON.stringify(needed)
     const other = others.get(key) ?? compile<Of>({ ...plan, ...needed })
@@ -316,7 +333,7 @@ export const system = <
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
     const told = withLoggedClocks(plan)
-    const { language, ...compiled } = compile<Of>(told)
+    const { assumed: _, language, ...compiled } = compile<Of>(told)
     const { clocks, ...parts } = logged(plan, told, language, compiled)
     return { ...language.model({ name: definition.name, ...parts, milestones, remarks }), processes, clocks }
   }
@@ -326,7 +343,12 @@ export const system = <
     isPatient: boolean,
   ): Model<Of> => {
     const remembersArrivals = keepsArrived(definition.network) && askForEnd(properties)
-    const { actions, bounds, initial, language } = compiledFor({ isPatient, remembersArrivals })
+    const remembersIgnored = remembersArrivals && isPatient && Object.values(properties).some(isLiveness)
+    const { actions, assumed, bounds, initial, language } = compiledFor({
+      isPatient,
+      remembersArrivals,
+      remembersIgnored,
+    })
     return {
       ...language.model({
         name: definition.name,
@@ -342,6 +364,7 @@ export const system = <
       ...(alike.length > 0 && { alike, nameEncoding: nameEncodingOf(plan) }),
       ...(definition.obligations?.length && { obligations: definition.obligations }),
       ...bounds,
+      ...assumed,
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
         withLoggedClocks: (asked) => asked === actions ? clocked ??= clockedModel() : undefined,

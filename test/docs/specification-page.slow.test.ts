@@ -47,6 +47,18 @@ describe("the page of a specification", () => {
     expect(page.body.textContent).toMatch(/Allocate\(c: c\d\) is only weakly fair, and not enabled after/)
   })
 
+  it("lists the assumptions of every configuration", async () => {
+    const page = await pageOf("consensus/single-decree-paxos", "undisturbed")
+    const rows = [...page.querySelectorAll("[aria-label='Assumptions of the checks'] tbody tr")]
+      .map(({ children }) => [...children].map(({ textContent }) => textContent))
+    expect(new Set(rows.map(([, kind]) => kind))).toEqual(new Set(["fairness", "guard", "view", "bound"]))
+    expect(rows).toContainEqual([
+      "a proposer times out only when it has been preempted, or no message is in flight",
+      "guard",
+      "undisturbed, outbid-forever, sabotage-retry-forgotten",
+    ])
+  })
+
   it("tells a story in rounds, with the fault as late as possible", async () => {
     const page = await pageOf("commit/two-phase-commit", "blocked-2")
     const steps = [...page.querySelectorAll("#everybody-waits .trace .says")].map(({ textContent }) => textContent)

@@ -22,7 +22,7 @@ export const livenessMutants = [
   {
     name: "liveness: a behaviour stops only where nothing else is possible",
     file: COMPONENTS,
-    from: "if (this.#obligations.keptBy(step) >= 0) return false",
+    from: "if (this.#owedBy(step).length > 0) return false",
     to: "return false",
   },
   {
@@ -40,8 +40,8 @@ export const livenessMutants = [
   {
     name: "liveness: a step out of a component keeps what is promised",
     file: COMPONENTS,
-    from: "if (this.isTogether(state, this.#graph.to[step] as number) && this.#graph.mayRecur(state, step)) {",
-    to: "if (step >= 0) {",
+    from: "        if (!this.isInternal(state, step)) continue\n",
+    to: "",
   },
   {
     name: "liveness: strong fairness is weak",
@@ -64,7 +64,7 @@ export const livenessMutants = [
   {
     name: "liveness: faults that end happen again and again",
     file: COMPONENTS,
-    from: "this.#part[to] !== part || !this.#graph.mayRecur(state, step)",
+    from: "this.#part[to] !== part || !this.#mayRecur(state, step)",
     to: "this.#part[to] !== part",
   },
   {
@@ -82,26 +82,26 @@ export const livenessMutants = [
   {
     name: "liveness: faults are owed",
     file: "liveness/obligations.ts",
-    from: "    if (this.#graph.isFault(step)) return -1\n",
-    to: "",
+    from: "const isTaken = !isFault && (",
+    to: "const isTaken = (",
   },
   {
     name: "liveness: what is promised for each argument is promised for any",
     file: "liveness/obligations.ts",
-    from: "const key = encode(obligation)",
-    to: "const key = obligation.action",
+    from: "const key = purpose + encode(obligation)",
+    to: "const key = purpose + obligation.action",
   },
   {
     name: "liveness: nobody tells what is promised of actions that are not enabled",
     file: "liveness/obligations.ts",
-    from: "    this.#find(this.#transitions.instances.length - 1)\n",
-    to: "",
+    from: "instances.flatMap((_, instance) => this.#declared(instance))",
+    to: "instances.flatMap((): Array<Obligation> => [])",
   },
   {
     name: "liveness: a step that two actions share counts for one",
     file: LASSO,
-    from: "if (this.#graph.to[other] === this.#graph.to[step]) this",
-    to: "if (other === step) this",
+    from: "if (this.#graph.to[other] !== this.#graph.to[step]) continue",
+    to: "if (other !== step) continue",
   },
   {
     name: "liveness: a cycle need not come to a state in which a weakly fair action is not enabled",
@@ -124,8 +124,8 @@ export const livenessMutants = [
   {
     name: "liveness: a step is said to be taken one step too early",
     file: LASSO,
-    from: "kept: \"taken\", step: taken + 1",
-    to: "kept: \"taken\", step: taken",
+    from: "kept, step: taken + 1",
+    to: "kept, step: taken",
   },
   {
     name: "liveness: cycles are looked for only where a behaviour can stop",
@@ -178,20 +178,20 @@ export const livenessMutants = [
   {
     name: "liveness: what the constraint cuts off ends",
     file: ESCAPES,
-    from: "lasso === undefined ? tail.states.find(isCutOff) : undefined",
+    from: "tail.states.find((state) => this.#isOpen(graph.number(state)))",
     to: "undefined",
   },
   {
     name: "liveness: nobody asks what is true behind the constraint",
     file: ESCAPES,
-    from: "if (this.#explored.isCutOff(state)) return",
+    from: "if (this.#isOpen(state)) return",
     to: "if (state < 0) return",
   },
   {
     name: "liveness: what is owed is forgotten where it leads to what was promised",
     file: ESCAPES,
-    from: "if (stays || (instances[instance] as Instance).isFair) graph",
-    to: "if (stays) graph",
+    from: "if (stays || (this.#obligations.roles[role] as Role).owes.length > 0)",
+    to: "if (stays)",
   },
   {
     name: "liveness: the last state has no steps",

@@ -8,7 +8,9 @@ import type { Trace } from "../../../src/model/trace.ts"
 import { Checks, type Found } from "../check/checks.ts"
 import { Followers } from "../check/followers.ts"
 import { Accelerator } from "../kernel/accelerator.ts"
+import { Expander } from "../liveness/expander.ts"
 import { LivenessChecker } from "../liveness/liveness.ts"
+import type { Obligations } from "../liveness/obligations.ts"
 import { Memory } from "../memory.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { permutedTrace } from "../reduce/permuted-trace.ts"
@@ -17,7 +19,6 @@ import type { Frontier } from "../state/frontier.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import type { TraceStore } from "../state/trace-store.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
-import { Expander } from "../step/expander.ts"
 import { Recent } from "../step/recent.ts"
 import { Successors } from "../step/successors.ts"
 import { compile, type Transitions } from "../step/transitions.ts"
@@ -106,7 +107,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     get steps() {
       return counts.generated
     },
-    expander: () => expanderOf(components),
+    expander: (obligations) => expanderOf(components, obligations),
   })
   const isLive = !liveness.isEmpty
   const judges = [followers, liveness].filter(({ isEmpty }) => !isEmpty)
@@ -126,7 +127,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const successors = new Successors(transitions, frontier, {
     batch,
     choice: choice?.(transitions),
-    stutters: hearsSteps,
+    stutters: hearsSteps || liveness.countsStutters,
   })
   const needsAll = exact || reopens || hearsSteps || selection !== undefined || isWalk || (isLive && search === "dfs")
   const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
@@ -170,7 +171,10 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
 }
 
 /** Lists the steps out of states again, once everything is explored. */
-const expanderOf = ({ frontier, paths, successors, transitions, visited }: Components): Expander =>
+const expanderOf = (
+  { frontier, paths, successors, transitions, visited }: Components,
+  obligations: Obligations,
+): Expander =>
   new Expander({
     transitions,
     frontier,
@@ -180,7 +184,7 @@ const expanderOf = ({ frontier, paths, successors, transitions, visited }: Compo
       representSuccessors(transitions, batch)
       visited.insert(batch, (index) => batch.vector(index))
     },
-  })
+  }, obligations)
 
 /** The behaviour that decides a property. */
 const traceOf = (model: Model<any>, { names, paths, store }: Components, found: Found): Trace => {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { assumptionsOf } from "../../../src/model/assumption.ts"
 import type { Milestone, Model } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
@@ -13,18 +14,14 @@ import type { ActionCoverage, PropertyResult, Report, Vacuous, Verdict } from ".
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { evaluator } from "../step/evaluator.ts"
 
-/** What a model wants to be said, of what has happened, and of what it assumes. */
+/** The model's remarks about what has happened, and its assumptions. */
 export const remarksOn = (
-  { assumes, numbers, properties, remarks = [] }: Model<any>,
+  model: Model<any>,
   milestones: ReadonlySet<string>,
-): Pick<Report, "remarks"> => {
-  const isAssumed = assumes !== undefined && Object.values(properties).some(({ about }) => about === "cycles")
-  const made = [
-    ...remarks.filter((remark) => milestones.has(remark)),
-    ...numbers === undefined ? [] : ["states count as one that differ only in how high some numbers are"],
-    ...isAssumed ? [`what must happen in the end is judged as if ${assumes}`] : [],
-  ]
-  return made.length === 0 ? {} : { remarks: made }
+): Pick<Report, "assumptions" | "remarks"> => {
+  const remarks = (model.remarks ?? []).filter((remark) => milestones.has(remark))
+  const assumptions = assumptionsOf(model)
+  return { ...(remarks.length > 0 && { remarks }), ...(assumptions.length > 0 && { assumptions }) }
 }
 
 /** The names up to which states were counted, if there are any, and what is to be said of that. */
@@ -98,18 +95,19 @@ export class Findings {
   }
 
   /** What the model wants to be said, and by which of its bounds something is left open. */
-  remarks(milestones: ReadonlySet<string>): Pick<Report, "remarks"> {
+  remarks(milestones: ReadonlySet<string>): Pick<Report, "assumptions" | "remarks"> {
     const open = Array.from(this.#open, ([property, { isOutside, state }]) => {
       const { boundOf } = this.#model
+      const hiddenBy = this.#model.fairnessRules?.(this.#model).hiddenBy
       const { steps } = this.#trace({ parameters: {}, state, instance: -1 })
       const bound = isOutside || boundOf === undefined
         ? "the constraint"
-        : evaluator(this.#model)(steps.at(-1)?.state ?? {}, property, boundOf)
+        : evaluator(this.#model)(steps.at(-1)?.state ?? {}, property, (s) => hiddenBy?.(s) ?? boundOf(s))
       return `${property} is left open: ${bound} ends a behaviour in which it may yet come true`
     })
-    const { remarks = [] } = remarksOn(this.#model, milestones)
+    const { remarks = [], ...assumed } = remarksOn(this.#model, milestones)
     const all = [...open, ...this.#alike.remarks, ...remarks]
-    return all.length === 0 ? {} : { remarks: all }
+    return all.length === 0 ? assumed : { remarks: all, ...assumed }
   }
 
   /** Of what was explored completely: what was never put to the test, and the milestones that were reached. */

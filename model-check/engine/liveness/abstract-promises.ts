@@ -9,11 +9,13 @@
 import { encode } from "../../../src/model/encoding.ts"
 import type { Liveness } from "../../../src/model/liveness.ts"
 import type { Refines } from "../../../src/model/model.ts"
+import { show } from "../../../src/model/show.ts"
 import type { Question, Questions } from "../ask/question.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { type Evaluate, evaluator } from "../step/evaluator.ts"
-import { obligationOf } from "./obligations.ts"
+import { fairSteps } from "./fair-steps.ts"
+import { type Numbered, Obligations } from "./obligations.ts"
 
 /** Something that is promised of abstract behaviours. States are numbers of abstract states. */
 export type AbstractPromise =
@@ -30,15 +32,10 @@ export type AbstractPromise =
     readonly isTaken: (from: number, to: number) => boolean
   }
 
-/** An abstract action that is fair: where it is enabled, and where it leads. */
-interface Owed {
-  readonly words: string
-  readonly strength: "weak" | "strong"
-  readonly steps: Map<number, Set<string>>
-}
-
 const wordsOf = (name: string, parameters: Bound): string => {
-  const given = Object.entries(parameters).map(([parameter, value]) => `${parameter}: ${String(value)}`).join(", ")
+  const given = Object.entries(parameters).map(([parameter, value]) =>
+    `${parameter}: ${typeof value === "object" ? show(value) : String(value)}`
+  ).join(", ")
   return given === "" ? name : `${name}(${given})`
 }
 
@@ -84,27 +81,23 @@ export class AbstractPromises {
   }
 
   #fairness(): ReadonlyArray<AbstractPromise> {
-    const { model } = this.#abstract
-    const all = new Map<string, Owed>()
+    const obligations = new Obligations(this.#abstract.model, this.#abstract.transitions)
     const fingerprints = this.#states.map((state) => this.#abstract.fingerprint(state))
-    this.#states.forEach((state, number) => {
-      for (const { action, isFault, parameters, state: to } of this.#abstract.enabled(state)) {
-        const obligation = isFault === true ? undefined : obligationOf(model, action, parameters)
-        const reached = this.#abstract.fingerprint(to)
-        if (obligation === undefined || reached === fingerprints[number]) continue
-        const key = encode(obligation)
-        const words = `${obligation.strength} fairness of ${wordsOf(action, obligation.parameters)}`
-        const owed = all.get(key) ?? { words, strength: obligation.strength, steps: new Map<number, Set<string>>() }
-        all.set(key, owed)
-        owed.steps.set(number, (owed.steps.get(number) ?? new Set()).add(reached))
+    const states = this.#states.map((state) => fairSteps(this.#abstract, obligations, state))
+    return [...new Set(states.flatMap(({ owes }) => [...owes]))].map((obligation) => {
+      const { action, parameters, strength } = obligations.all[obligation] as Numbered
+      const keeping = states.map(({ steps }) =>
+        steps.filter(({ role }) => obligations.keptBy(role).has(obligation)).map(({ to }) => to)
+      )
+      // Where an abstract stutter keeps the obligation, being in the state is enough.
+      const isKeptIn = keeping.map((successors, state) => successors.includes(fingerprints[state] as string))
+      return {
+        words: `${strength} fairness of ${wordsOf(action, parameters)}`,
+        kind: strength,
+        isEnabled: (state) => states[state]?.owes.has(obligation) === true && isKeptIn[state] === false,
+        isTaken: (from, to) => isKeptIn[from] === true || keeping[from]?.includes(fingerprints[to] as string) === true,
       }
     })
-    return Array.from(all.values(), ({ steps, strength, words }) => ({
-      words,
-      kind: strength,
-      isEnabled: (state) => steps.has(state),
-      isTaken: (from, to) => steps.get(from)?.has(fingerprints[to] as string) === true,
-    }))
   }
 
   #liveness(): ReadonlyArray<AbstractPromise> {

@@ -5,13 +5,12 @@
  */
 import type { Fairness } from "../../../src/model/action.ts"
 import type { LivenessKind } from "../../../src/model/liveness.ts"
-import type { Model } from "../../../src/model/model.ts"
 import type { Lasso } from "../check/checks.ts"
-import type { Expander } from "../step/expander.ts"
-import type { Instance, Transitions } from "../step/transitions.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { type Expander, type Follow, NOWHERE, UNKNOWN } from "./expander.ts"
 import { FairComponents } from "./fair-components.ts"
 import { Cycles } from "./lasso.ts"
-import { Obligations } from "./obligations.ts"
+import type { Obligations, Role } from "./obligations.ts"
 import { StepGraph } from "./step-graph.ts"
 
 /** A behaviour that might be a lasso is cut off in a state: by the constraint of the model, or by another of its bounds. */
@@ -66,12 +65,14 @@ export interface Explored {
   readonly states: number
   /** How many steps out of these there are at most. */
   readonly steps: number
-  readonly expander: () => Expander
+  readonly expander: (obligations: Obligations) => Expander
   /** Whether a state was expanded: not where it is outside of the model's constraint. */
   readonly isExpanded: (state: number) => boolean
   /** Whether something follows on a state that is not explored: it is outside of the constraint, or at another bound. */
   readonly isCutOff: (state: number) => boolean
-  /** Whether only the budget of a process keeps something from following on a state. */
+  /** Whether a bound hides some behaviours from a state, while a lasso through it remains valid. */
+  readonly isPartial: (state: number) => boolean
+  /** Whether only the budget of a process, or time that stands still, keeps something from following on a state. */
   readonly isSpent: (state: number) => boolean
   /** The number of the first state that lies as many levels deep, from 0; behind the last level, of the one behind the last. */
   readonly level: (depth: number) => number
@@ -79,7 +80,7 @@ export interface Explored {
 
 /** Looks for escapes among the states of a search. */
 export class Escapes {
-  readonly #model: Model<any>
+  readonly #obligations: Obligations
   readonly #transitions: Transitions
   readonly #explored: Explored
   /** How often somebody has looked, and from some time on, all states and steps. */
@@ -88,8 +89,8 @@ export class Escapes {
   /** Whether the search knows all states to which these lead. */
   #isWhole = true
 
-  constructor(model: Model<any>, transitions: Transitions, explored: Explored) {
-    this.#model = model
+  constructor(obligations: Obligations, transitions: Transitions, explored: Explored) {
+    this.#obligations = obligations
     this.#transitions = transitions
     this.#explored = explored
   }
@@ -133,9 +134,17 @@ export class Escapes {
   /** Where anything is cut off, nobody knows what is true again and again behind it. */
   cutOff(): Cut | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
-      if (this.#explored.isCutOff(state)) return { state, isOutside: !this.#explored.isExpanded(state) }
+      if (this.#isOpen(state)) return { state, isOutside: !this.#explored.isExpanded(state) }
     }
     return undefined
+  }
+
+  #isOpen(state: number): boolean {
+    return this.#explored.isCutOff(state) || this.#explored.isPartial(state)
+  }
+
+  #role(graph: StepGraph, step: number): Role {
+    return this.#obligations.roles[graph.role(step)] as Role
   }
 
   /** A shortest lasso that escapes. */
@@ -144,23 +153,25 @@ export class Escapes {
     const graph = yield* this.#graph(escape)
     const { avoids = () => false } = escape
     graph.mayRecur = (from, step) =>
-      !(this.#model.assumes !== undefined && graph.isFault(step)) &&
+      this.#role(graph, step).mayRecur &&
       !avoids(graph.number(from), graph.number(graph.to[step] as number))
     const tail = yield* this.#stay(escape, graph)
     const open = tail.states.filter((state) => this.#explored.isExpanded(graph.number(state)))
     const isCutOff = (state: number) => this.#explored.isCutOff(graph.number(state))
     const isSpent = (state: number) => this.#explored.isSpent(graph.number(state))
     const isVisited = (state: number) => escape.isVisited(graph.number(state))
-    const obligations = new Obligations(this.#model, this.#transitions, graph)
+    const obligations = this.#obligations
     const components = new FairComponents(graph, obligations, memory)
     const isPossible = yield* components.find(open, isVisited, (state) => isCutOff(state) || isSpent(state))
     const cycles = new Cycles(graph, obligations, components, isVisited)
     const lasso = isPossible ? this.#shortest(graph, tail, components, cycles) : undefined
-    let end = lasso === undefined ? tail.states.find(isCutOff) : undefined
+    let end = lasso === undefined ? tail.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && tail.states.some(isSpent)) {
       // A budget leaves a promise open only if a behaviour breaks it by staying where the budget is used up.
-      yield* components.find(open, isVisited, () => false)
-      end = open.find((state) => isSpent(state) && components.of(state) !== undefined)
+      // Pending obligations do not count: where time stands still they could never be kept, and hide that behaviour.
+      const spent = open.filter(isSpent)
+      yield* components.find(spent, isVisited, () => false, false)
+      end = spent.find((state) => components.of(state) !== undefined)
     }
     const cut = end !== undefined
       ? { state: graph.number(end), isOutside: !this.#explored.isExpanded(graph.number(end)) }
@@ -199,14 +210,12 @@ export class Escapes {
   /** The states in which a behaviour can stay, and the steps that it can take there, or that are owed. */
   *#explore({ isEntry, isWithin }: Escape): Generator<undefined, StepGraph> {
     const graph = new StepGraph(this.#transitions.layout.memory, this.#explored.states)
-    const expander = this.#explored.expander()
-    const { instances } = this.#transitions
+    const expander = this.#explored.expander(this.#obligations)
     const isNew = (state: number) => graph.add(state) && this.#explored.isExpanded(state)
-    const follow = (from: number, instance: number, to: number, isFault: boolean): boolean => {
-      if (to === from) return false
-      if (to < 0) this.#isWhole = false
+    const follow: Follow = (from, role, to) => {
+      if (to === UNKNOWN) this.#isWhole = false
       const stays = to >= 0 && isWithin(to)
-      if (stays || (instances[instance] as Instance).isFair) graph.step(from, instance, stays ? to : -1, isFault)
+      if (stays || (this.#obligations.roles[role] as Role).owes.length > 0) graph.step(from, role, stays ? to : NOWHERE)
       return stays && isNew(to)
     }
     let waiting = 0
@@ -270,7 +279,7 @@ export class Escapes {
     const way: Array<number> = []
     let entry = state
     for (; step[entry] !== ENTERED; entry = before[entry] as number) way.push((step[entry] as number) - 1)
-    const instances = (steps: ReadonlyArray<number>) => steps.map((step) => graph.by(step))
+    const instances = (steps: ReadonlyArray<number>) => steps.map((step) => this.#role(graph, step).instance)
     return {
       state: graph.number(entry),
       way: instances(way.toReversed()),

@@ -9,14 +9,14 @@
  *
  * Where a strong one is not kept, a behaviour can still avoid the states in which the action is enabled: so what is left without them is
  * looked at again (Emerson and Lei, *Modalities for model checking*, Science of Computer Programming 8(3), 1987). Where a weak one is
- * not, it is kept in no part of the component either.
+ * not, it is kept in no part of the component either. A step that needs an obligation which is not kept is removed in the same way.
  *
  * The components are those of Tarjan (*Depth-first search and linear graph algorithms*, SIAM J. Computing 1(2), 1972), without recursion.
  *
  * @module
  */
 import type { Memory } from "../memory.ts"
-import type { Obligations } from "./obligations.ts"
+import type { Obligations, Role } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /** Steps that are looked at between two moments at which others may have their turn. */
@@ -42,8 +42,11 @@ export class FairComponents {
   readonly #next: Int32Array<ArrayBuffer>
   /** States whose component is not known yet. */
   readonly #open: Int32Array<ArrayBuffer>
+  /** A bit per step: whether it needs something that its component does not keep. */
+  readonly #removed: Int32Array<ArrayBuffer>
   readonly #memory: Memory
   #goesOn: (state: number) => boolean = () => false
+  #countsPending = true
   /** The fair components that were found, by their part. */
   readonly #fair = new Map<number, Int32Array>()
   #parts = 0
@@ -60,11 +63,12 @@ export class FairComponents {
     this.#path = array()
     this.#next = array()
     this.#open = array()
+    this.#removed = memory.words((graph.steps >> 5) + 1)
   }
 
   /** Gives the memory back. */
   free(): void {
-    for (const array of [this.#part, this.#index, this.#low, this.#path, this.#next, this.#open]) {
+    for (const array of [this.#part, this.#index, this.#low, this.#path, this.#next, this.#open, this.#removed]) {
       this.#memory.free(array)
     }
   }
@@ -72,6 +76,11 @@ export class FairComponents {
   /** Whether two states are in the same part: after a component was found, in that component. */
   isTogether(one: number, other: number): boolean {
     return this.#part[one] === this.#part[other]
+  }
+
+  /** Whether a behaviour that stays in the part of a state can take this step out of it infinitely often. */
+  isInternal(state: number, step: number): boolean {
+    return this.isTogether(state, this.#graph.to[step] as number) && this.#mayRecur(state, step)
   }
 
   /** The fair component of a state among those that were looked at, if it is in one. */
@@ -85,14 +94,18 @@ export class FairComponents {
    *
    * @param isVisited - a component counts only if a behaviour comes to such a state again and again.
    * @param goesOn - whether something follows on a state that the model does not say: no behaviour stops there.
+   * @param countsPending - whether states owe their pending obligations.
    * @returns whether there is one.
    */
   *find(
     states: Int32Array,
     isVisited: (state: number) => boolean,
     goesOn: (state: number) => boolean,
+    countsPending = true,
   ): Generator<undefined, boolean> {
     this.#goesOn = goesOn
+    this.#countsPending = countsPending
+    this.#removed.fill(0)
     this.#part.fill(0)
     this.#fair.clear()
     const waiting = [states]
@@ -105,7 +118,7 @@ export class FairComponents {
       }
       for (const component of yield* this.#components(next, part, isVisited)) {
         const left = this.#withoutUnkept(component)
-        if (left.length === component.length) this.#fair.set(this.#part[component[0] as number] as number, component)
+        if (left === undefined) this.#fair.set(this.#part[component[0] as number] as number, component)
         else if (left.length > 0) waiting.push(left)
       }
     }
@@ -113,7 +126,7 @@ export class FairComponents {
     return isAny || this.#fair.size > 0
   }
 
-  /** The components of a part that have several states, and one that must be visited. Those of a single state are judged at once. */
+  /** The components of a part that have a cycle, and a state that must be visited. A state in which a behaviour may stop is marked instead. */
   *#components(
     states: Int32Array,
     part: number,
@@ -137,7 +150,7 @@ export class FairComponents {
           this.#next[state] = step + 1
           if (++this.#looked % TURN === 0) yield
           const to = this.#graph.to[step] as number
-          if (this.#part[to] !== part || !this.#graph.mayRecur(state, step)) continue
+          if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
           if (this.#index[to] === 0) enter(to)
           // A state whose component is known has left the part.
           else this.#low[state] = Math.min(this.#low[state] as number, this.#index[to] as number)
@@ -156,6 +169,7 @@ export class FairComponents {
         while (this.#open[open] !== state)
         if (end - open === 1) {
           if (isVisited(state) && this.mayStop(state)) this.#part[state] = ALONE
+          else if (isVisited(state) && this.#hasSelfLoop(state)) found.push(Int32Array.of(state))
         } else if (this.#open.subarray(open, end).some(isVisited)) found.push(this.#open.slice(open, end))
       }
     }
@@ -166,32 +180,60 @@ export class FairComponents {
   mayStop(state: number): boolean {
     if (this.#goesOn(state)) return false
     for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
-      if (this.#obligations.keptBy(step) >= 0) return false
+      if (this.#owedBy(step).length > 0) return false
     }
     return true
   }
 
-  /** The states of a component that are left where what is not kept in it is to be avoided: all if everything is kept, none if nothing can be. */
-  #withoutUnkept(component: Int32Array): Int32Array {
+  #role(step: number): Role {
+    return this.#obligations.roles[this.#graph.role(step)] as Role
+  }
+
+  #owedBy(step: number): ReadonlyArray<number> {
+    const { instance, owes } = this.#role(step)
+    return instance >= 0 || this.#countsPending ? owes : []
+  }
+
+  #mayRecur(state: number, step: number): boolean {
+    return (((this.#removed[step >> 5] as number) >>> (step & 31)) & 1) === 0 && this.#graph.mayRecur(state, step)
+  }
+
+  #hasSelfLoop(state: number): boolean {
+    for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
+      if (this.#graph.to[step] === state && this.#mayRecur(state, step)) return true
+    }
+    return false
+  }
+
+  /**
+   * Removes the states and steps of a component that owe or need something that it does not keep.
+   *
+   * @returns the remaining states, or nothing if the component is fair as it is.
+   */
+  #withoutUnkept(component: Int32Array): Int32Array | undefined {
     /** Per obligation: in how many states the action is enabled, and whether a step within the component is one of it. */
     const enabled = new Map<number, number>()
-    const kept = new Set<number>()
+    const roles = new Set<number>()
+    const conditional: Array<number> = []
     for (const state of component) {
       for (const obligation of this.enabledIn(state)) enabled.set(obligation, (enabled.get(obligation) ?? 0) + 1)
       for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
-        if (this.isTogether(state, this.#graph.to[step] as number) && this.#graph.mayRecur(state, step)) {
-          this.#obligations.addKept(step, kept)
-        }
+        if (!this.isInternal(state, step)) continue
+        roles.add(this.#graph.role(step))
+        if (this.#role(step).needs.length > 0) conditional.push(step)
       }
     }
+    const kept = new Set(roles.values().flatMap((role) => this.#obligations.keptBy(role).keys()))
     const unkept = new Set<number>()
     for (const [obligation, states] of enabled) {
       if (kept.has(obligation)) continue
       if (this.#obligations.all[obligation]?.strength === "strong") unkept.add(obligation)
       else if (states === component.length) return new Int32Array()
     }
-    return unkept.size === 0
-      ? component
+    const unmet = conditional.filter((step) => !this.#role(step).needs.every((needed) => kept.has(needed)))
+    for (const step of unmet) (this.#removed[step >> 5] as number) |= 1 << (step & 31)
+    return unkept.size === 0 && unmet.length === 0
+      ? undefined
       : component.filter((state) => !this.enabledIn(state).some((obligation) => unkept.has(obligation)))
   }
 
@@ -199,8 +241,7 @@ export class FairComponents {
   enabledIn(state: number): ReadonlyArray<number> {
     const enabled: Array<number> = this.#goesOn(state) ? [BEYOND] : []
     for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
-      const obligation = this.#obligations.keptBy(step)
-      if (obligation >= 0 && !enabled.includes(obligation)) enabled.push(obligation)
+      for (const obligation of this.#owedBy(step)) if (!enabled.includes(obligation)) enabled.push(obligation)
     }
     return enabled
   }

@@ -9,7 +9,7 @@
  */
 import type { KeptFairness } from "../report.ts"
 import type { FairComponents } from "./fair-components.ts"
-import type { Obligations } from "./obligations.ts"
+import type { Kept, Numbered, Obligations, Role } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /** How many states, with what was kept on the way to them, are looked at for one shortest cycle; and for all of them. */
@@ -80,12 +80,16 @@ export class Cycles {
   fairness(state: number, cycle: ReadonlyArray<number>): ReadonlyArray<KeptFairness> {
     const states = [state, ...cycle.map((step) => this.#graph.to[step] as number)]
     const enabled = states.map((state) => new Set(this.#components.enabledIn(state)))
-    return this.#obligations.promised().map((obligation, number): KeptFairness => {
+    const listed = this.#obligations.listed()
+    const steps = cycle.map((step, index) => this.#taken(states[index] as number, step))
+    return listed.map((number): KeptFairness => {
+      const { purpose: _, ...obligation } = this.#obligations.all[number] as Numbered
       if (!enabled.some((set) => set.has(number))) return { ...obligation, kept: "never enabled" }
-      const taken = cycle.findIndex((step, index) => this.#taken(states[index] as number, step).has(number))
-      return taken >= 0
-        ? { ...obligation, kept: "taken", step: taken + 1 }
-        : { ...obligation, kept: "disabled", step: enabled.findIndex((set) => !set.has(number)) }
+      for (const kept of ["taken", "reset", "renumbered"] as const) {
+        const taken = steps.findIndex((step) => step.get(number) === kept)
+        if (taken >= 0) return { ...obligation, kept, step: taken + 1 }
+      }
+      return { ...obligation, kept: "disabled", step: enabled.findIndex((set) => !set.has(number)) }
     })
   }
 
@@ -97,6 +101,11 @@ export class Cycles {
     for (const state of component) {
       for (const obligation of this.#components.enabledIn(state)) {
         account.set(obligation, this.#obligations.all[obligation]?.strength === "strong" ? UNSEEN : OWED)
+      }
+      for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
+        if (this.#components.isInternal(state, step)) {
+          for (const needed of this.#needs(step)) account.set(needed, UNSEEN)
+        }
       }
     }
     this.#accounts.set(component, account)
@@ -114,22 +123,28 @@ export class Cycles {
     }))
   }
 
-  /** What a step keeps: whatever leads from the one state to the other counts as taken. */
-  #taken(from: number, step: number): ReadonlySet<number> {
-    const taken = new Set<number>()
+  /** What a step keeps. In a plain model, every action that leads from the one state to the other counts as taken. */
+  #taken(from: number, step: number): ReadonlyMap<number, Kept> {
+    if (!this.#obligations.areStepsShared) return this.#obligations.keptBy(this.#graph.role(step))
+    const taken = new Map<number, Kept>()
     for (let other = this.#graph.begin(from); other < this.#graph.end(from); other++) {
-      if (this.#graph.to[other] === this.#graph.to[step]) this.#obligations.addKept(other, taken)
+      if (this.#graph.to[other] !== this.#graph.to[step]) continue
+      for (const [obligation, kept] of this.#obligations.keptBy(this.#graph.role(other))) taken.set(obligation, kept)
     }
     return taken
   }
 
+  #needs(step: number): ReadonlyArray<number> {
+    return (this.#obligations.roles[this.#graph.role(step)] as Role).needs
+  }
+
   /** The account after a step. */
   #take(from: number, step: number, account: Account): Account {
-    const taken = this.#taken(from, step)
-    const after = Array.from(
-      account,
-      ([obligation, done]) => [obligation, taken.has(obligation) ? KEPT : done] as const,
-    )
+    const [taken, needs] = [this.#taken(from, step), this.#needs(step)]
+    const after = Array.from(account, ([obligation, done]) => {
+      if (taken.has(obligation)) return [obligation, KEPT] as const
+      return [obligation, done === UNSEEN && needs.includes(obligation) ? OWED : done] as const
+    })
     return this.#arrive(this.#graph.to[step] as number, new Map(after))
   }
 
@@ -148,7 +163,7 @@ export class Cycles {
       for (const before of level) {
         for (let step = this.#graph.begin(before.state); step < this.#graph.end(before.state); step++) {
           const state = this.#graph.to[step] as number
-          if (!this.#components.isTogether(before.state, state) || !this.#graph.mayRecur(before.state, step)) continue
+          if (!this.#components.isInternal(before.state, step)) continue
           const place: Place = { state, account: this.#take(before.state, step, before.account), step, before }
           if (isWanted(place)) return place
           const name = key(place)

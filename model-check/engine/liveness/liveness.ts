@@ -12,16 +12,18 @@ import type { Asked } from "../../../src/model/errors.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Liveness, LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
+import { STUTTER } from "../abi.ts"
 import type { Question } from "../ask/question.ts"
 import type { Lasso } from "../check/checks.ts"
 import { truthOf } from "../check/predicates.ts"
 import { bind } from "../step/bindings.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
-import { OWED } from "../step/step-kind.ts"
+import { faulty, OWED } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { type AbstractPromise, AbstractPromises } from "./abstract-promises.ts"
 import { type Cut, Escapes, type Explored, lengthOf } from "./escapes.ts"
 import { Labels } from "./labels.ts"
+import { Obligations } from "./obligations.ts"
 
 /** A liveness property for some arguments. */
 interface Promised {
@@ -46,6 +48,11 @@ const [NOTHING, EXPANDED, OWES, FIRST] = [0, 1, 2, 3]
 /** What is kept of a state for each refinement, in bytes. */
 const ABSTRACT = 8
 
+const withoutRules = (model: Model<any>): Model<any> => {
+  const { fairnessRules: _, ...plain } = model
+  return plain
+}
+
 /** Follows a search, and decides the liveness properties of its model when everything is explored. */
 export class LivenessChecker implements Observer, Labeller {
   readonly #transitions: Transitions
@@ -59,6 +66,10 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #goesOn: number
   /** The same of states where a bound ends a behaviour: that, or the budget of a process. */
   readonly #isBounded: number
+  /** The same of states from which a bound hides some behaviours. */
+  readonly #isPartial: number
+  /** Whether steps that change nothing matter. */
+  readonly countsStutters: boolean
 
   readonly #escapes: Escapes
   /** What refinements carry over of liveness, and per state of the search, the numbers of their abstract states. */
@@ -90,17 +101,23 @@ export class LivenessChecker implements Observer, Labeller {
     const { boundOf, goesOn } = model
     this.#goesOn = this.#askModel(model, goesOn)
     this.#isBounded = this.#askModel(model, boundOf && ((state) => boundOf(state) !== undefined))
+    // Without a liveness property, the rules of the model are neither needed nor allowed to reject it.
+    const obligations = new Obligations(this.isEmpty ? withoutRules(model) : model, transitions)
+    const hiddenBy = obligations.rules?.hiddenBy
+    this.#isPartial = this.#askModel(model, hiddenBy && ((state) => hiddenBy(state) !== undefined))
+    this.countsStutters = !this.isEmpty && obligations.countsStutters
     const labels = this.#labels = new Labels(transitions.layout.memory, FIRST + this.#questions.length)
-    this.#escapes = new Escapes(model, transitions, {
+    this.#escapes = new Escapes(obligations, transitions, {
       get states() {
         return labels.states
       },
       get steps() {
         return search.steps
       },
-      expander: () => search.expander(),
+      expander: search.expander,
       isExpanded: (state) => labels.is(state, EXPANDED),
       isCutOff: (state) => this.#isCutOff(state),
+      isPartial: (state) => labels.is(state, this.#isPartial),
       isSpent: (state) => labels.is(state, this.#isBounded),
       level: (depth) => this.#levels[depth] ?? labels.states,
     })
@@ -139,8 +156,9 @@ export class LivenessChecker implements Observer, Labeller {
   /** A state was expanded, out of which there are steps of these kinds. */
   hasSteps(state: number, kinds: number): void {
     this.#labels.set(state, EXPANDED)
-    // Under a view, what is owed may lead to a state that counts as the same.
-    if ((kinds & OWED) !== 0 && !this.#transitions.hasView) this.#labels.set(state, OWES)
+    // A behaviour may keep what it owes without leaving: by a step that the view hides, or by a stutter that counts.
+    const mayLoop = this.#transitions.hasView || (this.countsStutters && (kinds & (STUTTER | faulty(STUTTER))) !== 0)
+    if ((kinds & OWED) !== 0 && !mayLoop) this.#labels.set(state, OWES)
   }
 
   /** A step leads to a state that was known. Of states of one class that lie equally deep, one need say so. */
@@ -255,6 +273,7 @@ export class LivenessChecker implements Observer, Labeller {
     for (let state = 0; state < labels.states; state++) {
       if (labels.isReturn(state, position)) return true
       if (isVisited(state) && (!labels.is(state, OWES) || this.#isCutOff(state))) return true
+      if (labels.is(state, this.#isPartial)) return true
     }
     return false
   }

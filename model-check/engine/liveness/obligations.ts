@@ -1,108 +1,261 @@
 /**
- * Obligations: what fairness asks of a behaviour, one for each fair action and the arguments for which it is promised.
+ * Obligations: what fairness requires of a behaviour, and the role that each step plays for it.
+ *
+ * This is the only place that interprets `fair`, a model's fairness rules, `faultsEnd` and views. The search for fair
+ * cycles, the refinement of liveness and the replay of lassos all work with the numbers given out here.
+ *
+ * **Under a view** an obligation is named by the renumbered arguments of its action. A step that renumbers these
+ * arguments hands the obligation over to another name, and so keeps it under the old one. Numbers only decrease, so
+ * every real obligation ends up with a fixed name, under which it is enforced. A strong obligation also has a *family*:
+ * the same action with the same or lower numbers must be taken. That is how a request that is resent with ever higher
+ * ballots gets through a lossy network.
  *
  * @module
  */
-import type { Fairness } from "../../../src/model/action.ts"
 import { encode } from "../../../src/model/encoding.ts"
+import { InvalidDefinition } from "../../../src/model/errors.ts"
+import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/fairness-rules.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { becomes } from "../../../src/model/numbers.ts"
+import type { Slot } from "../../../src/model/slot.ts"
+import type { PlainState } from "../../../src/model/trace.ts"
+import type { Update } from "../../../src/model/update.ts"
+import type { Question } from "../ask/question.ts"
+import type { Written } from "../step/outcomes.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
-import type { StepGraph } from "./step-graph.ts"
+import { type Renumbered, ViewedNumbers } from "./viewed-numbers.ts"
 
-/** Something that may not be put off for ever. */
-export interface Obligation {
-  readonly action: string
-  /** The arguments for which it is promised: not all, where it does not matter which some are. */
-  readonly parameters: { readonly [name: string]: unknown }
-  readonly strength: Fairness
+/** How a step keeps an obligation. */
+export type Kept = "taken" | "reset" | "renumbered"
+
+/** What a step means for fairness. Obligations are given by their numbers. */
+export interface Role {
+  /** The instance that makes the step; -1 for the pending obligations of a state, which belong to no step. */
+  readonly instance: number
+  /** The obligations that the step's state owes, because the step is enabled. */
+  readonly owes: ReadonlyArray<number>
+  readonly takes: ReadonlyArray<number>
+  readonly resets: ReadonlyArray<number>
+  /** The step can happen infinitely often only if these are kept infinitely often. */
+  readonly needs: ReadonlyArray<number>
+  /** False for a fault, where faults end. */
+  readonly mayRecur: boolean
+  readonly renumbered?: Renumbered
 }
 
-/** What an action keeps when it is taken with these arguments, if anything is promised of it. */
-export const obligationOf = (
-  model: Model<any>,
-  action: string,
-  given: Obligation["parameters"],
-): Obligation | undefined => {
-  const fairness = model.actions[action]?.fairness
-  return fairness && {
-    action,
-    parameters: Object.fromEntries(fairness.each.map((name) => [name, given[name]])),
-    strength: fairness.strength,
-  }
-}
+/** Why an obligation exists: for an action, for the family of one under a view, or for the `needs` of a step. */
+type Purpose = "action" | "family" | "supply"
 
-/**
- * Whether an action that is taken with some arguments keeps what was promised of it with others. Under a view, what was owed by one number may be gone by a
- * lower one.
- */
-export const keeping = (model: Model<any>): (taken: Obligation, owed: Obligation) => boolean => {
-  const isSame = becomes(model)
-  return (taken, owed) => taken.action === owed.action && isSame(owed.parameters, taken.parameters)
-}
+/** An obligation that has a number. */
+export type Numbered = Obligation & { readonly purpose: Purpose }
 
-/** The obligations of one model. */
+/** The number of no role. */
+export const NO_ROLE = -1
+
+const NO_RULE: StepFairness = {}
+
+/** The obligations of one model, and the roles of its steps. Both are numbered as they are discovered. */
 export class Obligations {
-  readonly all: Array<Obligation> = []
+  readonly all: Array<Numbered> = []
+  readonly roles: Array<Role> = []
+  readonly rules: FairnessRules | undefined
 
   readonly #model: Model<any>
   readonly #transitions: Transitions
-  readonly #graph: StepGraph
+  readonly #view: ViewedNumbers | undefined
   readonly #numbers = new Map<string, number>()
-  /** Per instance: the number of its obligation, or -1. */
-  readonly #ofInstance: Array<number> = []
-  readonly #isKept: ReturnType<typeof keeping>
-  /** Under a view: per obligation, all that are kept with it. */
-  readonly #keptToo = new Map<number, ReadonlyArray<number>>()
+  readonly #roleNumbers = new Map<string, number>()
+  /** The distinct answers of the rules about steps. */
+  readonly #answers: Array<StepFairness> = [NO_RULE]
+  readonly #answerNumbers = new Map([[encode(NO_RULE), 0]])
+  /** Per instance: the question for the rules, and its roles by answer and kind of step. */
+  readonly #questions = new Map<number, Question>()
+  readonly #known: Array<Map<number, number> | undefined> = []
+  #pending: Question | undefined
+  /** Per role: what it keeps. Under a view, that grows with the known obligations. */
+  readonly #kept = new Map<number, ReadonlyMap<number, Kept>>()
+  #keptAmong = 0
 
-  constructor(model: Model<any>, transitions: Transitions, graph: StepGraph) {
+  /** @throws a ModelError where the model's rules reject it. */
+  constructor(model: Model<any>, transitions: Transitions) {
     this.#model = model
-    this.#isKept = keeping(model)
     this.#transitions = transitions
-    this.#graph = graph
+    this.rules = model.fairnessRules?.(model)
+    if (this.rules?.objection !== undefined) throw new InvalidDefinition({ reason: this.rules.objection })
+    this.#view = model.numbers && new ViewedNumbers(model, model.numbers)
   }
 
-  /** The number of the obligation that a step keeps, or -1. What may go wrong need not: it is never owed. */
-  keptBy(step: number): number {
-    if (this.#graph.isFault(step)) return -1
-    const instance = this.#graph.by(step)
-    return this.#ofInstance[instance] ?? this.#find(instance)
+  /** Whether a step that changes nothing may keep an obligation. */
+  get countsStutters(): boolean {
+    return this.rules !== undefined || this.#view?.hasCounters === true
   }
 
-  /** Adds the numbers of all obligations that a step keeps. */
-  addKept(step: number, kept: Set<number>): void {
-    const own = this.keptBy(step)
-    if (own < 0) return
-    if (this.#model.numbers === undefined) {
-      kept.add(own)
-      return
+  /** Whether a step from one state to another is a step of every action that leads there, as in TLA+. */
+  get areStepsShared(): boolean {
+    return this.rules === undefined && this.#view === undefined
+  }
+
+  /**
+   * The role of an enabled step out of the state at `words[base]`; {@link NO_ROLE} for a stutter that keeps nothing.
+   *
+   * @param changes - whether it changes the state, before the view is applied.
+   * @throws a ModelError.
+   */
+  roleOf(instance: number, outcome: number, changes: boolean, words: Int32Array, base: number): number {
+    const { faults, questions } = this.#transitions
+    const isFault = faults[outcome] as boolean
+    const isTaken = !isFault && (changes || this.rules !== undefined || this.#writesCounter(outcome))
+    const answer = this.rules?.step === undefined ? 0 : questions.answer(this.#question(instance), words, base)
+    const key = 8 * answer + 4 * Number(isFault) + 2 * Number(isTaken) + Number(changes)
+    const known = this.#known[instance] ??= new Map()
+    let role = known.get(key)
+    if (role === undefined) {
+      const { needs = [], outlastsFaults = false, resets = [], supplies = [], takes = [] } = this
+        .#answers[answer] as StepFairness
+      const taken = isTaken ? [...this.#declared(instance), ...takes].flatMap((one) => this.#withFamily(one)) : []
+      const supplied = supplies.map((one) => this.#number(one, "supply"))
+      role = !changes && taken.length + supplied.length + resets.length === 0 ? NO_ROLE : this.#role({
+        instance,
+        owes: changes ? taken : [],
+        takes: [...taken, ...supplied],
+        resets: resets.map((one) => this.#number(one, "action")),
+        needs: needs.map((one) => this.#number(one, "supply")),
+        mayRecur: !isFault || outlastsFaults || this.#model.assumes === undefined,
+      })
+      known.set(key, role)
     }
-    const taken = this.all[own] as Obligation
-    const all = this.#keptToo.get(own) ??
-      this.promised().flatMap((owed, number) => this.#isKept(taken, owed) ? [number] : [])
-    this.#keptToo.set(own, all)
-    for (const number of all) kept.add(number)
+    return role
   }
 
-  /** All that is promised anywhere, also of what is enabled in no state that was looked at. */
-  promised(): ReadonlyArray<Obligation> {
-    this.#find(this.#transitions.instances.length - 1)
-    return this.all
+  /** The role of a step whose successor the view has replaced by its representative. */
+  afterRenumbering(role: number, successor: () => PlainState, representative: () => PlainState): number {
+    if (this.#view?.renumbers !== true) return role
+    const renumbered = this.#view.between(successor(), representative())
+    return renumbered.length === 0 ? role : this.#role({ ...this.roles[role] as Role, renumbered })
   }
 
-  #find(instance: number): number {
-    while (this.#ofInstance.length <= instance) this.#ofInstance.push(this.#number(this.#ofInstance.length))
-    return this.#ofInstance[instance] as number
+  /**
+   * The role that holds what the state at `words[base]` owes without any enabled step; {@link NO_ROLE} if nothing.
+   *
+   * @throws a ModelError.
+   */
+  pendingIn(words: Int32Array, base: number): number {
+    const pending = this.rules?.pending
+    if (pending === undefined) return NO_ROLE
+    const { questions } = this.#transitions
+    const asked = { kind: "constraint", name: this.#model.name, parameters: {} } as const
+    this.#pending ??= questions.add({
+      asked,
+      steps: false,
+      answer: () => {
+        const owes = questions.run(asked, () => pending(questions.recorder.view(0)))
+          .flatMap((one) => this.#withFamily(one))
+        return owes.length === 0
+          ? 0
+          : 1 + this.#role({ instance: -1, owes, takes: [], resets: [], needs: [], mayRecur: false })
+      },
+      show: String,
+    })
+    return questions.answer(this.#pending, words, base) - 1
   }
 
-  #number(instance: number): number {
-    const { name, parameters } = (this.#transitions.instances[instance] as Instance).question.asked
-    const obligation = obligationOf(this.#model, name, parameters)
-    if (obligation === undefined) return -1
-    const key = encode(obligation)
-    const known = this.#numbers.get(key)
+  /** The obligations that a step with this role keeps, and how. */
+  keptBy(role: number): ReadonlyMap<number, Kept> {
+    if (this.#keptAmong !== this.all.length && this.#view !== undefined) this.#kept.clear()
+    this.#keptAmong = this.all.length
+    const known = this.#kept.get(role)
     if (known !== undefined) return known
-    this.#numbers.set(key, this.all.length)
-    return this.all.push(obligation) - 1
+    const { resets, takes } = this.roles[role] as Role
+    const kept = new Map<number, Kept>([
+      ...this.#keptUnderView(this.roles[role] as Role).map((number) => [number, "renumbered"] as const),
+      ...resets.map((number) => [number, "reset"] as const),
+      ...takes.map((number) => [number, "taken"] as const),
+    ])
+    this.#kept.set(role, kept)
+    return kept
+  }
+
+  /** The numbers of the obligations that reports list, including those that no explored state owes. */
+  listed(): ReadonlyArray<number> {
+    const declared = this.#transitions.instances.flatMap((_, instance) => this.#declared(instance))
+    const numbers = declared.map((one) => this.#number(one, "action"))
+    return [...new Set([...numbers, ...this.all.keys()])].filter((number) => this.all[number]?.purpose === "action")
+  }
+
+  #keptUnderView({ renumbered = [], takes }: Role): ReadonlyArray<number> {
+    const view = this.#view
+    if (view?.renumbers !== true) return []
+    const taken = takes.map((number) => this.all[number] as Numbered)
+    return [...this.all.keys()].filter((number) => {
+      const { action, parameters, purpose } = this.all[number] as Numbered
+      if (purpose === "action") return view.isAffected(parameters, renumbered)
+      // A supply comes before the step that needs it, so its numbers may have been lowered in between.
+      return taken.some((one) =>
+        one.purpose === purpose && one.action === action &&
+        (purpose === "family" ? view.becomes(parameters, one.parameters) : view.becomes(one.parameters, parameters))
+      )
+    })
+  }
+
+  /** The obligations of an instance in every state. */
+  #declared(instance: number): ReadonlyArray<Obligation> {
+    const { name: action, parameters: given } = (this.#transitions.instances[instance] as Instance).question.asked
+    const fairness = this.#model.actions[action]?.fairness
+    if (fairness === undefined) return []
+    const parameters = Object.fromEntries(fairness.each.map((name) => [name, given[name]]))
+    const declared = { action, parameters, strength: fairness.strength }
+    return this.rules?.refine(declared) ?? [declared]
+  }
+
+  #withFamily(obligation: Obligation): ReadonlyArray<number> {
+    const own = this.#number(obligation, "action")
+    const hasFamily = obligation.strength === "strong" && this.#view?.hasRenumberable(obligation.parameters) === true
+    return hasFamily ? [own, this.#number(obligation, "family")] : [own]
+  }
+
+  /**
+   * Whether an outcome writes a counter that the view erases. Writing 0 there looks like a stutter in the
+   * representative, and changes the states that it stands for.
+   */
+  #writesCounter(outcome: number): boolean {
+    const view = this.#view
+    if (view?.hasCounters !== true) return false
+    const { layout, outcomes } = this.#transitions
+    return (outcomes[outcome] as Written).some((field, at) =>
+      at % 2 === 0 && view.isCounter((layout.slots[layout.slotOf[field] as number] as Slot).path)
+    )
+  }
+
+  /** Asks the rules about the steps of an instance. The answers are memoised by their reads, like all others. */
+  #question(instance: number): Question {
+    const known = this.#questions.get(instance)
+    if (known !== undefined) return known
+    const { instances, questions } = this.#transitions
+    const { asked } = (instances[instance] as Instance).question
+    const { name: action, parameters } = asked
+    const answer = () => {
+      const said = questions.run(asked, () => {
+        const state = questions.recorder.view(0)
+        const update = this.#model.actions[action]?.run(state, parameters) as Update
+        return this.rules?.step?.({ action, parameters, state, update }) ?? NO_RULE
+      })
+      const key = encode(said)
+      if (!this.#answerNumbers.has(key)) this.#answerNumbers.set(key, this.#answers.push(said) - 1)
+      return this.#answerNumbers.get(key) as number
+    }
+    const question = questions.add({ asked, steps: false, answer, show: String })
+    this.#questions.set(instance, question)
+    return question
+  }
+
+  #number(obligation: Obligation, purpose: Purpose): number {
+    const key = purpose + encode(obligation)
+    if (!this.#numbers.has(key)) this.#numbers.set(key, this.all.push({ ...obligation, purpose }) - 1)
+    return this.#numbers.get(key) as number
+  }
+
+  #role(role: Role): number {
+    const key = JSON.stringify(role)
+    if (!this.#roleNumbers.has(key)) this.#roleNumbers.set(key, this.roles.push(role) - 1)
+    return this.#roleNumbers.get(key) as number
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The step graph: some states of a search, and the steps out of them that change something, in 8 bytes each.
+ * The step graph: some states of a search, and the steps out of them that matter to fairness, in 8 bytes each.
  *
  * States have numbers of their own here, from 0, in the order of those that they have in the search.
  *
@@ -23,8 +23,8 @@ export class StepGraph {
   #steps = 0
   /** How many states have had steps so far. Until all are ordered, their numbers are noted as they come. */
   #sources = 0
-  /** Per step: the instance of an action that makes it; of a fault, that with all bits turned. */
-  #by: Int32Array<ArrayBuffer>
+  /** Per step: the number of its role. */
+  #roles: Int32Array<ArrayBuffer>
   /** A bit per state of the search: whether it is here. And per word of these, how many are here before. */
   readonly #isHere: Int32Array<ArrayBuffer>
   readonly #before: Int32Array<ArrayBuffer>
@@ -37,7 +37,7 @@ export class StepGraph {
   constructor(memory: Memory, all: number) {
     this.#memory = memory
     this.to = memory.words(0)
-    this.#by = memory.words(0)
+    this.#roles = memory.words(0)
     this.#isHere = memory.words(Math.ceil(all / 32) + 1)
     this.#before = memory.words(this.#isHere.length)
     this.#numbers = memory.words(0)
@@ -55,14 +55,14 @@ export class StepGraph {
   }
 
   /** Keeps a step out of a state that is here. Those out of one state come one after the other. */
-  step(from: number, instance: number, to: number, isFault: boolean): void {
+  step(from: number, role: number, to: number): void {
     const step = this.#steps++
     if (step >= this.to.length) {
       this.to = this.#memory.grown(this.to, step + 1)
-      this.#by = this.#memory.grown(this.#by, step + 1)
+      this.#roles = this.#memory.grown(this.#roles, step + 1)
     }
     this.to[step] = to
-    this.#by[step] = isFault ? ~instance : instance
+    this.#roles[step] = role
     const last = this.#sources - 1
     if (last < 0 || this.#numbers[last] !== from) {
       this.#numbers = this.#memory.grown(this.#numbers, this.#sources + 1)
@@ -99,7 +99,7 @@ export class StepGraph {
   /** Gives the memory back. */
   free(): void {
     for (
-      const array of [this.to, this.#by, this.#isHere, this.#before, this.#numbers, this.#first, this.#end]
+      const array of [this.to, this.#roles, this.#isHere, this.#before, this.#numbers, this.#first, this.#end]
     ) this.#memory.free(array)
   }
 
@@ -113,15 +113,14 @@ export class StepGraph {
     return number >> 5 >= this.#isHere.length ? this.states : this.#rank(number)
   }
 
-  /** The instance of an action that makes a step. */
-  by(step: number): number {
-    const by = this.#by[step] as number
-    return by < 0 ? ~by : by
+  /** How many steps there are. */
+  get steps(): number {
+    return this.#steps
   }
 
-  /** Whether something goes wrong in a step: then nothing is owed that it would keep. */
-  isFault(step: number): boolean {
-    return (this.#by[step] as number) < 0
+  /** The number of the role of a step. */
+  role(step: number): number {
+    return this.#roles[step] as number
   }
 
   /** The first step out of a state. */

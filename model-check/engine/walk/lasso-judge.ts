@@ -7,7 +7,8 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Liveness } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
-import { keeping, type Obligation, obligationOf } from "../liveness/obligations.ts"
+import { fairSteps } from "../liveness/fair-steps.ts"
+import { Obligations, type Role } from "../liveness/obligations.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { type Evaluate, evaluator, seenThrough } from "../step/evaluator.ts"
@@ -33,37 +34,45 @@ const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArra
 }
 
 /**
- * Why a cycle cannot go on for ever, if so: an action is not taken in it, though it is enabled all the time, or where its fairness is strong at any time;
- * or a fault happens in it, and faults end.
+ * Why a cycle cannot repeat forever, if so: it owes something that it never keeps, or one of its steps cannot recur.
+ *
+ * A behaviour can alternate between all steps that connect two states of the cycle, and insert any self-loop. So all
+ * of these count as taken, whichever the trace names.
  */
 const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>): string | undefined => {
-  const enabled = new Map<string, { readonly owed: Obligation; states: number }>()
-  const taken = new Map<string, Obligation>()
-  const isKept = keeping(compiled.model)
-  let fault: string | undefined
-  cycle.forEach((state, index) => {
-    const after = compiled.fingerprint(cycle[(index + 1) % cycle.length] as CompiledState)
-    const here = new Set<string>()
-    const steps = compiled.enabled(state)
-    const taking = cycle.length === 1 ? [] : steps.filter(({ state: to }) => compiled.fingerprint(to) === after)
-    if (taking.length > 0 && taking.every(({ isFault }) => isFault)) fault = taking[0]?.action
-    for (const { action, isFault, parameters, state: to } of steps) {
-      const obligation = isFault ? undefined : obligationOf(compiled.model, action, parameters)
-      const reached = compiled.fingerprint(to)
-      if (obligation === undefined || reached === compiled.fingerprint(state)) continue
-      const key = encode(obligation)
-      if (reached === after) taken.set(key, obligation)
-      const known = enabled.get(key) ?? { owed: obligation, states: 0 }
-      if (!here.has(key)) known.states++
-      here.add(key)
-      enabled.set(key, known)
+  const obligations = new Obligations(compiled.model, compiled.transitions)
+  const roleOf = ({ role }: { readonly role: number }) => obligations.roles[role] as Role
+  const states = cycle.map((state, index) => {
+    const [here, next] = [state, cycle[(index + 1) % cycle.length] as CompiledState].map((one) =>
+      compiled.fingerprint(one)
+    )
+    const { owes, steps } = fairSteps(compiled, obligations, state)
+    return {
+      owes,
+      onward: here === next ? [] : steps.filter(({ to }) => to === next),
+      usable: steps.filter(({ to }) => to === next || to === here),
     }
   })
-  for (const { owed, states } of enabled.values()) {
-    const isOwed = owed.strength === "strong" || states === cycle.length
-    if (isOwed && !taken.values().some((one) => isKept(one, owed))) return `${owed.action} is fair and is never taken`
+  // The greatest set of steps whose needs are kept by the set itself.
+  let recurring = states.flatMap(({ usable }) => usable).filter((step) => roleOf(step).mayRecur)
+  let kept = new Set<number>()
+  for (let before = -1; before !== recurring.length;) {
+    before = recurring.length
+    const among = kept = new Set(recurring.flatMap(({ role }) => [...obligations.keptBy(role).keys()]))
+    recurring = recurring.filter((step) => roleOf(step).needs.every((needed) => among.has(needed)))
   }
-  return compiled.model.assumes === undefined || fault === undefined ? undefined : `${fault} is a fault, and faults end`
+  const unkept = obligations.all.find(({ strength }, number) => {
+    const owing = states.filter(({ owes }) => owes.has(number)).length
+    return !kept.has(number) && owing >= (strength === "strong" ? 1 : cycle.length)
+  })
+  if (unkept !== undefined) return `${unkept.action} is fair and is never taken`
+  const [blocked] = states.find(({ onward }) => !onward.some((step) => recurring.includes(step)) && onward.length > 0)
+    ?.onward ?? []
+  if (blocked === undefined) return undefined
+  const action = compiled.transitions.instances[roleOf(blocked).instance]?.question.asked.name
+  return roleOf(blocked).mayRecur
+    ? `${action} cannot be repeated forever there`
+    : `${action} is a fault, and faults end`
 }
 
 /** Whether the states, of which those from `loop` on come again and again, break a promise. */

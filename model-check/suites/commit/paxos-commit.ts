@@ -331,7 +331,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
       restart: (usual, state) => state.decision === "none" ? usual() : next(state),
     }, { faults: recovery("p1"), timers: failStop }),
     // The second leader does not take over.
-    broken("sabotage-idle-successor", { participants: 1, F: 1 }, "terminates", 8, "l2", {
+    broken("sabotage-idle-successor", { participants: 1, F: 1 }, "terminates", 9, "l2", {
       timers: { l1: () => ignore },
     }, endless(["l1"])),
     // The leader that decides tells the participants, and no other leader.

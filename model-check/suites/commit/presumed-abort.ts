@@ -98,6 +98,8 @@ type QuietVariables = {
  */
 const whenQuiet = (model: Model<any>): Model<any> =>
   variant(model, `${model.name}, timers when it is quiet`, () => ({
+    assumption:
+      "timers fire only when no message is in flight and all have voted; those of participants only after the voting phase",
     actions: Object.fromEntries(
       Object.entries(model.actions).filter(([name]) => name === "timeout").map(([name, timeout]) => [
         name,

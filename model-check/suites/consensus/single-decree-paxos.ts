@@ -45,7 +45,7 @@ import { atLeast } from "../constants.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { type Instead, next, type Sabotage, sabotage, without } from "../sabotage.ts"
 import { singleDecreePaxosPage } from "./single-decree-paxos/page.ts"
-import { ballotsThatGrow, timersWhen, whenQuiet } from "./timers.ts"
+import { ballotsThatGrow, whenQuiet, withTiming } from "./timers.ts"
 
 const constants = {
   acceptors: atLeast(1, "acceptors"),
@@ -217,9 +217,10 @@ const endless =
       ? system.model(claims(system))
       : sabotage(system, { who: "p", change, property: "decides" }, claims)
     const isOutbid = ({ phase }: StateOf<ReturnType<typeof paxosProposer>>) => phase._tag === "Idle"
-    const patient = timersWhen(
+    const patient = withTiming(
       assuming(model),
       "patient",
+      "a proposer times out only when it has been preempted, or no message is in flight",
       (s, { process }) => isQuiet(s) || isOutbid(s.state[process] as StateOf<ReturnType<typeof paxosProposer>>),
     )
     return view(patient, ballotsThatGrow(constants.proposers))

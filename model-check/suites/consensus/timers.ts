@@ -21,6 +21,7 @@ import {
   type State,
   type StateOf,
   type Timer,
+  timersWhen,
   variant,
 } from "../../../src/index.ts"
 
@@ -57,37 +58,24 @@ export const ballotsThatGrow = (leaders: number): Numbers => ({
 })
 
 /**
- * The model of a system whose timers do not fire whenever they like.
+ * The model of a system under a timing assumption, with a name of its own.
  *
- * @param why - when they fire, in a few words.
+ * @param name - a few words that are appended to the model's name.
+ * @param assumption - when timers fire, for reports.
  * @param may - whether a timer may fire.
  */
-export const timersWhen = (
+export const withTiming = (
   model: Model<any>,
-  why: string,
+  name: string,
+  assumption: string,
   may: (s: Observed, timer: Timer) => boolean,
 ): Model<any> =>
-  variant(model, `${model.name}, ${why}`, () => ({
-    actions: Object.fromEntries(
-      Object.entries(model.actions).filter(([name]) => name.startsWith("timeout")).map(([name, timeout]) => [
-        name,
-        {
-          ...timeout,
-          run: (s: Observed, args: { readonly timer: Timer }) => may(s, args.timer) && timeout.run(s, args),
-        },
-      ]),
-    ),
-  }))
+  variant(timersWhen(model, assumption, may as (s: any, timer: Timer) => boolean), `${model.name}, ${name}`, () => ({}))
 
-/**
- * The model of a system whose timers fire only when nothing is on its way that can still arrive.
- *
- * @param may - whether a timer may fire then: any, unless given.
- */
-export const whenQuiet = (
-  model: Model<any>,
-  may: (s: Observed, timer: Timer) => boolean = () => true,
-): Model<any> => timersWhen(model, "patient", (s, timer) => isQuiet(s) && may(s, timer))
+const WHEN_QUIET = "timers fire only when no message is in flight"
+
+/** The model of a system whose timers fire only when no message is in flight. */
+export const whenQuiet = (model: Model<any>): Model<any> => withTiming(model, "patient", WHEN_QUIET, isQuiet)
 
 /**
  * The model of a service that has the ghost {@link timesRepeated}, `repeated`, with timers that are long enough. A server repeats
@@ -108,5 +96,10 @@ export const patient = (
     const times = s.repeated[process] ?? 0
     return servers.includes(process) ? times < lost : times < lost + 1 && isLed(s)
   }
-  return whenQuiet(model, (s, { process, timer }) => !isRepeating(timer) || mayRepeat(s, process))
+  return withTiming(
+    model,
+    "patient",
+    `${WHEN_QUIET}; a server retransmits once per lost message, and a client once more, when there is a leader`,
+    (s, { process, timer }) => isQuiet(s) && (!isRepeating(timer) || mayRepeat(s, process)),
+  )
 }

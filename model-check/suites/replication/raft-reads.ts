@@ -28,7 +28,7 @@ import { type HeartbeatClock, longestLease, raftCluster, type raftServer } from 
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
-import { timersWhen } from "../consensus/timers.ts"
+import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { changed, type Instead, sabotaged, without } from "../sabotage.ts"
 import { stepsWhen } from "./raft-cluster/steps-when.ts"
@@ -145,9 +145,10 @@ const sabotage = raftReadsSabotage(object)
 
 /** The second server asks for votes when the first one leads, and all that was sent has arrived. */
 const inTurn = (model: Model<any>): Model<any> =>
-  timersWhen(
+  withTiming(
     model,
     "leading in turn",
+    "s2 starts an election only after s1 has committed, when no message is in flight",
     (s, { process, timer }) =>
       timer !== "election" || process !== "s2" || (isQuiet(s) && (s.state["s1"] as Server).commitIndex > 0),
   )
@@ -155,11 +156,17 @@ const inTurn = (model: Model<any>): Model<any> =>
 /** Moreover the first server has asked for a lease by then, and the second client writes when the second server leads. */
 const writeInTurn = (model: Model<any>): Model<any> => {
   const { "c2.ask": ask } = model.actions
-  const leased = timersWhen(inTurn(model), "when asked to read", ({ state }, { process, timer }) => {
-    const { role } = state["s1"] as Server
-    return timer !== "election" || process !== "s2" || (role._tag === "Leader" && role.asked > 0)
-  })
+  const leased = withTiming(
+    inTurn(model),
+    "when asked to read",
+    "s2 starts an election only after s1 has asked for a lease",
+    ({ state }, { process, timer }) => {
+      const { role } = state["s1"] as Server
+      return timer !== "election" || process !== "s2" || (role._tag === "Leader" && role.asked > 0)
+    },
+  )
   return variant(leased, leased.name, () => ({
+    assumption: "c2 sends requests only while s2 leads",
     actions: {
       "c2.ask": { ...ask!, run: (s: any, args: any) => s.state.s2.role._tag === "Leader" && ask!.run(s, args) },
     },
@@ -172,21 +179,31 @@ const writeInTurn = (model: Model<any>): Model<any> => {
  */
 const replaced = (model: Model<any>): Model<any> => {
   const completed = (s: any, client: string): number => s.history[client]?.completed.length ?? 0
-  return stepsWhen(model, "the first leader is replaced and does not know", {
-    timeout: (s, { timer }) => timer.process !== "s2" || completed(s, "c1") > 0,
-    deliver: ({ state }, { channel: { from, to } }) =>
-      from !== "s2" || (to !== "c1" && (to !== "s1" || state.s2.currentTerm < 2)),
-    "c1.ask": (s) => completed(s, "c1") === 0 ? isQuiet(s) && s.state.s1.commitIndex > 0 : completed(s, "c2") > 0,
-    "c2.ask": ({ state }) => state.c2.view.number === 2 && state.s2.commitIndex === 2,
-  })
+  return stepsWhen(
+    model,
+    "the first leader is replaced and does not know",
+    "c1 reads, s2 takes over, c2 writes, c1 reads again, in this order; neither s1 nor c1 hears from s2 once it leads",
+    {
+      timeout: (s, { timer }) => timer.process !== "s2" || completed(s, "c1") > 0,
+      deliver: ({ state }, { channel: { from, to } }) =>
+        from !== "s2" || (to !== "c1" && (to !== "s1" || state.s2.currentTerm < 2)),
+      "c1.ask": (s) => completed(s, "c1") === 0 ? isQuiet(s) && s.state.s1.commitIndex > 0 : completed(s, "c2") > 0,
+      "c2.ask": ({ state }) => state.c2.view.number === 2 && state.s2.commitIndex === 2,
+    },
+  )
 }
 
 /** The second server asks for votes while a read waits at the first one, and that asks again in the term after. */
 const interrupted = (model: Model<any>): Model<any> =>
-  timersWhen(model, "a read is interrupted", ({ state }, { process }) => {
-    const { currentTerm, role } = state["s1"] as Server
-    return process === "s1" ? currentTerm !== 1 : role._tag === "Leader" && role.reads.length > 0
-  })
+  withTiming(
+    model,
+    "a read is interrupted",
+    "other servers time out only while a read waits at s1, and s1 does not time out in term 1",
+    ({ state }, { process }) => {
+      const { currentTerm, role } = state["s1"] as Server
+      return process === "s1" ? currentTerm !== 1 : role._tag === "Leader" && role.reads.length > 0
+    },
+  )
 
 const base = { terms: [1, 2, 0], writes: 1, reads: 1 }
 /** Nobody writes. */

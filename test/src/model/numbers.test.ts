@@ -182,10 +182,10 @@ describe("a view", () => {
     const ballots: Numbers = { difference: ["ballot", "highest", "promised"], multiplesOf: 2, nothing: ["begun"] }
     const { properties: [open] } = Effect.runSync(check(decides))
     expect(open?.verdict).toBe("incomplete")
-    const { properties: [outbid], remarks } = Effect.runSync(check(view(decides, ballots)))
+    const { properties: [outbid], assumptions } = Effect.runSync(check(view(decides, ballots)))
     expect(outbid?.verdict).toBe("violated")
     expect(outbid?.trace?.steps.slice((outbid.trace.loop ?? 0) + 1).map(({ action }) => action)).toContain("timeout")
-    expect(remarks).toContain("states count as one that differ only in how high some numbers are")
+    expect(assumptions?.map(({ kind }) => kind)).toContain("view")
   })
 
   it("keeps what is owed of a message whose number becomes another one on its way", () => {

@@ -17,11 +17,11 @@ import {
 } from "../../../src/index.ts"
 
 const verdictOf = (model: Model<any>) => {
-  const { properties: [promise], remarks } = Effect.runSync(check(model))
+  const { properties: [promise], assumptions } = Effect.runSync(check(model))
   return {
     verdict: promise?.verdict,
     again: promise?.trace && replay(model, promise.trace).violation?.property,
-    remarks,
+    assumptions,
   }
 }
 
@@ -70,11 +70,12 @@ describe("what is assumed of a network in the end", () => {
     expect(verdictOf(asked)).toMatchObject({ verdict: "violated", again: "answered" })
     // The answer to what was asked before may come too late each time.
     expect(verdictOf(faultsEnd(asked))).toMatchObject({ verdict: "violated", again: "answered" })
-    const { remarks, verdict } = verdictOf(eventuallySynchronous(asked))
+    const { assumptions, verdict } = verdictOf(eventuallySynchronous(asked))
     expect(verdict).toBe("holds")
-    expect(remarks).toContain(
-      "what must happen in the end is judged as if faults end, and time-outs are long enough then",
-    )
+    expect(assumptions).toContainEqual({
+      kind: "fairness",
+      description: "faults eventually stop, and from then on no timer fires while a message can be delivered",
+    })
   })
 
   it("is that nobody is suspected who is up", () => {

@@ -44,7 +44,7 @@ import { type Configuration, violated } from "../../../suite-definition/suite.ts
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
-import { ballotsThatGrow, patient, timersWhen, timesRepeated } from "../timers.ts"
+import { ballotsThatGrow, patient, timesRepeated, withTiming } from "../timers.ts"
 
 /** What a configuration of the suite says. */
 export const constants = {
@@ -227,14 +227,19 @@ export const inTurn = (
 ): Configuration<typeof constants> => ({
   ...configuration,
   model: (constants) =>
-    timersWhen(model(constants), "leading in turn", ({ state }, { process, timer }) => {
-      if (timer !== "election") return true
-      const { begun, votes } = state["s1"] as ServerState
-      const isAsked = (client: string) => (state[client] as ClientState).asked !== null
-      if (begun === 0) return process === "s1" && isAsked("c1") && isAsked("c2")
-      if (process === "s2") return votes.length === 2 && (state["s2"] as ServerState).begun === 0
-      return new Set(votes.map(({ entry }) => encode(entry))).size < votes.length
-    }),
+    withTiming(
+      model(constants),
+      "leading in turn",
+      "s1 runs first, once both clients have a request; s2 runs once, after two votes; s1 runs again only if an entry has two slots",
+      ({ state }, { process, timer }) => {
+        if (timer !== "election") return true
+        const { begun, votes } = state["s1"] as ServerState
+        const isAsked = (client: string) => (state[client] as ClientState).asked !== null
+        if (begun === 0) return process === "s1" && isAsked("c1") && isAsked("c2")
+        if (process === "s2") return votes.length === 2 && (state["s2"] as ServerState).begun === 0
+        return new Set(votes.map(({ entry }) => encode(entry))).size < votes.length
+      },
+    ),
 })
 
 /** Nobody asks a server that it has no contact with. */
@@ -281,16 +286,17 @@ export const lossy = (how?: Omit<Sabotage, "property">) => (constants: Constants
  */
 export const outbidForEver = (constants: Constants): Model<any> => {
   const rounds = names("s", constants.servers).map(() => "unbounded" as const)
-  const timed = timersWhen(
+  const guarded = withTiming(
     endless(constants, { rounds, network: fifo() }),
     "each a candidate as soon as it follows",
+    "only followers start elections, and nothing is retransmitted while a message that it waits for is in flight",
     ({ channels, state }, { process, timer }) => {
       if (timer === "election") return (state[process] as ServerState).role._tag === "Follower"
       const isAwaited = (channel: string) => timer !== "retry" || channel.includes(process)
       return Object.entries(channels).every(([channel, { length }]) => length === 0 || !isAwaited(channel))
     },
   )
-  const near = variant(timed, timed.name, () => ({
+  const near = variant(guarded, guarded.name, () => ({
     constraint: ({ promised }) => Object.values(promised as object).every((ballot) => ballot < 4),
   }))
   return view(near, ballotsThatGrow(constants.servers))

@@ -43,7 +43,7 @@ import {
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { type Claim, claims, type Timing } from "../../claims.ts"
-import { timersWhen } from "../../consensus/timers.ts"
+import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import { type Past, withPast } from "./past.ts"
 import { stepsWhen } from "./steps-when.ts"
@@ -190,29 +190,44 @@ export const { broken, claiming, violating } = claims(clusters, [safe, simulates
 
 /** A leader sends heartbeats when nothing is on its way, and somebody has yet to learn something. */
 export const patient = (model: Model<any>): Model<any> =>
-  timersWhen(model, "heartbeats when needed", (s, { process, timer }) => {
-    if (timer !== "heartbeat") return true
-    if (!isQuiet(s)) return false
-    const { commitIndex, currentTerm, log, role, snapshot } = s.state[process] as Server
-    const members = log.findLast(({ members }) => members !== null)?.members ?? snapshot.members
-    if (role._tag !== "Leader") return false
-    return Object.entries(role.matchIndex).some(([follower, matched]) => {
-      const other = s.state[follower] as Server
-      return members.includes(follower) && s.status[follower] === "up" &&
-        (matched < snapshot.lastIncludedIndex + log.length || other.commitIndex < commitIndex ||
-          other.currentTerm > currentTerm)
-    })
-  })
+  withTiming(
+    model,
+    "heartbeats when needed",
+    "a leader sends a heartbeat only when no message is in flight and a follower has something to learn",
+    (s, { process, timer }) => {
+      if (timer !== "heartbeat") return true
+      if (!isQuiet(s)) return false
+      const { commitIndex, currentTerm, log, role, snapshot } = s.state[process] as Server
+      const members = log.findLast(({ members }) => members !== null)?.members ?? snapshot.members
+      if (role._tag !== "Leader") return false
+      return Object.entries(role.matchIndex).some(([follower, matched]) => {
+        const other = s.state[follower] as Server
+        return members.includes(follower) && s.status[follower] === "up" &&
+          (matched < snapshot.lastIncludedIndex + log.length || other.commitIndex < commitIndex ||
+            other.currentTerm > currentTerm)
+      })
+    },
+  )
 /** The same, and the client asks when it has heard of a leader. */
 export const askingLeaders = (model: Model<any>): Model<any> =>
-  stepsWhen(patient(model), "asking a leader", { "c1.ask": ({ state }) => state.c1.view.number > 0 })
+  stepsWhen(patient(model), "asking a leader", "c1 sends a request only after it has heard of a leader", {
+    "c1.ask": ({ state }) => state.c1.view.number > 0,
+  })
 /** The same, and a client asks again when nothing is on its way. */
 export const retrying = (model: Model<any>): Model<any> =>
-  timersWhen(patient(model), "asking again", (s, { timer }) => timer !== "retry" || isQuiet(s))
+  withTiming(
+    patient(model),
+    "asking again",
+    "a client retries only when no message is in flight",
+    (s, { timer }) => timer !== "retry" || isQuiet(s),
+  )
 /** The same, and members change in the first three entries only: a log that is cut would have room for more and more changes. */
 export const changingTwice = (model: Model<any>): Model<any> => {
   const isEarly = (server: string) => ({ state }: any) => lastIndex(state[server]) < 3
-  return stepsWhen(patient(model), "changing early", { "s1.change": isEarly("s1"), "s2.change": isEarly("s2") })
+  return stepsWhen(patient(model), "changing early", "membership changes only in the first three log entries", {
+    "s1.change": isEarly("s1"),
+    "s2.change": isEarly("s2"),
+  })
 }
 /** The same, and it is remembered what the steps of the servers mean to the abstract Raft. */
 export const simulated = (model: Model<any>): Model<any> => simulatingRaft(patient(model))
@@ -222,15 +237,17 @@ export const simulated = (model: Model<any>): Model<any> => simulatingRaft(patie
  * missed several entries, of an earlier term, when it hears of its leader; and if there are snapshots, the leader has nothing else to give.
  */
 export const fallingBehind = (requests: number) => (model: Model<any>): Model<any> => {
-  const inTurn = timersWhen(
+  const inTurn = withTiming(
     patient(model),
     "leading in turn",
+    "s2 starts an election only after s1 has committed all requests",
     (s, { process, timer }) =>
       timer !== "election" || process !== "s2" || (s.state["s1"] as Server).commitIndex >= requests,
   )
   const leads = (s: any): boolean => (s.state.s2 as Server).role._tag === "Leader"
   const { deliver, "s2.compact": compact } = model.actions
   const behind = variant(inTurn, `${inTurn.name}, and one falls behind`, () => ({
+    assumption: "s3 receives nothing from s1, and nothing else until s2 leads; only s2 compacts its log, as the leader",
     actions: {
       deliver: {
         ...deliver!,

@@ -9,14 +9,17 @@ import { type Model, variant } from "../../../../src/index.ts"
  * The model of a system of which some actions are not taken whenever they can be.
  *
  * @param why - when they are, in a few words.
+ * @param assumption - the same in full, for reports.
  * @param may - by the names of these actions: whether one may be taken in a state, with these arguments.
  */
 export const stepsWhen = (
   model: Model<any>,
   why: string,
+  assumption: string,
   may: { readonly [action: string]: (s: any, args: any) => boolean },
 ): Model<any> =>
   variant(model, `${model.name}, ${why}`, () => ({
+    assumption,
     actions: Object.fromEntries(
       Object.entries(model.actions).flatMap(([name, action]) => {
         const { [name]: mayBeTaken } = may

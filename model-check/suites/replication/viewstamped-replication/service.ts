@@ -41,7 +41,7 @@ import {
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { type Claim, claims, type Timing } from "../../claims.ts"
-import { timersWhen } from "../../consensus/timers.ts"
+import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 
 /** What a configuration of the suite says. */
@@ -149,7 +149,7 @@ type Observed = State<Pick<CommonVariables<Processes>, "state" | "status">>
 
 /** Backups learn what is committed with the next request only. */
 export const silent = (model: Model<any>): Model<any> =>
-  timersWhen(model, "primaries are silent", (_, { timer }) => timer !== "commit")
+  withTiming(model, "primaries are silent", "primaries send no Commit heartbeats", (_, { timer }) => timer !== "commit")
 
 /** Of 2 f + 1 replicas at most f have failed at a time. Who still recovers is one of them. */
 const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
@@ -159,6 +159,7 @@ const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
   const mayFail = (s: Observed): boolean =>
     names("r", replicas).filter((name) => hasFailed(s, name)).length < (replicas - 1) / 2
   return variant(model, `${model.name}, f fail at a time`, () => ({
+    assumption: "at most f of 2f + 1 replicas are down or recovering at a time",
     actions: Object.fromEntries(
       Object.entries(model.actions).filter(([name]) => /crash$/i.test(name)).map(([name, crash]) => [name, {
         ...crash,
@@ -189,9 +190,10 @@ const backups = ([, ...others]: ReadonlyArray<string>): ReadonlyArray<string> =>
 
 /** Only the second replica ever begins a view change. */
 export const secondBegins = (model: Model<any>): Model<any> =>
-  timersWhen(
+  withTiming(
     model,
     "r2 alone begins a view change",
+    "only the timers of r2 fire, and primaries send no Commit heartbeats",
     (_, { process, timer }) => process === "r2" && timer !== "commit",
   )
 

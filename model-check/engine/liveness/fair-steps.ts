@@ -1,0 +1,47 @@
+/**
+ * The steps out of single states with their roles for fairness, for callers that do not run a search.
+ *
+ * @module
+ */
+import { DISABLED } from "../abi.ts"
+import type { CompiledModel, CompiledState } from "../step/compiled-model.ts"
+import { NO_ROLE, type Obligations, type Role } from "./obligations.ts"
+
+/** What fairness sees of a state. */
+export interface FairSteps {
+  /** The obligations that the state owes. */
+  readonly owes: ReadonlySet<number>
+  /** The steps that change the state or keep something: their roles, and the fingerprints of their successors. */
+  readonly steps: ReadonlyArray<{ readonly role: number; readonly to: string }>
+}
+
+/**
+ * The steps out of a state.
+ *
+ * @throws a ModelError.
+ */
+export const fairSteps = (compiled: CompiledModel, obligations: Obligations, state: CompiledState): FairSteps => {
+  const { transitions } = compiled
+  const here = compiled.fingerprint(state)
+  const { instances, words } = compiled.look(state)
+  const pending = obligations.pendingIn(words, 0)
+  // `words` is overwritten by the next state that is packed, so everything about this one is asked first.
+  const enabled = Array.from(instances).flatMap((instance) => {
+    const outcome = transitions.outcome(instance, words, 0)
+    if (outcome === DISABLED) return []
+    const successor = compiled.written(state, compiled.writes(state, outcome))
+    const role = obligations.roleOf(instance, outcome, compiled.fingerprint(successor) !== here, words, 0)
+    return role === NO_ROLE ? [] : [{ role, successor }]
+  })
+  const steps = enabled.map(({ role, successor }) => {
+    const change = transitions.represented(compiled.pack(successor))
+    if (change === DISABLED) return { role, to: compiled.fingerprint(successor) }
+    const to = compiled.written(successor, compiled.writes(successor, change))
+    return {
+      role: obligations.afterRenumbering(role, () => compiled.plain(successor), () => compiled.plain(to)),
+      to: compiled.fingerprint(to),
+    }
+  })
+  const roles = [...steps.map(({ role }) => role), ...pending === NO_ROLE ? [] : [pending]]
+  return { owes: new Set(roles.flatMap((role) => (obligations.roles[role] as Role).owes)), steps }
+}
