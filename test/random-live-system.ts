@@ -53,7 +53,8 @@ const reaction: fc.Arbitrary<Reaction> = fc.oneof(
 /** A reaction per phase. Handlers that ignore the phase make retransmission loops likely. */
 const table = fc.oneof(fc.tuple(reaction, reaction, reaction), reaction.map((one) => [one, one, one]))
 const behaviour = fc.record({
-  start: step,
+  // One message each keeps the initial state within the constraint.
+  start: step.map((start) => ({ ...start, sends: start.sends.slice(0, 1) })),
   A: table,
   B: table,
   t: table,
