@@ -120,7 +120,7 @@ const overSeeds = async (count: (seed: number) => Promise<number>): Promise<stri
 }
 
 console.log(`Executions until the bug (random searches: median of ${SEEDS.length} seeds)`)
-console.log("| race | exhaustive | random (PCT) | `fc.scheduler` |\n|---|---|---|---|")
+console.log("| race | exhaustive | random | `fc.scheduler` |\n|---|---|---|---|")
 for (const [name, race] of Object.entries(races)) {
   const columns = [
     await withSimulation(race, {}),

@@ -56,6 +56,8 @@ export interface Environment {
   readonly isOver: boolean
   /** The current stack, if the execution is traced. */
   stack(): string | undefined
+  /** Whether the code of an actor is being explored, rather than being part of the setup, the check or a call. */
+  explores(actor: Actor): boolean
   schedule(event: PendingEvent): void
   cancel(event: PendingEvent): void
   /** Runs a callback in the next turn of the event loop, as part of the current step. */
@@ -65,7 +67,7 @@ export interface Environment {
   /** Reports an uncaught error, which is a violation. */
   threw(actor: Actor, error: unknown, how?: string): void
   /** Reports real I/O. */
-  didIo(actor: Actor, what: string): void
+  didIo(actor: Actor, what: string, advice?: string): void
   /** Ends the simulation with an error, even if user code catches it. */
   abort(error: SimulationError): SimulationError
 }

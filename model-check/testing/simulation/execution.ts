@@ -140,6 +140,13 @@ export class Execution implements Network {
     return this.trace && captureStack()
   }
 
+  explores(actor: Actor): boolean {
+    if (actor.kind === "process") return this.isScheduling || this.isOver
+    if (actor.kind === "remote" || !this.isScheduling) return false
+    // The setup may have started a background task. But the sockets that it opened call back in its context too.
+    return this.#current?.actor === actor || !this.population.remotes.values().some(({ isReal }) => isReal)
+  }
+
   schedule(event: PendingEvent): void {
     if (event.kind !== "reply" && event.kind !== "start") this.#noticeRunning(currentActor())
     if (this.isOver || event.actor.status === "crashed") return
@@ -185,13 +192,14 @@ export class Execution implements Network {
     this.#violation ??= { kind: "error", message: `${actor.name} ${how}${this.#thrown(error)}`, error }
   }
 
-  didIo(actor: Actor, what: string): void {
+  didIo(
+    actor: Actor,
+    what: string,
+    advice = "Put the client behind world.remote, so that its calls are scheduled.",
+  ): void {
     if (actor.kind === "remote") actor.isReal = true
-    // While processes run, the sockets that the setup opened may call back in its context.
-    const isOwnStep = this.isScheduling && this.#current?.actor === actor
-    if (actor.kind === "process" || (actor.kind === "scenario" && isOwnStep)) {
-      this.#escaped(actor, what, "Put the client behind world.remote, so that its calls are scheduled.")
-    } else this.#realTime.hasIo = true
+    if (actor.kind === "process" || this.explores(actor)) this.#escaped(actor, what, advice)
+    else this.#realTime.hasIo = true
   }
 
   abort(error: SimulationError): SimulationError {
@@ -348,7 +356,7 @@ export class Execution implements Network {
     const outcome = await this.#realTime.unscheduled(
       "the final check",
       this.population.scenario,
-      () => performed(this, "the final check", check()),
+      async () => performed(this, "the final check", await check()),
     )
     if (outcome === undefined) return
     if ("error" in outcome) {

@@ -29,6 +29,11 @@ const CALLBACKS = 100_000
 
 const isInProgress = ({ connection, nested }: OpenCall): boolean => connection.remote.isReal && nested === 0
 
+const areAllBlocked = async (calls: ReadonlyArray<OpenCall>): Promise<boolean> => {
+  for (const { connection } of calls) if (!await connection.options.blocked!()) return false
+  return true
+}
+
 export class RealTime {
   /** Whether the current phase has done real I/O. Its timers are then likely to be timeouts, and must not fire early. */
   hasIo = false
@@ -108,7 +113,9 @@ export class RealTime {
     for (let waited = 0;;) {
       await this.#drained()
       const open = inProgress()
-      if (open.length === 0 || this.#hasFailed()) return
+      // The next probe, or the setup, may use the same connection as this one.
+      const isProbing = probe !== undefined && probe.areBlocked === undefined && waited < this.#limit
+      if ((open.length === 0 && !isProbing) || this.#hasFailed()) return
       if (probe?.failure !== undefined) throw probe.failure.error
       // A call that completed during the probe may have released a lock, so the answer would be out of date.
       if (probe?.areBlocked && probe.calls === open.length) return void (this.#areBlocked = true)
@@ -123,8 +130,8 @@ export class RealTime {
       if (probe?.areBlocked !== undefined) probe = undefined
       else if (canBlock && probe === undefined && waited > 0) {
         const current: Probe = probe = { calls: open.length }
-        void Promise.all(open.map(async ({ connection }) => connection.options.blocked!()))
-          .then((answers) => current.areBlocked = answers.every(Boolean), (error) => current.failure = { error })
+        void areAllBlocked(open)
+          .then((areBlocked) => current.areBlocked = areBlocked, (error) => current.failure = { error })
           .then(() => this.#loop.wake())
       }
       waited += await this.#loop.sleep(canBlock && probe === undefined ? POLL : SLICE)

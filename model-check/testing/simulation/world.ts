@@ -139,14 +139,13 @@ export class Population {
       describe: () => `${actor.name} ${actor.restarts === 0 ? "starts" : "restarts"}`,
       run: () => {
         actor.status = "running"
-        const result = performed(network, `process ${actor.name}`, Effect.isEffect(body) ? body : body())
+        const perform = (result: unknown): Promise<unknown> =>
+          Promise.resolve(performed(network, `process ${actor.name}`, result))
         // An async function may return an Effect too.
         const settle = (value: unknown): unknown =>
-          Effect.isEffect(value)
-            ? Promise.resolve(performed(network, actor.name, value)).then(settle, fail)
-            : this.#returned(actor)
+          Effect.isEffect(value) ? perform(value).then(settle, fail) : this.#returned(actor)
         const fail = (error: unknown): void => network.threw(actor, error)
-        void Promise.resolve(result).then(settle, fail)
+        void perform(Effect.isEffect(body) ? body : body()).then(settle, fail)
       },
     })
   }

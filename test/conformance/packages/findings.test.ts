@@ -18,3 +18,15 @@ it("docs/findings.md names the versions that are tested", () => {
   const rows = Array.from(page.matchAll(/^\| \[.*?\) \| ([\d.]+) \|/gm), ([, version]) => version)
   expect(rows).toEqual(named.map(([, version]) => version))
 })
+
+it("docs/findings.md names the affected and fixed versions that are simulated", () => {
+  const rows = read("../../../docs/findings.md").matchAll(/^\| `([\w-]+)` \| [^|]* \| ([\d.]+) \| ([\d.]+) \|/gm)
+  const named = Array.from(rows).flatMap(([, name, affected, fixed]) => [
+    [`${name}-affected`, `npm:${name}@${affected}`],
+    [`${name}-fixed`, `npm:${name}@${fixed}`],
+  ])
+  const tested = Object.entries(JSON.parse(read("package.json")).dependencies)
+  expect(Object.fromEntries(tested.filter(([name]) => /-(affected|fixed)$/.test(name)))).toEqual(
+    Object.fromEntries(named),
+  )
+})

@@ -36,3 +36,9 @@ declare module "ioredis-lock" {
   }
   export default module
 }
+
+declare module "bluebird" {
+  type Scheduler = (drain: () => void) => void
+  const Bluebird: { readonly setScheduler: (scheduler: Scheduler) => any }
+  export default Bluebird
+}

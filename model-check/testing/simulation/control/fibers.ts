@@ -37,13 +37,13 @@ const scheduler: Scheduler.Scheduler = {
     const actor = currentActor()
     if (actor === undefined) return false
     if (!watched.has(fiber)) watch(actor, fiber)
-    return actor.kind === "process" && fiber.currentOpCount > OPERATIONS_PER_STEP
+    return fiber.currentOpCount > OPERATIONS_PER_STEP && actor.environment.explores(actor)
   },
   makeDispatcher: () => {
     const dispatcher: Scheduler.SchedulerDispatcher = {
       scheduleTask: (task) => {
         const actor = running()
-        if (actor.kind !== "process") return actor.environment.defer(actor, task)
+        if (!actor.environment.explores(actor)) return actor.environment.defer(actor, task)
         actor.environment.schedule({
           kind: "task",
           actor,

@@ -22,17 +22,17 @@ for (const harmless of ["PROMISE", "SIGNALWRAP"]) RESOURCES.delete(harmless)
 const isSynchronous = (type: string): boolean =>
   /REQUEST$|^ZLIB$/.test(type) && /(?:Sync|[sS]yncBufferWrapper|OneShot)\b.*\(node:/.test(captureStack())
 
-const describe = (type: string): string =>
-  type === "Timeout" || type === "Immediate"
-    ? "starts a real timer, through a function that was saved before the simulation started"
-    : `does real I/O (${type})`
+const SAVED_TIMER = "Its timer function was saved before the simulation started, as `promisify(setTimeout)` does. " +
+  "Look the function up when it is called, or load the module inside the scenario with await import()."
 
 export const realIoHook = (): AsyncHook =>
   createHook({
     init: (_, type) => {
       if (!RESOURCES.has(type)) return
       const actor = currentActor()
-      if (actor !== undefined && !isSynchronous(type)) actor.environment.didIo(actor, describe(type))
+      if (actor === undefined || isSynchronous(type)) return
+      if (type === "Timeout" || type === "Immediate") actor.environment.didIo(actor, "starts a real timer", SAVED_TIMER)
+      else actor.environment.didIo(actor, `does real I/O (${type})`)
     },
     trackPromises: false,
   })

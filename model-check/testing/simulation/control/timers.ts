@@ -46,7 +46,7 @@ export class VirtualTimer {
     const actor = this.#actor
     const delay = this.#delay
     const { environment } = actor
-    if (delay === undefined && actor.kind !== "process") {
+    if (delay === undefined && !environment.explores(actor)) {
       // Clients and fakes use immediates to batch writes or to appear asynchronous. That is part of the call.
       environment.defer(actor, () => this.#isClosed || this.#callback())
       return this

@@ -10,7 +10,7 @@ import { type Actor, currentActor, type Lane } from "../actor.ts"
 import { invalid, SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import type { Connection, Network, RemoteOptions } from "./connection.ts"
-import { copy, isData, isPlain } from "./payload.ts"
+import { copy, isData, isPlain, isThenable } from "./payload.ts"
 import { send, sharesFunction } from "./request.ts"
 
 const isLocal = (key: string): boolean => key in EventEmitter.prototype || key === "then" || key === "toJSON"
@@ -132,7 +132,7 @@ export class Client implements Connection {
     const hasFunction = typeof args.at(-1) === "function"
     if (hasFunction && network.isIsolated) throw network.abort(sharesFunction(name))
     const result: unknown = remote.enter(() => Reflect.apply(method, self, args))
-    if (result instanceof Promise || (hasFunction && !isLocal && this.options.callbacks === true)) {
+    if (isThenable(result) || (hasFunction && !isLocal && this.options.callbacks === true)) {
       throw network.abort(invalid(
         `${name} is asynchronous${atPlace(captureStack())}, but is not scheduled as a call; list it in the ` +
           "`methods` of the remote",

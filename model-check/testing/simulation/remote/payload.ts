@@ -11,6 +11,9 @@ export const isPlain = (value: object): boolean => {
   return prototype === Object.prototype || prototype === null
 }
 
+export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
+  typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function"
+
 /** Built-in containers, whose methods are never calls of a remote. */
 export const isData = (value: object): boolean =>
   Array.isArray(value) || value instanceof Map || value instanceof Set || value instanceof Date ||

@@ -13,7 +13,7 @@ import { mix, mixText } from "../hash.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import type { Connection, OpenCall } from "./connection.ts"
-import { fingerprintAll, shown } from "./payload.ts"
+import { fingerprintAll, isThenable, shown } from "./payload.ts"
 
 /** One method call of a chain. */
 interface Invocation {
@@ -34,9 +34,6 @@ interface Builder {
 
 const evaluate = (invocation: Invocation): unknown =>
   (invocation.outcome ??= { value: invocation.invoke(invocation.args) }).value
-
-const isThenable = (value: unknown): value is PromiseLike<unknown> =>
-  typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function"
 
 const connectionLost = ({ remote }: Connection): Error =>
   Object.assign(new Error(`the connection to ${remote.name} was lost (a simulated fault)`), { code: "ECONNRESET" })

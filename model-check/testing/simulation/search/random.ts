@@ -1,7 +1,8 @@
 /**
  * Random search with probabilistic concurrency testing (PCT: Burckhardt, Kothari, Musuvathi and Nagarakatte, ASPLOS
  * 2010). The enabled thread with the highest priority runs, and at a few random steps its priority drops below all
- * others. fast-check generates these plans, and shrinks one that fails towards the plain schedule.
+ * others. PCT is good at long delays of one thread but not at many alternations, so a quarter of the executions choose
+ * uniformly instead. fast-check generates these plans, and shrinks one that fails towards the plain schedule.
  *
  * @module
  */
@@ -22,6 +23,7 @@ interface Plan {
   readonly faults: ReadonlyArray<{ readonly step: number; readonly action: string; readonly pick: number }>
   /** Seeds what priorities leave open: the order within a thread, and when a delay ends. 0 is the plain order. */
   readonly seed: number
+  readonly isUniform: boolean
 }
 
 const THREADS = 16
@@ -59,6 +61,7 @@ const strategyOf = (plan: Plan): Strategy => {
     const optional = [...early, ...withAction("drop")]
     if (optional.length > 0 && draw(0, 4) === 1) return choices.indexOf(optional[draw(1, optional.length)]!)
     if (due.length === 0) return 0
+    if (plan.isUniform) return choices.indexOf(due[draw(2, due.length)]!)
 
     const highest = (): Choice => due.reduce((best, choice) => priorityOf(choice) > priorityOf(best) ? choice : best)
     if (plan.changes.includes(step) || streak.steps >= STARVATION) {
@@ -83,6 +86,7 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
   if (plain.ending.type === "violated") return { violation: plain }
   const step = fc.nat(Math.ceil(plain.widths.length * 1.5))
   const plans = fc.noBias(fc.record<Plan>({
+    isUniform: fc.constantFrom(false, false, false, true),
     faults: fc.tuple(
       ...FAULTS.map((action) =>
         fc.array(fc.record({ step, action: fc.constant(action), pick: fc.nat(255) }), { maxLength: faults[action] })

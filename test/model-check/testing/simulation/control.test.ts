@@ -76,6 +76,18 @@ describe("virtual time", () => {
     expect(order).toEqual(["tick", "microtask", "i1", "i2", "t1", "t2"])
   })
 
+  it("interleaves the immediates of a background task of the setup", async () => {
+    const orders = new Set<string>()
+    await simulate((world) => {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      let order = ""
+      void promise.then(() => immediate()).then(() => order += "task ")
+      world.process("a", () => (resolve(), immediate().then(() => order += "a ")))
+      return () => void orders.add(order)
+    })
+    expect(orders).toEqual(new Set(["task a ", "a task "]))
+  })
+
   it("applies to the setup, to fakes and to the final check", async () => {
     const result = await simulate(async (world) => {
       const start = Date.now()
@@ -224,6 +236,14 @@ describe("code that escapes control is an error that names the place", () => {
     await expect(simulate(silent, { stallSeconds: 0.02 })).rejects.toThrow("db has not answered get of a")
     await expect(simulate(alone(() => echo("a")))).rejects.toMatchObject(escaped("writes to a real socket"))
     socket.end()
+  })
+
+  it("real I/O in a background task of the setup", async () => {
+    await expect(simulate((world) => {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      void promise.then(() => readFile(import.meta.filename))
+      world.process("a", resolve)
+    })).rejects.toThrow("the scenario does real I/O")
   })
 
   it("waiting for a promise from outside", async () => {
