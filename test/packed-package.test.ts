@@ -66,6 +66,28 @@ const kinds = {
 }
 const checked = Object.keys(kinds).filter((name) => name !== "other.ts" && !name.endsWith(".json"))
 
+/** A test file for either runner. The types are there so that vitest's transform moves the lines. */
+const simulated = (runner: string): string =>
+  `import { test } from "${runner}"
+import assert from "node:assert"
+import { setTimeout } from "node:timers/promises"
+import { assertSimulation, type Scenario, simulate } from "touchstone/simulation"
+interface Store {
+  take(): Promise<number>
+}
+const scenario: Scenario = (world) => {
+  let tickets = 0
+  const db = world.remote<Store>("db", { take: async () => ++tickets })
+  world.process("a", () => void setTimeout(3_600_000).then(() => db.take()))
+}
+test("simulates", async () => {
+  await assertSimulation(scenario)
+  const lost = /FAULT lost: a → db.take\\(\\) .*test.ts:11[^]*a has an unhandled rejection/
+  await assert.rejects(assertSimulation(scenario, { faults: { lost: 1 } }), lost)
+  await assert.rejects(simulate(scenario, { search: "random" }), /needs fast-check/)
+})
+`
+
 let tarball: string
 let files: ReadonlyArray<string>
 let folder: string
@@ -243,6 +265,18 @@ describe("installed into an empty folder", () => {
       "report/page",
     ]
     expect([...used, ...unused].filter((name) => loaded.includes(`/${name}.js\n`))).toEqual(used)
+  })
+
+  it("simulates code under node:test, on the oldest Node, and under vitest, without fast-check", async () => {
+    const project = join(folder, "simulated")
+    mkdirSync(join(project, "node_modules"), { recursive: true })
+    symlinkSync(join(root, "node_modules/vitest"), join(project, "node_modules/vitest"))
+    writeFileSync(join(project, "node.test.ts"), simulated("node:test"))
+    writeFileSync(join(project, "vitest.test.ts"), simulated("vitest"))
+    expect(await execute(await installNode("22.19.0"), ["--test", "node.test.ts"], project))
+      .toMatchObject({ status: 0, output: expect.stringContaining("pass 1") })
+    expect(await execute(join(root, "node_modules/.bin/vitest"), ["run", "vitest.test.ts"], project))
+      .toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
   })
 
   it("is a command that begins a project, which works by what it prints", async () => {

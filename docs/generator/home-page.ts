@@ -44,6 +44,7 @@ protocols and specifications come with Touchstone, each with the stories of how 
     `- [The tutorial](../tutorial.md) finds a bug in a cache in front of a database, in a quarter of an hour.
 - [Processes, networks and faults](../systems.md): a protocol whose messages get lost and whose processes crash.
 - [In your tests](../in-your-tests.md): models in vitest, or in any other test runner.
+- [Simulation](../simulation.md): your own async code under every schedule, with virtual time and faults.
 - [Judging what a real system did](../judging.md), from a record of its clients' requests and answers;
   and [judging traces](../traces.md), by a model of its protocol.
 - [Which replication to take](../replication.md): who may fail, what a request costs, what a wrong suspicion does.

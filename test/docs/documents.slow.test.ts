@@ -112,6 +112,11 @@ describe("what the documents show is true (npm run test:slow -- -u corrects them
     await expect(told).toMatchFileSnapshot(join(root, "docs/runtime.md"))
   })
 
+  it("the guide to simulation", async () => {
+    const told = await transcribe(read("docs/simulation.md"), { folder: await installed(), onChange })
+    await expect(told).toMatchFileSnapshot(join(root, "docs/simulation.md"))
+  })
+
   it("the guide to experiments", async () => {
     const told = await transcribe(read("docs/experiment.md"), { folder: await installed(), onChange })
     await expect(told).toMatchFileSnapshot(join(root, "docs/experiment.md"))
