@@ -64,6 +64,32 @@ const behaviour = fc.record({
 })
 type Behaviour = typeof behaviour extends fc.Arbitrary<infer A> ? A : never
 
+/** A reaction that leaves the phase alone: it relays, retransmits or resets a timer. */
+const stateless = fc.oneof(
+  fc.constant("ignore" as const),
+  { weight: 2, arbitrary: step.map((one) => ({ ...one, to: undefined })) },
+).map((one): [Reaction, Reaction, Reaction] => [one, one, one])
+/** A reaction that moves towards the last phase, in two steps or in one. */
+const advancing = fc.tuple(step, fc.constantFrom<Phase>(1, 2)).map((
+  [one, first],
+): [Reaction, Reaction, Reaction] => [{ ...one, to: first }, { ...one, to: 2 }, "ignore"])
+const started = fc.record({ timer: fc.constantFrom(...TIMERS), after: fc.constantFrom(1, 2) })
+
+/**
+ * Arbitrary tables rarely guarantee progress. In these behaviours some events make progress and the others only
+ * interfere, so the verdict turns on whether fairness forces one particular event.
+ */
+const purposeful = (table: typeof stateless): fc.Arbitrary<Behaviour> =>
+  fc.record({
+    start: fc.tuple(step, started).map(([one, sets]) => ({ ...one, sends: one.sends.slice(0, 1), sets })),
+    A: table,
+    B: table,
+    t: table,
+    q: table,
+    input: fc.option(fc.record({ table: stateless, isDue: fc.boolean() }), { nil: undefined, freq: 2 }),
+    isDurable: fc.boolean(),
+  })
+
 const rare = weighted<Budget>([12, 0], [1, 1], [2, "unbounded"])
 const DETECTORS = ["failStop", "perfect", "eventuallyPerfect", "unreliable"] as const
 const ASSUMPTIONS = ["eventuallySynchronous", "faultsEnd", "nothing"] as const
@@ -72,7 +98,7 @@ const environment = fc.record({
   order: weighted([4, "unordered"], [3, "fifo"], [1, "connections"]),
   /** On connections, this is the budget of disconnects. */
   loss: weighted<Budget>([5, 0], [1, 1], [2, "unbounded"]),
-  duplication: rare,
+  duplication: weighted<Budget>([6, 0], [1, 1], [2, "unbounded"]),
   partitions: rare,
   crashStop: weighted<Budget>([8, 0], [1, 1]),
   crashRecovery: rare,
@@ -109,10 +135,10 @@ const feasible = (given: Environment): Environment => {
 
 /** A random system, as plain data. Its properties are about the `goal` phase of the process `of`. */
 export const liveSystem = fc.record({
-  p: behaviour,
-  q: behaviour,
+  p: fc.oneof(behaviour, { weight: 3, arbitrary: purposeful(fc.oneof(stateless, advancing)) }),
+  q: fc.oneof(behaviour, { weight: 3, arbitrary: purposeful(stateless) }),
   environment: environment.map(feasible),
-  of: fc.constantFrom("p" as const, "q" as const),
+  of: weighted([5, "p"], [1, "q"]),
   goal: fc.constantFrom<Phase>(1, 2),
 })
 /** The type of {@link liveSystem}. */

@@ -1,7 +1,9 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
+import { isDeepStrictEqual } from "node:util"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
+import type { PropertyResult } from "../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { composedSystem, machine, type Model, named, subsystem, type System, system } from "../../../src/index.ts"
 import {
@@ -43,6 +45,15 @@ const temporalModel = (described: LiveSystem, of = systemOf(described), prefix =
   return modelOf(described, of, Object.fromEntries(properties))
 }
 
+/** Whether a lasso leaves a timer set forever without enabling it. */
+const starvesTimer = ({ fairness = [], trace }: PropertyResult): boolean =>
+  fairness.some(({ action, kept, parameters }) =>
+    action === "timeout" && kept === "never enabled" &&
+    (trace?.steps.at(-1)?.state["timers"] as ReadonlyArray<unknown> ?? []).some((timer) =>
+      isDeepStrictEqual(timer, parameters["timer"])
+    )
+  )
+
 const tally = (counts: Map<string, number>, name: string): void => void counts.set(name, (counts.get(name) ?? 0) + 1)
 
 it("monotonicity: a weaker network, clock, detector or assumption, or more faults, never turn violated into holds", () => {
@@ -56,10 +67,15 @@ it("monotonicity: a weaker network, clock, detector or assumption, or more fault
       // Without a counterexample, a weaker system has nothing to contradict.
       if (lasso === undefined) return
       expect(replayed(model, lasso).violation, "the lasso is fair when replayed").toBeDefined()
+      // The guide's exception: under eventual synchrony, messages that never pause leave no moment for a timeout.
+      const excused = described.environment.assumes === "eventuallySynchronous"
+        ? strong.properties.filter(starvesTimer).map(({ name }) => name)
+        : []
       const all = weakenings(described)
       for (const [name, environment] of new Set(picks.flatMap((pick) => all.slice(pick % all.length).slice(0, 1)))) {
         const weak = resultsOf(temporalModel({ ...described, environment }))
         for (const [property, verdict] of Object.entries(weak.verdicts)) {
+          if (excused.includes(property)) continue
           // An invariant that holds within the constraint may be violated beyond it.
           if (verdict !== "holds" || (property.startsWith("always") && !weak.isExact)) continue
           expect(strong.verdicts[property], `${property} holds after weakening: ${name}`).not.toBe("violated")
@@ -67,7 +83,7 @@ it("monotonicity: a weaker network, clock, detector or assumption, or more fault
         }
       }
     }),
-    { numRuns: models(80), ...replay },
+    { numRuns: models(100), ...replay },
   )
   console.log("weaker systems in which a goal is reached:", Object.fromEntries(witnesses))
   expect(witnesses.size).toBeGreaterThan(3)
@@ -131,7 +147,7 @@ it("independence: neither another property nor an unrelated subsystem changes a 
         if (name === "eventually") tally(seen, verdict)
       }
     }),
-    { numRuns: models(60), ...replay },
+    { numRuns: models(100), ...replay },
   )
   console.log("verdicts on `eventually` that were compared:", Object.fromEntries(seen))
   expect([...seen.keys()].toSorted()).toEqual(["holds", "violated"])
