@@ -133,7 +133,10 @@ export const explore = async (
     settings: replay === undefined ? settings : { ...settings, faults: replay.faults },
     loop: new EventLoop(),
   }
-  const findings = await underControl(() => replay ? replayed(session, replay) : searched(session, signal))
+  const findings = await underControl(
+    session.loop,
+    () => replay ? replayed(session, replay) : searched(session, signal),
+  )
   if (session.error !== undefined) throw session.error
   return findings
 }

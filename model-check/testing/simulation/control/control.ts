@@ -4,6 +4,7 @@
  * @module
  */
 import { syncBuiltinESMExports } from "node:module"
+import type { EventLoop } from "../event-loop.ts"
 import { interceptClocks } from "./clocks.ts"
 import { Interception } from "./interception.ts"
 import { interceptRandomness } from "./randomness.ts"
@@ -18,20 +19,32 @@ const PARTS = [interceptTimers, interceptClocks, interceptRandomness, interceptU
 /** Concurrent tests may run simulations that overlap. */
 let simulations = 0
 
-export const underControl = async <A>(simulation: () => Promise<A>): Promise<A> => {
+const acquire = (): true => {
+  if (simulations++ > 0) return true
+  for (const intercept of PARTS) intercept(interception)
+  // Updates bindings such as `import { setTimeout } from "node:timers/promises"`.
+  syncBuiltinESMExports()
+  hook.enable()
+  return true
+}
+
+const release = (): true => {
+  if (--simulations > 0) return true
+  hook.disable()
+  interception.restore()
+  syncBuiltinESMExports()
+  return true
+}
+
+/**
+ * The globals change at the start of a turn, when no tick is pending. vitest swaps `process.nextTick` for each message
+ * to its main process and puts it back in a tick, which would undo a change made in between.
+ */
+export const underControl = async <A>(loop: EventLoop, simulation: () => Promise<A>): Promise<A> => {
   try {
-    if (simulations++ === 0) {
-      for (const intercept of PARTS) intercept(interception)
-      // Updates bindings such as `import { setTimeout } from "node:timers/promises"`.
-      syncBuiltinESMExports()
-      hook.enable()
-    }
+    await loop.repeat(acquire)
     return await simulation()
   } finally {
-    if (--simulations === 0) {
-      hook.disable()
-      interception.restore()
-      syncBuiltinESMExports()
-    }
+    await loop.repeat(release)
   }
 }

@@ -4,27 +4,35 @@
  *
  * @module
  */
+import leven from "leven"
 import { EventEmitter } from "node:events"
 import { types } from "node:util"
 import { type Actor, currentActor, type Lane } from "../actor.ts"
 import { invalid, SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import type { Connection, Network, RemoteOptions } from "./connection.ts"
-import { copy, isData, isPlain, isThenable } from "./payload.ts"
+import { copy, hasMethod, isData, isThenable } from "./payload.ts"
 import { send, sharesFunction } from "./request.ts"
+
+/** A method of a proxied object, or a proxied function. */
+interface Method {
+  /** Its path from the remote, for messages. */
+  readonly name: string
+  readonly key: string
+  readonly target: object | undefined
+  readonly code: Function
+  /** Whether a call returned its target. */
+  readonly isResult: boolean
+  /** Whether it is scheduled. Otherwise it runs synchronously. */
+  readonly isCall: boolean
+}
 
 const isLocal = (key: string): boolean => key in EventEmitter.prototype || key === "then" || key === "toJSON"
 
-/** Whether an object has a method, own or inherited, that satisfies a condition. Getters are not invoked. */
-const hasMethod = (object: object, satisfies: (key: string, method: Function) => boolean): boolean => {
-  for (let holder = object; holder !== null && holder !== Object.prototype; holder = Object.getPrototypeOf(holder)) {
-    for (const key of Object.getOwnPropertyNames(holder)) {
-      const { value } = Object.getOwnPropertyDescriptor(holder, key)!
-      if (typeof value === "function" && key !== "constructor" && satisfies(key, value)) return true
-    }
-  }
-  return false
-}
+/** Such as a `Response` or a `URL`. Node's own functions do not accept a proxy in its place. */
+const isBuiltIn = ({ constructor }: object): boolean =>
+  typeof constructor === "function" && constructor !== Object &&
+  Reflect.get(globalThis, constructor.name) === constructor
 
 export class Client implements Connection {
   readonly network: Network
@@ -52,10 +60,7 @@ export class Client implements Connection {
     copy(value, (part) => {
       if (this.#targets.has(part)) return part
       if (this.#proxies.has(part)) return this.#proxies.get(part)
-      // A result may just as well be data with synchronous methods, such as `fs.Stats`.
-      const isHandle = typeof part === "function" ||
-        (!isData(part) && hasMethod(part, (key, method) => isPlain(part) || this.#isCall(key, method, true)))
-      return isHandle ? this.proxy(part, this.remote.name, true) : undefined
+      return this.#isHandle(part) ? this.proxy(part, this.remote.name, true) : undefined
     })
 
   /** @param isResult - whether a call returned the target. Unless listed, only its `async` methods are calls. */
@@ -68,15 +73,15 @@ export class Client implements Connection {
     const get = (key: string | symbol): unknown => {
       if (typeof target !== "function" && Object.hasOwn(added, key)) return Reflect.get(added, key)
       const value: unknown = Reflect.get(target, key)
-      if (typeof key === "symbol" || key === "constructor" || Reflect.get(Function.prototype, key) === value) {
-        return value
-      }
+      if (key === Symbol.asyncIterator && typeof value === "function") return () => this.proxy(value.call(target), path)
+      if (typeof key === "symbol") return typeof value === "function" ? value.bind(target) : value
+      if (key === "constructor" || (key in Function.prototype && value === Object(added)[key])) return value
       const name = `${path}.${key}`
       if (typeof value === "function") {
-        const isCall = this.#isCall(key, value, isResult)
-        return (...args: Array<unknown>) => this.#invoke(name, value, target, args, isCall, isLocal(key))
+        const method = { name, key, target, code: value, isResult, isCall: this.#isCall(key, value, isResult) }
+        return (...args: Array<unknown>) => this.#invoke(method, args)
       }
-      const isNested = typeof value === "object" && value !== null && !isData(value)
+      const isNested = typeof value === "object" && value !== null && !isData(value) && !isBuiltIn(value)
       // Reading a property is as good as a call that takes no time.
       this.network.touchShared()
       return isNested ? this.proxy(value, name, isResult) : value
@@ -87,7 +92,11 @@ export class Client implements Connection {
         this.network.touchShared()
         return Reflect.set(typeof value === "function" ? added : target, key, value)
       },
-      apply: (_, __, args) => this.#invoke(path, target as Function, undefined, args, true, false),
+      apply: (_, __, args) =>
+        this.#invoke(
+          { name: path, key: "", target: undefined, code: target as Function, isResult, isCall: true },
+          args,
+        ),
       has: (_, key) => key in added || key in target,
       getPrototypeOf: () => Object.getPrototypeOf(target),
       ownKeys: () => [...new Set([...Reflect.ownKeys(target), ...Reflect.ownKeys(added)])],
@@ -104,11 +113,21 @@ export class Client implements Connection {
     return proxy as Target
   }
 
+  /**
+   * Whether a result may lead back to the remote. The results of real clients are mostly data with synchronous methods,
+   * and stay as they are: if one does I/O after all, that is detected.
+   */
+  #isHandle(result: object): boolean {
+    if (typeof result === "function") return true
+    if (isData(result) || isBuiltIn(result)) return false
+    return hasMethod(result, (key, method) => !this.remote.isReal || this.#isCall(key, method, true))
+  }
+
   #isCall(key: string, method: Function, isResult: boolean): boolean {
     return this.options.methods?.includes(key) ?? (isResult ? types.isAsyncFunction(method) : !isLocal(key))
   }
 
-  #invoke(name: string, method: Function, self: unknown, args: Array<unknown>, isCall: boolean, isLocal: boolean) {
+  #invoke({ code, isCall, isResult, key, name, target }: Method, args: Array<unknown>): unknown {
     const { network, remote } = this
     const caller = currentActor()
     if (caller !== undefined && caller.environment !== network) {
@@ -117,7 +136,9 @@ export class Client implements Connection {
           "inside the scenario, and do not keep it in a module",
       ))
     }
-    if (!network.isScheduling) return this.#reachable(remote.enter(() => Reflect.apply(method, self, args)), name)
+    if (!network.isScheduling) {
+      return this.#reachable(remote.enter(() => Reflect.apply(code, target, args)), name, isResult)
+    }
     if (caller === undefined) {
       throw network.abort(
         new SimulationError({
@@ -126,25 +147,32 @@ export class Client implements Connection {
         }),
       )
     }
-    if (isCall) return send(this, caller, name, (given) => Reflect.apply(method, self, given), args)
+    if (isCall) return send(this, caller, name, (given) => Reflect.apply(code, target, given), args)
 
     network.touchShared()
     const hasFunction = typeof args.at(-1) === "function"
     if (hasFunction && network.isIsolated) throw network.abort(sharesFunction(name))
-    const result: unknown = remote.enter(() => Reflect.apply(method, self, args))
-    if (isThenable(result) || (hasFunction && !isLocal && this.options.callbacks === true)) {
+    const result: unknown = remote.enter(() => Reflect.apply(code, target, args))
+    if (isThenable(result) || (hasFunction && !isLocal(key) && this.options.callbacks === true)) {
       throw network.abort(invalid(
         `${name} is asynchronous${atPlace(captureStack())}, but is not scheduled as a call; list it in the ` +
           "`methods` of the remote",
       ))
     }
-    return this.#reachable(result, name)
+    const misspelled = this.options.methods?.find((listed) => leven(listed, key) === 1 && !(listed in target!))
+    if (misspelled !== undefined && !isResult) {
+      throw network.abort(invalid(
+        `${name} is called${atPlace(captureStack())}, but \`methods\` lists ${misspelled}, which does not exist`,
+      ))
+    }
+    return this.#reachable(result, name, isResult)
   }
 
   /** The result of a method that ran directly. A client that it returns may be used by a process later. */
-  #reachable(result: unknown, name: string): unknown {
+  #reachable(result: unknown, name: string, isResult: boolean): unknown {
     if (result instanceof Promise) return result.then(this.outbound)
-    const isClient = typeof result === "object" && result !== null && !isData(result) && hasMethod(result, () => true)
-    return isClient ? this.proxy(result, name) : this.outbound(result)
+    const isClient = typeof result === "object" && result !== null && !isData(result) && !isBuiltIn(result) &&
+      hasMethod(result, () => true)
+    return isClient ? this.proxy(result, name, isResult) : this.outbound(result)
   }
 }

@@ -6,7 +6,7 @@
 import { inspect, types } from "node:util"
 import { mix, mixText } from "../hash.ts"
 
-export const isPlain = (value: object): boolean => {
+const isPlain = (value: object): boolean => {
   const prototype: unknown = Object.getPrototypeOf(value)
   return prototype === Object.prototype || prototype === null
 }
@@ -20,10 +20,29 @@ export const isData = (value: object): boolean =>
   value instanceof RegExp || value instanceof Error || value instanceof Promise || ArrayBuffer.isView(value) ||
   value instanceof ArrayBuffer
 
+/** The properties of an object and of its prototypes. Reading descriptors invokes no getter. */
+function* membersOf(object: object): Generator<readonly [string, PropertyDescriptor]> {
+  for (let holder = object; holder !== null && holder !== Object.prototype; holder = Object.getPrototypeOf(holder)) {
+    for (const key of Object.getOwnPropertyNames(holder)) {
+      if (key !== "constructor") yield [key, Object.getOwnPropertyDescriptor(holder, key)!]
+    }
+  }
+}
+
+export const hasMethod = (object: object, satisfies: (key: string, method: Function) => boolean): boolean =>
+  membersOf(object).some(([key, { value }]) => typeof value === "function" && satisfies(key, value))
+
+/** An instance of a class that has only fields, so that it can have no hidden state. */
+const isStruct = (object: object): boolean =>
+  typeof object === "object" && !types.isProxy(object) && Object.keys(object).length > 0 &&
+  membersOf(object).every(([, { enumerable, value, writable }]) =>
+    enumerable && writable && typeof value !== "function"
+  )
+
 /**
  * Copies plain data, as a network would. If a fake returned its own row, two callers would update one object, and a
- * lost update would stay hidden. Class instances and buffers pass by reference: a copy would lose private fields, or
- * the bytes that a call like `read` writes into its argument.
+ * lost update would stay hidden. Instances with methods and buffers pass by reference: a copy would lose private
+ * fields, or the bytes that a call like `read` writes into its argument.
  *
  * @param replace - gives the counterpart of an object or function that is not to be copied.
  */
@@ -54,8 +73,12 @@ export const copy = (value: unknown, replace: (value: object) => unknown, copies
       return new Set(value as Set<unknown>)
     case Date.prototype:
       return new Date(value as Date)
-    default:
-      return value
+    default: {
+      if (isData(value) || !isStruct(value)) return value
+      const result = remembered(Object.assign(Object.create(Object.getPrototypeOf(value)), value))
+      for (const [key, part] of Object.entries(value)) result[key] = inner(part)
+      return result
+    }
   }
 }
 

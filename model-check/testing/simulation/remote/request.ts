@@ -126,7 +126,10 @@ class Request {
             return Reflect.apply(result[key], result, handlers)
           }
         }
-        if (key === Symbol.toPrimitive || key === Symbol.iterator || key === Symbol.asyncIterator) {
+        if (key === Symbol.asyncIterator) {
+          return () => this.#continue(invocation, "iterator", (value) => (value as any)[key](), [])
+        }
+        if (key === Symbol.toPrimitive || key === Symbol.iterator) {
           return () => {
             throw network.abort(invalid(
               `the result of ${invocation.name} is used without await${atPlace(captureStack())}; every call of a ` +
@@ -203,17 +206,18 @@ class Request {
 
   /** @param results - the arguments of a Node-style callback. */
   #complete(results: Array<unknown>, isError = results[0] instanceof Error): void {
-    const { network, outbound, remote } = this.#connection
+    const { network, remote } = this.#connection
     network.openCalls.delete(this.#call)
     // The caller might swallow it, as a retry loop does.
     if (isAssertion(results[0])) network.threw(remote, results[0])
-    this.#reply(results.map(outbound), isError, !this.#isPartOfBuilder)
+    this.#reply(results, isError, !this.#isPartOfBuilder)
   }
 
   #reply(results: Array<unknown>, isError: boolean, canBeLost: boolean): void {
     const connection = this.#connection
     const { network, options, remote } = connection
     const caller = this.#caller
+    const received = results.map(connection.outbound)
     const values = isError || results[0] ? results : results.slice(1)
     const text = network.isTraced
       ? `${isError ? "throws " : ""}${values.filter((value) => value !== undefined).map(shown).join(", ") || "done"}`
@@ -222,11 +226,11 @@ class Request {
       kind: "reply",
       actor: caller,
       serial: this.#event.serial,
-      content: options.volatile ? mix(0, Number(isError)) : fingerprintAll(0, results),
+      content: options.volatile ? mix(0, Number(isError)) : fingerprintAll(0, received),
       lane: connection.lanesOf(caller)?.replies,
       thread: this.#event.thread,
       stack: this.#event.stack,
-      run: () => this.#deliver(results, isError),
+      run: () => this.#deliver(received, isError),
       describe: () => `${caller.name} ← ${this.#last.name}: ${text}`,
       message: {
         remote,

@@ -141,11 +141,27 @@ describe("the globals", () => {
 
   it("stay real for other code meanwhile", async () => {
     const { promise, resolve } = Promise.withResolvers<void>()
-    const simulation = simulate(async (world) => alone(() => {})(await promise.then(() => world)))
+    const started = Promise.withResolvers<void>()
+    const simulation = simulate(async (world) => {
+      started.resolve()
+      await promise
+      world.process("a", () => {})
+    })
+    await started.promise
     await sleep(1)
     expect(Math.abs(Date.now() - performance.timeOrigin)).toBeLessThan(24 * HOUR)
     resolve()
     expect((await simulation).verdict).toBe("holds")
+  })
+
+  it("are intercepted although the test runner puts one back in a tick", async () => {
+    const { nextTick } = process
+    nextTick(() => process.nextTick = nextTick)
+    const result = await simulate(async (world) => {
+      await immediate()
+      world.process("a", () => assert.notEqual(process.nextTick, nextTick))
+    })
+    expect(result.verdict).toBe("holds")
   })
 
   it("may be fake timers of the test runner", async () => {

@@ -12,8 +12,26 @@ import {
   type World,
 } from "../../../../model-check/testing/simulation/index.ts"
 
+class Row {
+  count = 0
+}
+
+/** Its methods return promises without being `async`, as those compiled for an old target do. */
+class Session {
+  readonly #store: Store
+  constructor(store: Store) {
+    this.#store = store
+  }
+  get(): Promise<number> {
+    return this.#store.get()
+  }
+  set(count: number): Promise<void> {
+    return this.#store.set(count)
+  }
+}
+
 class Store extends EventEmitter {
-  #row = { count: 0 }
+  #row = new Row()
   readonly nested = Object.freeze({ rows: { get: () => this.get(), set: (count: number) => this.set(count) } })
   get count(): number {
     return this.#row.count
@@ -32,6 +50,15 @@ class Store extends EventEmitter {
   }
   read(done: (error: Error | null, count: number) => void): void {
     setImmediate(done, null, this.count)
+  }
+  async session(): Promise<Session> {
+    return new Session(this)
+  }
+  async *scan(): AsyncGenerator<number> {
+    yield this.count
+  }
+  peek(): number {
+    return this.count
   }
   table() {
     return { get: () => this.get(), set: (count: number) => this.set(count) }
@@ -72,6 +99,10 @@ describe("a lost update is found", () => {
       const connection = await db.connect()
       await increment(connection)
       assert.equal(connection.release(), "released")
+    }],
+    ["in a returned instance", (db) => () => db.session().then(increment), { methods: ["session", "get", "set"] }],
+    ["with an async iterator", (db) => async () => {
+      for await (const count of db.scan()) await db.set(count + 1)
     }],
     ["in the body of a transaction", (db) => () => db.transaction(increment), { callbacks: false }],
     ["with callbacks", (db) => async () => db.set(await promisify(db.read)() + 1), { callbacks: true }],
@@ -119,6 +150,8 @@ describe("a builder", () => {
 
 it.each<[string, (db: any) => () => unknown, RemoteOptions?]>([
   ["db.set is asynchronous", (db) => () => increment(db), { methods: ["get", "sett"] }],
+  ["db.get is asynchronous", (db) => () => db.session().then(increment)],
+  ["db.peek is called", (db) => () => db.peek(), { methods: ["peak"] }],
   ["db.read is asynchronous", (db) => () => db.read(() => {}), { methods: ["get"], callbacks: true }],
   ["db.read is given a function", (db) => () => db.read(() => {})],
   ["db.get is used without await", (db) => () => db.set(db.get() + 1)],

@@ -2,7 +2,6 @@ import { Effect, Exit, Fiber, Result } from "effect"
 import * as fc from "fast-check"
 import assert from "node:assert"
 import { readFileSync } from "node:fs"
-import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
 import {
   assertSimulation,
@@ -198,8 +197,10 @@ describe("assertions", () => {
     expect(await failureOf(counter(2, "racy"))).toMatchObject({ _tag: "NotAsExpected" })
     expect(await failureOf(() => {})).toMatchObject({ _tag: "SimulationError", reason: "invalid" })
     const { now } = Date
-    const fiber = Effect.runFork(holdsInSimulation(counter(9, "atomic"), { maxSeconds: Infinity }))
-    await sleep(1)
+    const { promise: started, resolve } = Promise.withResolvers<void>()
+    const endless: Scenario = (world) => (resolve(), counter(9, "atomic")(world))
+    const fiber = Effect.runFork(holdsInSimulation(endless, { maxSeconds: Infinity }))
+    await started
     await Effect.runPromise(Fiber.interrupt(fiber))
     expect([Exit.hasInterrupts(fiber.pollUnsafe()!), Date.now]).toEqual([true, now])
   })
