@@ -112,6 +112,10 @@ export class Actor {
     this.id = mix(mixText(kind.length, name), restarts)
   }
 
+  get hasEnded(): boolean {
+    return this.status === "returned" || this.status === "crashed"
+  }
+
   /** A name that tells it from its earlier incarnations. */
   get label(): string {
     return this.restarts === 0 ? this.name : `${this.name} after restart ${this.restarts}`

@@ -7,6 +7,7 @@
  */
 import { type Actor, currentActor, type PendingEvent } from "./actor.ts"
 import { Agenda, type Choice } from "./agenda.ts"
+import { thrown, waitingIn, whyCut } from "./diagnosis.ts"
 import type { EventLoop } from "./event-loop.ts"
 import { mix, SequenceHash } from "./hash.ts"
 import type { Settings } from "./options.ts"
@@ -61,9 +62,6 @@ const CLOCK_READS = 1_000_000
 
 /** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
 const GRACE = 100
-
-const textOf = (error: unknown): string =>
-  error instanceof Error ? `${error.name}: ${error.message.trimEnd() || shown({ ...error })}` : shown(error)
 
 export class Execution implements Network {
   readonly agenda: Agenda
@@ -189,7 +187,7 @@ export class Execution implements Network {
   threw(actor: Actor, error: unknown, how = "throws"): void {
     if (this.isOver) return this.#noticeRunning(actor)
     if (actor.status === "crashed") return
-    this.#violation ??= { kind: "error", message: `${actor.name} ${how}${this.#thrown(error)}`, error }
+    this.#violation ??= { kind: "error", message: `${actor.name} ${how}${thrown(this, error)}`, error }
   }
 
   didIo(
@@ -233,7 +231,7 @@ export class Execution implements Network {
       if (problem?.isUndecided) return { type: "cut", reason: problem.explanation }
       if (problem !== undefined) this.#violation ??= { kind: "history", message: problem.explanation }
     }
-    return stop === "cut" ? { type: "cut", reason: this.#whyCut() } : { type: "passed" }
+    return stop === "cut" ? { type: "cut", reason: whyCut(this) } : { type: "passed" }
   }
 
   /** Takes the next step, or says why there is none. It runs in a turn of its own, after the last step has drained. */
@@ -252,7 +250,9 @@ export class Execution implements Network {
 
     const { agenda, population: { processes } } = this
     // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
-    if (!processes.some(isUnfinished) && agenda.events.every(({ isBackground }) => isBackground)) return "finished"
+    if (processes.every(({ hasEnded }) => hasEnded) && agenda.events.every(({ isBackground }) => isBackground)) {
+      return "finished"
+    }
     const choices = agenda.choices(this.#crashable)
     if (choices.length === 0) return "deadlock"
     if (this.step >= this.#session.settings.maxSteps) return "cut"
@@ -348,10 +348,6 @@ export class Execution implements Network {
     )
   }
 
-  #thrown(error: unknown): string {
-    return `${this.trace && error instanceof Error ? atPlace(error.stack) : ""}: ${textOf(error)}`
-  }
-
   async #check(check: () => unknown): Promise<void> {
     const outcome = await this.#realTime.unscheduled(
       "the final check",
@@ -361,24 +357,17 @@ export class Execution implements Network {
     if (outcome === undefined) return
     if ("error" in outcome) {
       const { error } = outcome
-      this.#violation ??= { kind: "check", message: `the final check fails${this.#thrown(error)}`, error }
+      this.#violation ??= { kind: "check", message: `the final check fails${thrown(this, error)}`, error }
     } else if (outcome.value === false) this.#violation ??= { kind: "check", message: "the final check returns false" }
   }
 
-  /** What a process waits for, and where. */
-  #waiting(actor: Actor): { readonly text: string; readonly stack: string | undefined } {
-    const [call] = [...this.openCalls].filter(({ request }) => request.actor === actor).toReversed()
-    if (call === undefined) return { text: `${actor.name} waits`, stack: this.trace?.awaitOf(actor) }
-    return { text: call.request.describe().replace(" → ", " waits for "), stack: call.request.stack }
-  }
-
   async #deadlock(): Promise<void> {
-    const waiting = this.population.processes.filter(isUnfinished).map((actor) => ({ actor, ...this.#waiting(actor) }))
+    const waiting = waitingIn(this)
     // A real server may break a deadlock after a timeout, but it was one all the same.
     if (this.isTraced && ![...this.openCalls].some(({ connection }) => connection.remote.isReal)) {
       for (let waited = 0; waited < GRACE;) waited += await this.#session.loop.sleep(GRACE)
       const woken = waiting.find(({ actor }) =>
-        !isUnfinished(actor) || [...this.agenda.events, ...this.#arrivals].some((event) =>
+        actor.hasEnded || [...this.agenda.events, ...this.#arrivals].some((event) =>
           event.actor === actor
         )
       ) ?? (this.#hasFailed ? waiting[0] : undefined)
@@ -394,18 +383,4 @@ export class Execution implements Network {
     const lines = waiting.map(({ stack, text }) => `\n  ${text}${atPlace(stack)}`)
     this.#violation ??= { kind: "deadlock", message: `deadlock${lines.join("")}` }
   }
-
-  #whyCut(): string {
-    const unfinished = this.population.processes.filter(isUnfinished)
-    const pending = this.agenda.events.find(({ isBackground }) => !isBackground)
-    const cause = unfinished.length > 0
-      ? unfinished.map((actor) => `${actor.name} has not returned${atPlace(this.#waiting(actor).stack)}`).join(", ")
-      : `all processes have returned, but ${pending?.actor.name} still has a ${pending?.kind}${
-        atPlace(pending?.stack)
-      }` +
-        (pending?.kind === "timer" ? "; clear it or unref it" : "")
-    return `an execution was cut off after ${this.step} steps (maxSteps): ${cause}`
-  }
 }
-
-const isUnfinished = ({ status }: Actor): boolean => status === "new" || status === "running"

@@ -35,7 +35,7 @@ const areAllBlocked = async (calls: ReadonlyArray<OpenCall>): Promise<boolean> =
 }
 
 export class RealTime {
-  /** Whether the current phase has done real I/O. Its timers are then likely to be timeouts, and must not fire early. */
+  /** Whether the current phase has done real I/O. Then its timers may be timeouts, and must not fire early. */
   hasIo = false
   readonly #loop: EventLoop
   readonly #agenda: Agenda

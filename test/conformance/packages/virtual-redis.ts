@@ -1,8 +1,8 @@
 /**
  * Redis servers whose keys expire in the virtual time of a simulation.
  *
- * Lock packages need both Lua and expiry, and the clock of a real server is not virtual. So every command runs on a real
- * Redis inside a script that replaces the expiry commands, and the scripts of the packages run unchanged.
+ * Lock packages need both Lua and expiry, and the clock of a real server is not virtual. So every command runs on a
+ * real Redis inside a script that replaces the expiry commands, and the scripts of the packages run unchanged.
  *
  * @module
  */

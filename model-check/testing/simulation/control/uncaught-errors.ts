@@ -11,10 +11,11 @@ const guarded: Substitute = (actor, [callback, ...args], original) =>
 export const interceptUncaughtErrors = (interception: Interception): void => {
   interception.substitute(process, "nextTick", guarded)
   interception.substitute(globalThis, "queueMicrotask", guarded)
-  // Node emits the event in the asynchronous context of the rejected promise.
+  // Node emits these events in the asynchronous context of the rejected promise, or of the tick that threw.
   interception.substitute(process, "emit", (actor, args, original) => {
-    if (args[0] !== "unhandledRejection") return original(...args)
-    actor.environment.threw(actor, args[1], "has an unhandled rejection")
+    const [event, error] = args
+    if (event !== "unhandledRejection" && event !== "uncaughtException") return original(...args)
+    actor.environment.threw(actor, error, event === "unhandledRejection" ? "has an unhandled rejection" : "throws")
     return true
   })
 }

@@ -68,7 +68,7 @@ export class Client implements Connection {
     if (this.#targets.has(target)) return target
     const known = this.#proxies.get(target)
     if (known !== undefined) return known as Target
-    // A stand-in, since a proxy cannot replace the properties of a frozen target. It holds the methods that callers add.
+    // A stand-in, since a proxy cannot replace the properties of a frozen target. It holds added methods.
     const added: object = typeof target === "function" ? () => {} : {}
     const get = (key: string | symbol): unknown => {
       if (typeof target !== "function" && Object.hasOwn(added, key)) return Reflect.get(added, key)

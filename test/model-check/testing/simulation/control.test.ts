@@ -175,6 +175,7 @@ describe("the globals", () => {
 })
 
 describe("a violation is", () => {
+  const { nextTick } = process
   const fail = (): never => {
     throw new Error("boom")
   }
@@ -184,6 +185,7 @@ describe("a violation is", () => {
     ["an unhandled rejection", () => void sleep(1).then(fail)],
     ["a throw in a timer after the process has returned", () => setTimeout(fail, HOUR)],
     ["a throw in a tick", () => process.nextTick(fail)],
+    ["a throw in a tick of a saved nextTick", () => nextTick(fail)],
     ["a throw in a microtask", () => queueMicrotask(fail)],
     ["a throw in an event listener", () => (AbortSignal.timeout(1).addEventListener("abort", fail), sleep(2))],
   ])("%s", async (_, body) => {

@@ -1,0 +1,53 @@
+/**
+ * Explains why an execution stopped. Source lines are known only if it is traced.
+ *
+ * @module
+ */
+import type { Actor } from "./actor.ts"
+import type { Agenda } from "./agenda.ts"
+import type { OpenCall } from "./remote/connection.ts"
+import { shown } from "./remote/payload.ts"
+import { atPlace } from "./source-place.ts"
+import type { Trace } from "./trace.ts"
+import type { Population } from "./world.ts"
+
+interface Stopped {
+  readonly agenda: Agenda
+  readonly population: Population
+  readonly openCalls: ReadonlySet<OpenCall>
+  readonly trace: Trace | undefined
+  readonly step: number
+}
+
+interface Waiting {
+  readonly actor: Actor
+  readonly text: string
+  readonly stack: string | undefined
+}
+
+/** Where an error was thrown, and what it says. */
+export const thrown = ({ trace }: Stopped, error: unknown): string =>
+  error instanceof Error
+    ? `${atPlace(trace && error.stack)}: ${error.name}: ${error.message.trimEnd() || shown({ ...error })}`
+    : `: ${shown(error)}`
+
+/** What each unfinished process waits for, and where. */
+export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyArray<Waiting> =>
+  population.processes.filter(({ hasEnded }) => !hasEnded).map((actor) => {
+    const { request } = [...openCalls].findLast((call) => call.request.actor === actor) ?? {}
+    return request === undefined
+      ? { actor, text: `${actor.name} waits`, stack: trace?.awaitOf(actor) }
+      : { actor, text: request.describe().replace(" → ", " waits for "), stack: request.stack }
+  })
+
+/** What kept an execution alive until it reached `maxSteps`. */
+export const whyCut = (execution: Stopped): string => {
+  const cut = `an execution was cut off after ${execution.step} steps (maxSteps)`
+  const unfinished = waitingIn(execution).map(({ actor, stack }) => `${actor.name} has not returned${atPlace(stack)}`)
+  if (unfinished.length > 0) return `${cut}: ${unfinished.join(", ")}`
+  const pending = execution.agenda.events.find(({ isBackground }) => !isBackground)
+  if (pending === undefined) return cut
+  const advice = pending.kind === "timer" ? "; clear it or unref it" : ""
+  const cause = `${pending.actor.name} still has a ${pending.kind}${atPlace(pending.stack)}`
+  return `${cut}: all processes have returned, but ${cause}${advice}`
+}
