@@ -6,7 +6,6 @@
 export * from "./history/history.ts"
 export * from "./history/sequential-object.ts"
 export * from "./model/action.ts"
-export type { Assumption } from "./model/assumption.ts"
 export * from "./model/domain.ts"
 export { encode } from "./model/encoding.ts"
 export * from "./model/errors.ts"

@@ -4,8 +4,7 @@
  * @module
  */
 import type { Fairness } from "../../src/model/action.ts"
-import type { Assumption } from "../../src/model/assumption.ts"
-import type { Property } from "../../src/model/model.ts"
+import type { Assumption, Property } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 
 /**

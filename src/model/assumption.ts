@@ -5,21 +5,8 @@
  */
 import type { Action } from "./action.ts"
 import { isLiveness } from "./liveness.ts"
-import type { Model } from "./model.ts"
+import type { Assumption, Model } from "./model.ts"
 import type { Numbers } from "./renumbering.ts"
-
-/** Something that a verdict takes for granted. Every report lists those of its model. */
-export interface Assumption {
-  /**
-   * - `fairness`: which infinite behaviours count; only liveness and deadlock freedom depend on it;
-   * - `guard`: steps that were ruled out, such as premature timeouts;
-   * - `view`: which states count as one;
-   * - `constraint`: which states are explored;
-   * - `bound`: the network, the fault budgets, the failure detector and the clock of a system.
-   */
-  readonly kind: "fairness" | "guard" | "view" | "constraint" | "bound"
-  readonly description: string
-}
 
 /** The kinds of assumptions, in the order in which reports list them. */
 export const ASSUMPTION_KINDS = ["fairness", "guard", "view", "constraint", "bound"] as const

@@ -5,7 +5,6 @@
  * @module
  */
 import type { Action, AnyState } from "./action.ts"
-import type { Assumption } from "./assumption.ts"
 import { ModelTypeId } from "./definition.ts"
 import type { FairnessRules } from "./fairness-rules.ts"
 import type { Liveness } from "./liveness.ts"
@@ -52,6 +51,19 @@ export interface Obligation {
   /** The remark that reports contain until the obligation is discharged, and the one that replaces it then. */
   readonly assumed: string
   readonly checked: string
+}
+
+/** Something that a verdict takes for granted. Every report lists those of its model. */
+export interface Assumption {
+  /**
+   * - `fairness`: which infinite behaviours count; only liveness and deadlock freedom depend on it;
+   * - `guard`: steps that were ruled out, such as premature timeouts;
+   * - `view`: which states count as one;
+   * - `constraint`: which states are explored;
+   * - `bound`: the network, the fault budgets, the failure detector and the clock of a system.
+   */
+  readonly kind: "fairness" | "guard" | "view" | "constraint" | "bound"
+  readonly description: string
 }
 
 /** Any property. */

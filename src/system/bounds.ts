@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Assumption } from "../model/assumption.ts"
+import type { Assumption } from "../model/model.ts"
 import type { Blueprint } from "./blueprint.ts"
 import type { Budget } from "./budget.ts"
 import type { PlannedFault } from "./fault.ts"

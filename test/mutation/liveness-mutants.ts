@@ -230,6 +230,24 @@ export const livenessMutants = [
     to: "isFair ? kind | OWED : kind",
   },
   {
+    name: "liveness: a self-loop keeps nothing",
+    file: COMPONENTS,
+    from: "else if (isVisited(state) && this.#hasSelfLoop(state))",
+    to: "else if (state < 0)",
+  },
+  {
+    name: "liveness: a step recurs although what it needs is not kept",
+    file: COMPONENTS,
+    from: "if (this.#role(step).needs.length > 0) conditional.push(step)",
+    to: "",
+  },
+  {
+    name: "liveness: pending obligations are not owed",
+    file: "liveness/expander.ts",
+    from: "if (pending !== NO_ROLE) follow(state, pending, NOWHERE)",
+    to: "",
+  },
+  {
     name: "liveness: a bound of the model ends what goes round",
     file: COMPONENTS,
     from: "this.#goesOn(state) ? [BEYOND] : []",
