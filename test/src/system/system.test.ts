@@ -502,7 +502,7 @@ describe("a system", () => {
       [
         "proceses",
         "the definition of a system",
-        "name, processes, network, faults, clock, recording, detector, ghosts, alike, remarks",
+        "name, processes, network, faults, clock, recording, detector, ghosts, alike, remarks, obligations",
         () => {
           const misspelt = { name: "s", processes: [], network, proceses: [] }
           return system(misspelt)

@@ -76,15 +76,14 @@ const isViolated = ({ doFaultsEnd, edges, goal, pending }: Graph): boolean => {
     const states = [...reached(start, taken)]
     const isCycle = taken.every(({ from }) => states.includes(from)) &&
       states.every((at) => reached(at, taken).has(start))
-    const kept = taken.flatMap((
-      { isFault, resets, supplies, takes },
-    ) => [...isFault ? [] : takes, ...resets, ...supplies])
+    const keptBy = ({ isFault, resets, supplies, takes }: Edge) => [...isFault ? [] : takes, ...resets, ...supplies]
+    const kept = new Set(taken.flatMap(keptBy))
     const mayRecur = ({ isFault, needs, outlastsFaults }: Edge) =>
-      !(doFaultsEnd && isFault && !outlastsFaults) && needs.every((needed) => kept.includes(needed))
+      !(doFaultsEnd && isFault && !outlastsFaults) && needs.every((needed) => kept.has(needed))
     const isOwed = (one: Obligation) =>
       states[one.strength === "weak" ? "every" : "some"]((at) => owedIn(at).includes(one))
     return isCycle && !states.includes(goal) && taken.every(mayRecur) &&
-      OBLIGATIONS.every((one) => kept.includes(one) || !isOwed(one))
+      OBLIGATIONS.every((one) => kept.has(one) || !isOwed(one))
   }
   const subsets = Array.from({ length: 2 ** edges.length }, (_, bits) => edges.filter((_, at) => (bits >> at) & 1))
   return [...reached(0, edges)].some((start) => subsets.some((taken) => isFair(start, taken)))
