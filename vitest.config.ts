@@ -33,8 +33,8 @@ const CONFORMANCE = "test/conformance/**/*.test.ts"
 
 const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, PACKAGE] })
 const isSlow = (name: string): boolean => name.endsWith(".slow.test.ts")
-/** Random tests run in both tiers: a slice in the quick one, and in full in the slow one. See `test/replay.ts`. */
-const isRandom = (name: string): boolean => /\b(models|everyKind)\(/.test(textOf(name))
+/** Files in both tiers: the quick one runs a slice of their random tests (`test/replay.ts`), and none of `test/slow.ts`. */
+const isInBoth = (name: string): boolean => /\b(models|everyKind|slow)\(/.test(textOf(name))
 
 /** Node runs the tests as they are, in a third less time than Vite does. Only Vite can replace a module. */
 const needsVite = (name: string): boolean => /\bvi\.mock\(|import\(`example:/.test(textOf(name))
@@ -55,7 +55,7 @@ export default defineConfig({
   test: {
     projects: [
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
-      ...tier("slow", files.filter((name) => isSlow(name) || isRandom(name))),
+      ...tier("slow", files.filter((name) => isSlow(name) || isInBoth(name))),
       { extends: true, test: { name: "package", include: [PACKAGE] } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],

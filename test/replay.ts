@@ -8,7 +8,7 @@
 import * as fc from "fast-check"
 
 /** Set by `vitest.config.ts` for `npm test`, which tries a tenth of the random cases, and others than the slow tests do. */
-const isSlice = process.env["TOUCHSTONE_SLICE"] === "true"
+export const isSlice = process.env["TOUCHSTONE_SLICE"] === "true"
 
 const path = process.env["TOUCHSTONE_PATH"]
 const chosen = {

@@ -19,6 +19,7 @@ import {
   variant,
 } from "../../src/index.ts"
 import { naiveTwin } from "../naive-twin.ts"
+import { slow } from "../slow.ts"
 
 /** Checks a model, compares the counts with the twin's, and makes every kind of report of it. */
 const run = async (model: Model<any>): Promise<string> => {
@@ -201,7 +202,7 @@ describe("an odd model is checked", () => {
     expect(text).toContain("12 distinct states")
   })
 
-  it("with a large value, and many variables", async () => {
+  slow("with a large value, and many variables", async () => {
     const { action, model } = variables({ large: Schema.String, by: record(names("k", 300), Schema.Boolean) })
     const text = await run(model({
       name: "large",

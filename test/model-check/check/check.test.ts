@@ -12,6 +12,7 @@ import {
 import type { Progress, Report } from "../../../model-check/engine/report.ts"
 import { Paxos, TwoPhase } from "../../../spec/tla/index.ts"
 import { add, type Model, range, record, remove, set, struct, variables } from "../../../src/index.ts"
+import { slow } from "../../slow.ts"
 
 const run = (model: Model<any>, options?: CheckOptions): Promise<Report> => Effect.runPromise(check(model, options))
 
@@ -258,7 +259,7 @@ describe("a limit", () => {
     expect(property(report, "natural").verdict).toBe("incomplete")
   })
 
-  it("on the memory is kept, and what was found is reported", async () => {
+  slow("on the memory is kept, and what was found is reported", async () => {
     const room = 32 * 2 ** 20
     const memory = process.memoryUsage.rss() + room
     const { action, model } = variables({ x: Schema.Int, y: Schema.Int, z: Schema.Int })
@@ -594,7 +595,7 @@ describe("a state graph", () => {
     expect(await Effect.runPromise(Effect.flip(graph({ ...counter, initial: [] }, 9)))).toBeInstanceOf(CheckFailed)
   })
 
-  it("is refused when it does not fit into memory", async () => {
+  slow("is refused when it does not fit into memory", async () => {
     const memory = process.memoryUsage.rss() + 2 ** 24
     expect(await Effect.runPromise(Effect.flip(graph(endless, 10 ** 9, { memory })))).toMatchObject({
       reached: "memory",

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { commandsOf } from "../../../model-check/testing/testing.ts"
 import { twoPhaseCommit } from "../../../src/commit/two-phase-commit.ts"
 import { append, list, range, tail, unordered, variables } from "../../../src/index.ts"
+import { slow } from "../../slow.ts"
 
 const { action, model } = variables({ waiting: list(["a", "b"], 4), served: ["nobody", "a", "b"] })
 const queue = model({
@@ -50,7 +51,7 @@ const checked = (most: number) =>
   )
 
 describe("commands from a model", () => {
-  it("find nothing where the system does what the model does", async () => {
+  slow("find nothing where the system does what the model does", async () => {
     expect((await checked(4)).failed).toBe(false)
   })
 

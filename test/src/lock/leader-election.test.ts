@@ -10,6 +10,7 @@ import {
   NoTimeToRenew,
   NoTimeToStepDown,
 } from "../../../src/lock/index.ts"
+import { slow } from "../../slow.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const lease = { duration: 5, renewDeadline: 2, retryPeriod: 1, timeout: 3, judgedBy: "change" } as const
@@ -119,22 +120,27 @@ describe("leader election by lease", () => {
   const make = (times: Partial<LeaderLease>, more: { mayOverlap?: boolean; strict?: boolean; clock?: Clock } = {}) =>
     leaderElection({ candidates: 2, lease: { ...lease, ...times }, updates: 1, network, clock: {}, ...more })
 
-  it("warns of a lease that forgets the wait before a renewal, and of too little time to renew it; strictly it refuses both", () => {
-    const remarks = (times: Partial<LeaderLease>) => {
-      const system = make(times)
-      return Effect.runSync(check(system.model())).remarks ?? []
-    }
-    expect(remarks({})).toEqual([])
-    // As with client-go, LeaseDuration 16, RenewDeadline 14 and RetryPeriod 5: the leader may lead for 19.
-    const forgotten = { duration: 4 }
-    expect(remarks(forgotten)).toEqual([expect.stringContaining("give a duration of 5 or more")])
-    expect(remarks({ duration: 13, renewDeadline: 6, retryPeriod: 5 })).toEqual([expect.stringContaining("1.2 ×")])
-    const hasty = { duration: 4, renewDeadline: 1 }
-    expect(remarks(hasty)).toEqual([expect.stringContaining("give a renewDeadline of more than 1.2 × the retryPeriod")])
-    expect(() => make(forgotten, { strict: true })).toThrow(NoTimeToStepDown)
-    expect(() => make(hasty, { strict: true })).toThrow(NoTimeToRenew)
-    expect(() => make({}, { strict: true })).not.toThrow()
-  })
+  slow(
+    "warns of a lease that forgets the wait before a renewal, and of too little time to renew it; strictly it refuses both",
+    () => {
+      const remarks = (times: Partial<LeaderLease>) => {
+        const system = make(times)
+        return Effect.runSync(check(system.model())).remarks ?? []
+      }
+      expect(remarks({})).toEqual([])
+      // As with client-go, LeaseDuration 16, RenewDeadline 14 and RetryPeriod 5: the leader may lead for 19.
+      const forgotten = { duration: 4 }
+      expect(remarks(forgotten)).toEqual([expect.stringContaining("give a duration of 5 or more")])
+      expect(remarks({ duration: 13, renewDeadline: 6, retryPeriod: 5 })).toEqual([expect.stringContaining("1.2 ×")])
+      const hasty = { duration: 4, renewDeadline: 1 }
+      expect(remarks(hasty)).toEqual([
+        expect.stringContaining("give a renewDeadline of more than 1.2 × the retryPeriod"),
+      ])
+      expect(() => make(forgotten, { strict: true })).toThrow(NoTimeToStepDown)
+      expect(() => make(hasty, { strict: true })).toThrow(NoTimeToRenew)
+      expect(() => make({}, { strict: true })).not.toThrow()
+    },
+  )
 
   it("refuses a lease without time to step down, and what is no time", () => {
     expect(() => make({ duration: 3 })).toThrow(NoTimeToStepDown)

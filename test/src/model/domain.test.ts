@@ -17,6 +17,7 @@ import {
   variables,
 } from "../../../src/index.ts"
 import { naiveTwin } from "../../naive-twin.ts"
+import { slow } from "../../slow.ts"
 
 const listed = <A>(schema: Schema.Schema<A>): ReadonlyArray<A> => Result.getOrThrow(values(schema))
 const refused = (schema: Schema.Top): string => Result.getOrThrow(Result.flip(values(schema as Schema.Schema<unknown>)))
@@ -268,7 +269,7 @@ describe("the values of a finite Schema", () => {
     expect(refused(schema)).toMatch(reason)
   })
 
-  it("may be more where somebody asks for it", () => {
+  slow("may be more where somebody asks for it", () => {
     expect(range(1, 70_000, { most: 70_000 })).toHaveLength(70_000)
     expect(() => range(1, 70_001, { most: 70_000 })).toThrow("it has 70001 values, more than 70000; ask for so many by")
     expect(() => range(1, 70_000)).toThrow("ask for so many by { most: 70000 }")
@@ -284,7 +285,7 @@ describe("the values of a finite Schema", () => {
     }
   })
 
-  it("are tried for all arguments of an action where there are more", () => {
+  slow("are tried for all arguments of an action where there are more", () => {
     const { action, always, model } = variables({ n: Schema.Int })
     const picking = model({
       name: "picking",

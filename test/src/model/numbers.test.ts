@@ -23,6 +23,7 @@ import {
 } from "../../../src/index.ts"
 import { shortestLasso, type SmallGraph } from "../../model-check/engine/liveness/by-definition.ts"
 import { models, replay } from "../../replay.ts"
+import { slow } from "../../slow.ts"
 
 const errorOf = (model: Model<any>): string => Effect.runSync(Effect.flip(check(model))).message
 
@@ -169,7 +170,7 @@ describe("a view", () => {
     expect(errorOf(view(store("next"), { order: ["version", "read"] }))).toContain("action write")
   })
 
-  it("shows that two proposers of Paxos can outbid each other for ever", () => {
+  slow("shows that two proposers of Paxos can outbid each other for ever", () => {
     const { eventually, model } = singleDecreePaxos({
       proposals: [{ value: "v1", rounds: "unbounded" }, { value: "v2", rounds: "unbounded" }],
       quorums: majority(["a1"]),

@@ -11,6 +11,7 @@ import { record, type State } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
 import { GameOfLife } from "../../../bench/hard-models.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
+import { slow } from "../../../slow.ts"
 
 const HELD = { 1: "a", 2: "b", "-1": "c", 0.5: "d" }
 
@@ -121,7 +122,7 @@ describe("of a recorder that has made copies", () => {
   })
 })
 
-it("leads to the states of the game of life that the naive twin finds, also once its tree is given up", () => {
+slow("leads to the states of the game of life that the naive twin finds, also once its tree is given up", () => {
   const life = GameOfLife(4)
   // From all grids at once, no state would be new.
   const model = { ...life, initial: life.initial.filter((_, index) => index % 31 === 0) }

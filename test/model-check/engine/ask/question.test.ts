@@ -5,6 +5,7 @@ import { type Question, Questions } from "../../../../model-check/engine/ask/que
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { ImpureFunction, range, set, type State } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
+import { slow } from "../../../slow.ts"
 
 const variables = {
   a: Schema.Literals([0, 1, 2]),
@@ -182,7 +183,7 @@ describe("a question", () => {
     expect(questions.userCalls).toBe(calls)
   })
 
-  it("that reads too much is asked directly, and its answers stay right", () => {
+  slow("that reads too much is asked directly, and its answers stay right", () => {
     const { ask, pack, questions } = setUp()
     const question = ask("p", false, (s) => s.n % 10)
     for (const n of range(0, 49_999)) {

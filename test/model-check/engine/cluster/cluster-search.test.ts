@@ -16,6 +16,7 @@ import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { bag, type Model, range, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
 import { replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { everyKind, listsInstances, load, options } from "../threads/random-source.ts"
 import { ended, outcome, said, verdicts } from "../threads/said.ts"
 import { type Kill, runnersInMemory, searched, TINY } from "./runners-in-memory.ts"
@@ -105,7 +106,7 @@ it("shares the work", async () => {
   expect(Math.min(...generated)).toBeGreaterThan(whole.generated / 4)
 })
 
-it("goes back to the last checkpoint when a runner is replaced, and not to the beginning", async () => {
+slow("goes back to the last checkpoint when a runner is replaced, and not to the beginning", async () => {
   const exchanges = async (kills: ReadonlyArray<Kill>, isKept: boolean) => {
     let count = 0
     const reports = await together(model, {}, overheard(runnersInMemory(3, kills), () => count++), isKept)

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
 import { add, fair, type Model, type Numbers, remove, set, variables, view } from "../../../../src/index.ts"
+import { slow } from "../../../slow.ts"
 
 const resultOf = (model: Model<any>) => {
   const [result] = Effect.runSync(check(model, { maxStates: 5_000 })).properties
@@ -77,7 +78,7 @@ describe("fairness for arguments that the view renumbers", () => {
     },
   )
 
-  it("does not take successive tickets with the same rank for one that waits forever", () => {
+  slow("does not take successive tickets with the same rank for one that waits forever", () => {
     const replace = action({ ticket: each("waiting") }, (_, { ticket }) => ({
       waiting: [{ id: ticket.id + 1 }],
       first: { id: ticket.id + 1 },

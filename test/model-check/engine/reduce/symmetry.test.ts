@@ -19,6 +19,7 @@ import {
   view,
 } from "../../../../src/index.ts"
 import { machine } from "../../../../src/system/machine.ts"
+import { slow } from "../../../slow.ts"
 
 const explored = (model: Model<any>, options: SearchOptions = {}) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...options })
@@ -49,7 +50,7 @@ describe("one state for each orbit", () => {
     expect(explored(upTo(model, names("rm", rms)))).toMatchObject({ verdict: "holds", ...counts })
   })
 
-  it("is what Voting and Paxos have, up to acceptors and values", () => {
+  slow("is what Voting and Paxos have, up to acceptors and values", () => {
     const constants = { acceptors: 3, values: 2, ballots: 2 }
     const lists = [names("a", 3), names("v", 2)]
     expect(explored(upTo(Voting(constants), ...lists)))

@@ -3,8 +3,9 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { range, record, set, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
+import { slow } from "../../../slow.ts"
 
-it("does not take a step for another when an action comes to write to what it has never written to before", () => {
+slow("does not take a step for another when an action comes to write to what it has never written to before", () => {
   const FLAGS = range(1, 7)
   const { action, model } = variables({
     up: record(FLAGS, Schema.Boolean),

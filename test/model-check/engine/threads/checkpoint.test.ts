@@ -26,6 +26,7 @@ import {
 } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 import { replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { everyKind, listsInstances, load, options } from "./random-source.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
 import { ended, outcome, said, until, verdicts } from "./said.ts"
@@ -204,7 +205,7 @@ it.each(
   )
 }, 7_200_000)
 
-it("loses no state where a level ends while a thread that rests looks at the world", () => {
+slow("loses no state where a level ends while a thread that rests looks at the world", () => {
   // Whenever the others wake this thread, its time to wait is just over.
   const { wait } = Atomics
   vi.spyOn(Atomics, "wait").mockImplementation((...given) => {
@@ -301,7 +302,7 @@ it("goes on from the one before where a checkpoint was half removed", async () =
   expect(await Effect.runPromise(check(counter(), { checkpoint }))).toMatchObject({ verdict: "holds", distinct: 91 })
 })
 
-it("ends where the disk is full, and keeps what was found", async () => {
+slow("ends where the disk is full, and keeps what was found", async () => {
   const checkpoint = { folder: join(root, "full") }
   failure = Object.assign(new Error(), { code: "ENOSPC", errno: -28 })
   left = 10_000
@@ -330,7 +331,7 @@ it.each<{ readonly options: CheckOptions; readonly properties?: Properties; read
   expect(fs.existsSync(checkpoint.folder)).toBe(false)
 })
 
-it("reads the ways to states from the disk where memory is short", () => {
+slow("reads the ways to states from the disk where memory is short", () => {
   const { action, model, reachable } = variables({ a: range(0, 63), b: range(0, 63), c: range(0, 127) })
   const cube = model({
     name: "cube",
@@ -359,7 +360,7 @@ it("reads the ways to states from the disk where memory is short", () => {
   expect(report.properties[0]?.trace?.steps.at(-1)?.state).toEqual({ a: 63, b: 63, c: 127 })
 })
 
-it("knows which lists of names stand for sets, and whom an example is about, where names are alike", () => {
+slow("knows which lists of names stand for sets, and whom an example is about, where names are alike", () => {
   const P = symmetric(names("p", 3))
   const { action, model, reachable } = variables({
     queue: Schema.Array(Schema.Literals(P)),

@@ -19,6 +19,7 @@ import { naiveTwin } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 
@@ -237,7 +238,7 @@ describe("a walk", () => {
     expect(() => walks(variant(counting, "nowhere", () => ({ initial: [] })))).toThrow(NoInitialState)
   })
 
-  it("goes on as before when what was learned has been forgotten, for there was too much of it", () => {
+  slow("goes on as before when what was learned has been forgotten, for there was too much of it", () => {
     const { action, model } = variables({ n: Schema.Int })
     const endless = model({ name: "endless", initial: { n: 0 }, actions: { next: action((s) => ({ n: s.n + 1 })) } })
     const walk = walks(endless)

@@ -11,6 +11,7 @@ import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { append, type Model, names, range, record, sampled, set, unordered, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 
 /** How many events are explained, by the verdict. */
@@ -239,7 +240,7 @@ describe("a judge of traces", () => {
     expect(small.judge([{ action: "add", state: { n: 2 } }]).verdict).toBe("consistent")
   })
 
-  it("holds no more for a long trace than for a short one, while there is but one explanation", () => {
+  slow("holds no more for a long trace than for a short one, while there is but one explanation", () => {
     const oracle = new Oracle(counter, { bytes: 2 ** 20 })
     for (let n = 1; n <= 20_000; n++) {
       if (oracle.record({ action: "add", state: { n: n % 7 } }).verdict !== "consistent") break

@@ -15,6 +15,7 @@ import { randomModel, soundDescription } from "../../../random-model.ts"
 import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.
@@ -234,7 +235,7 @@ describe("interchangeable names", () => {
     expect(inferSymmetry(compiled, [five])).toEqual([names])
   })
 
-  it("make one of the logs of machines that did the same", () => {
+  slow("make one of the logs of machines that did the same", () => {
     const rms = Array.from({ length: 9 }, (_, index) => `rm${index + 1}`)
     const oracle = new Oracle(TwoPhase({ rms: 9 }))
     const logs = rms.map((rm) => ["rmPrepare", "rmRcvCommit"].map((action) => ({ action, parameters: { rm } })))
