@@ -16,7 +16,6 @@ import {
   unordered,
   variables,
 } from "../../src/index.ts"
-import { slow } from "../slow.ts"
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
@@ -268,7 +267,7 @@ it("instances that only their variable's Schema knows are shown in what changes"
 })
 
 describe("an instance of a class that only its own Schema knows", () => {
-  slow("is kept in the state of a process, observed, sent and answered", () => {
+  it("is kept in the state of a process, observed, sent and answered", () => {
     const { input, next, process, reply, send } = machine({
       durable: { account: AccountSchema },
       volatile: { last: Schema.NullOr(AccountSchema) },
