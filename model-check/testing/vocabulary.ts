@@ -17,6 +17,7 @@ export interface Vocabulary {
   readonly plainAnswers: { readonly [operation: string]: unknown }
 }
 
+/** The operations and results that a client may record for an object. */
 export const vocabularyOf = (object: JudgedObject): Vocabulary => {
   const { operations = {}, results = {} } = wordsOf(object) ?? {}
   const steps = Object.keys(operations)

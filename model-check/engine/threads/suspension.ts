@@ -11,6 +11,7 @@ import type { Stopped } from "../report.ts"
 export const SUSPENSIONS = ["max-states", "max-depth", "max-seconds", "memory", "interrupted"] as const
 export type Suspension = (typeof SUSPENSIONS)[number]
 
+/** Whether a search that stops for this reason can be resumed later. */
 export const isSuspension = (why: Stopped): why is Suspension => SUSPENSIONS.some((known) => known === why)
 
 /** A search that hits its memory limit loses states and cannot write a checkpoint, so it stops a 32nd earlier. */

@@ -24,6 +24,7 @@ const remove = <A>(list: Array<A>, element: A): void => {
 const precedes = (one: PendingEvent, other: PendingEvent): boolean =>
   one.actor.order === other.actor.order ? one.serial < other.serial : one.actor.order < other.actor.order
 
+/** Holds the pending events of one execution, and lists the choices for its next step. */
 export class Agenda {
   now = 0
   /** The actor of the last step. In the plain schedule it continues for as long as it can. */

@@ -17,6 +17,7 @@ const BATCH = 64
 /** Real milliseconds since an arbitrary instant. */
 export const realTime = (): number => Number(hrtime()) / 1e6
 
+/** Runs tasks in turns of the real event loop, so that microtasks settle between them. */
 export class EventLoop {
   #scheduled = 0
   #task: (() => void) | undefined

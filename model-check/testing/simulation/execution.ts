@@ -63,6 +63,7 @@ const CLOCK_READS = 1_000_000
 /** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
 const GRACE = 100
 
+/** Runs a scenario once. */
 export class Execution implements Network {
   readonly agenda: Agenda
   readonly population: Population

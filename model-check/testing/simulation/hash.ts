@@ -12,6 +12,7 @@ export const mix = (hash: number, value: number): number => {
   return mixed ^ mixed >>> 16
 }
 
+/** Mixes a string into a hash. */
 export const mixText = (hash: number, text: string): number => {
   let mixed = hash
   for (let index = 0; index < text.length; index++) mixed = Math.imul(mixed ^ text.charCodeAt(index), 0x01000193)

@@ -52,8 +52,10 @@ export interface Settings extends Required<Omit<SimulationOptions, "faults" | "r
   readonly faults: Required<FaultBudgets>
 }
 
+/** The kinds of faults that have a budget. */
 export const FAULTS = ["late", "lost", "pause", "crash"] as const
 
+/** The names of all options, so that a misspelt one is rejected. */
 export const OPTIONS = [
   "faults",
   "maxDeviations",

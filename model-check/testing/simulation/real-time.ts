@@ -34,6 +34,7 @@ const areAllBlocked = async (calls: ReadonlyArray<OpenCall>): Promise<boolean> =
   return true
 }
 
+/** Waits for the unscheduled parts of an execution. */
 export class RealTime {
   /** Whether the current phase has done real I/O. Then its timers may be timeouts, and must not fire early. */
   hasIo = false

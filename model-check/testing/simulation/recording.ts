@@ -33,6 +33,7 @@ export type RecordedCall<Operation, Result> = (
 /** The real time for judging one history, in milliseconds. */
 const JUDGING_TIME = 10_000
 
+/** Records the operations on one object. */
 export class Recording {
   readonly #network: Network
   readonly #object: JudgedObject

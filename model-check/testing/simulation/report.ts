@@ -10,6 +10,7 @@ import type { TracedStep } from "./trace.ts"
 /** Of a longer schedule, the faults and this many steps at each end are listed. */
 const SHOWN = 40
 
+/** A number with its noun, in the singular or the plural. */
 export const count = (number: number, noun: string): string =>
   `${number.toLocaleString("en-US")} ${noun}${number === 1 ? "" : "s"}`
 
@@ -35,6 +36,7 @@ export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<s
   })
 }
 
+/** The space-time diagram of a traced execution. */
 export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
   const actors = steps.flatMap(({ choice: { actor, event } }) =>
     event?.message ? [actor, event.message.remote] : [actor]

@@ -17,6 +17,7 @@ export class SimulationError extends Data.TaggedError("SimulationError")<{
   readonly message: string
 }> {}
 
+/** The error for a wrong option, or for a scenario that would hide schedules. */
 export const invalid = (message: string): SimulationError => new SimulationError({ reason: "invalid", message })
 
 /** Rejects unknown keys, since a misspelled option would silently have no effect. */

@@ -11,6 +11,7 @@ const OWN_FOLDER = fileURLToPath(new URL(".", import.meta.url))
 /** Enough frames to get through the simulation and a library to the user's code. */
 const FRAMES = 40
 
+/** The current stack, deep enough to reach the user's code. */
 export const captureStack = (): string => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = FRAMES

@@ -8,6 +8,7 @@ import { type Actor, currentActor, type Environment, type PendingEvent } from ".
 import type { Choice } from "./agenda.ts"
 import { captureStack, placeIn } from "./source-place.ts"
 
+/** One step, as the report shows it. */
 export interface TracedStep {
   /** Virtual milliseconds since the execution started. */
   readonly time: number
@@ -24,6 +25,7 @@ const textOf = ({ action, actor, event }: TracedStep["choice"]): string => {
     : `FAULT ${action === "drop" ? "never sent" : action}: ${event.describe()}`
 }
 
+/** Collects the steps of one execution. */
 export class Trace {
   readonly steps: Array<TracedStep> = []
   /** The unsettled promises that actors created, oldest first. `await` creates one too. */

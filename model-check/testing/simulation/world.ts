@@ -50,6 +50,7 @@ export const performed = (network: Network, who: string, result: unknown): unkno
   return Effect.isEffect(result) ? runFiber(result as Effect.Effect<unknown, unknown>) : result
 }
 
+/** Collects what a scenario adds to its world. */
 export class Population {
   /** The current incarnation of each process. */
   readonly processes: Array<Actor> = []

@@ -12,10 +12,13 @@ const EPOCH = Date.UTC(2035, 0, 1)
 /** Monotonic clocks do not start at 0, which libraries take for "no timestamp". */
 const UPTIME = 1_000
 
+/** The virtual `Date.now()` of an actor. */
 export const wallClock = (actor: Actor): number => EPOCH + actor.environment.readClock(actor)
 
+/** The virtual `performance.now()` of an actor. */
 export const monotonicClock = (actor: Actor): number => UPTIME + actor.environment.readClock(actor)
 
+/** Gives actors the virtual clocks. */
 export const interceptClocks = (interception: Interception): void => {
   const RealDate = Date
   // On the original too, for modules that hold a reference to it.

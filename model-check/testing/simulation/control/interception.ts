@@ -10,6 +10,7 @@ import { type Actor, currentActor } from "../actor.ts"
 /** What an actor gets instead of a function. `original` calls that function with the same receiver. */
 export type Substitute = (actor: Actor, args: Array<any>, original: (...args: Array<any>) => any) => unknown
 
+/** Replaces global functions, and restores them in reverse order. */
 export class Interception {
   readonly #restorers: Array<() => void> = []
 

@@ -27,6 +27,7 @@ const uuid = (actor: Actor): string => {
   return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")
 }
 
+/** Gives each actor its own repeatable random values. */
 export const interceptRandomness = (interception: Interception): void => {
   /** A generator that returns its result, or passes it to a callback in a later turn. */
   const generator = (name: string, generate: (actor: Actor, ...args: Array<any>) => unknown): void =>

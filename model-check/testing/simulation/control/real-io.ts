@@ -25,6 +25,7 @@ const isSynchronous = (type: string): boolean =>
 const SAVED_TIMER = "Its timer function was saved before the simulation started, as `promisify(setTimeout)` does. " +
   "Look the function up when it is called, or load the module inside the scenario with await import()."
 
+/** A hook that reports the native resources that an actor creates. */
 export const realIoHook = (): AsyncHook =>
   createHook({
     init: (_, type) => {
@@ -37,6 +38,7 @@ export const realIoHook = (): AsyncHook =>
     trackPromises: false,
   })
 
+/** Reports an actor's I/O that creates no resource, and lets its logging through. */
 export const interceptRealIo = (interception: Interception): void => {
   const detect = (holder: object, key: string, what: string): void =>
     interception.substitute(holder, key, (actor, args, original) => {

@@ -163,6 +163,7 @@ async function* ticks<A>(actor: Actor, delay: number, value: A, { ref, signal }:
   }
 }
 
+/** Gives actors virtual timers. */
 export const interceptTimers = (interception: Interception): void => {
   for (const holder of [globalThis, timers]) {
     for (const name of ["Timeout", "Interval", "Immediate"]) {

@@ -8,6 +8,7 @@ import type { Interception, Substitute } from "./interception.ts"
 const guarded: Substitute = (actor, [callback, ...args], original) =>
   original(typeof callback === "function" ? () => actor.dispatch(() => callback(...args)) : callback)
 
+/** Routes an actor's uncaught errors and unhandled rejections to its execution. */
 export const interceptUncaughtErrors = (interception: Interception): void => {
   interception.substitute(process, "nextTick", guarded)
   interception.substitute(globalThis, "queueMicrotask", guarded)

@@ -34,6 +34,7 @@ const isBuiltIn = ({ constructor }: object): boolean =>
   typeof constructor === "function" && constructor !== Object &&
   Reflect.get(globalThis, constructor.name) === constructor
 
+/** Makes the proxies of one remote. */
 export class Client implements Connection {
   readonly network: Network
   readonly remote: Actor

@@ -51,6 +51,7 @@ export interface Network extends Environment {
   wake(): void
 }
 
+/** What a request needs to know of its remote. */
 export interface Connection {
   readonly network: Network
   readonly remote: Actor

@@ -11,6 +11,7 @@ const isPlain = (value: object): boolean => {
   return prototype === Object.prototype || prototype === null
 }
 
+/** Whether `await` would wait for a value. */
 export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function"
 
@@ -29,6 +30,7 @@ function* membersOf(object: object): Generator<readonly [string, PropertyDescrip
   }
 }
 
+/** Whether an object has a method that satisfies a predicate. */
 export const hasMethod = (object: object, satisfies: (key: string, method: Function) => boolean): boolean =>
   membersOf(object).some(([key, { value }]) => typeof value === "function" && satisfies(key, value))
 

@@ -248,6 +248,7 @@ class Request {
   }
 }
 
+/** The error for a function that is passed to a remote under `isolated`. */
 export const sharesFunction = (name: string): ReturnType<typeof invalid> =>
   invalid(
     `${name} is given a function${atPlace(captureStack())}, through which the remote shares memory with its caller; ` +

@@ -31,6 +31,7 @@ function* branchesOf(runs: ReadonlyArray<Run>): Generator<Branch> {
   }
 }
 
+/** Runs every schedule, those with fewer deviations first, until a violation or a limit. */
 export const searchExhaustively = async (progress: Progress): Promise<SearchEnd> => {
   const { session } = progress
   const { isolated, maxDeviations } = session.settings

@@ -10,6 +10,7 @@ import { execute, type Run } from "./schedule.ts"
 /** Once an execution is cut off, `holds` is out of reach. The search for a violation goes on until this many are. */
 const CUT_EXECUTIONS = 100
 
+/** Counts the executions of a search, and checks its limits. */
 export class Progress {
   executions = 0
   /** The executions that ran to their end without a violation. */

@@ -75,6 +75,7 @@ const strategyOf = (plan: Plan): Strategy => {
   }
 }
 
+/** Runs schedules that fast-check generates, and shrinks one that fails. */
 export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => {
   const fc = await import("fast-check").catch((error: { readonly code?: string }) => {
     if (error.code !== "ERR_MODULE_NOT_FOUND") throw error

@@ -11,15 +11,18 @@ import type { Settings } from "../options.ts"
 import { invalid } from "../simulation-error.ts"
 import type { Run, Schedule } from "./schedule.ts"
 
+/** A parsed replay token. */
 export interface Replay {
   readonly faults: Settings["faults"]
   readonly schedule: Schedule
   readonly checksum: string
 }
 
+/** A hash of a run, by which a replay notices that the scenario has changed. */
 export const checksumOf = ({ schedule, signatures }: Run): string =>
   ((signatures[schedule.at(-1)?.[0] ?? 0] ?? 0) >>> 0).toString(36)
 
+/** The token that replays a run. */
 export const tokenOf = ({ crash, late, lost, maxDelay, pause }: Settings["faults"], run: Run): string =>
   [
     1,

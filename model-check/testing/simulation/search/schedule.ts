@@ -13,6 +13,7 @@ export type Deviation = readonly [step: number, choice: number]
 /** Deviations in the order of their steps. */
 export type Schedule = ReadonlyArray<Deviation>
 
+/** An execution that followed a schedule. */
 export interface Run {
   readonly schedule: Schedule
   readonly ending: Ending
