@@ -13,7 +13,16 @@ export { fair } from "./model/fairness.ts"
 export * from "./model/language.ts"
 export type { Liveness, LivenessKind, LivenessLanguage } from "./model/liveness.ts"
 export type { LoggedClocks } from "./model/logged-clocks.ts"
-export * from "./model/model.ts"
+export {
+  type Assumption,
+  isModel,
+  type Milestone,
+  type Model,
+  type PlainStateOf,
+  type Properties,
+  type Property,
+  type Refines,
+} from "./model/model.ts"
 export { view } from "./model/numbers.ts"
 export * from "./model/property.ts"
 export type { Numbers } from "./model/renumbering.ts"

@@ -67,7 +67,7 @@ const target = fc.oneof(
     "test/model-check/fixtures/small.ts",
     "test/model-check/fixtures/throws.ts",
     "C:\\models\\m.ts",
-    "./test",
+    "./test/spec",
     "/",
   ),
   junk.map((text) => `consensus/${text}`),
