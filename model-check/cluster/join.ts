@@ -28,7 +28,7 @@ export interface ClusterOptions extends SecurityOptions {
   /** What the search depends on besides the model and the options, by names that a refusal can use. All runners give the same. */
   readonly given?: Runners["given"]
   /**
-   * Is told, in a sentence, when this runner waits for another one, and when that is there. It also gets the warnings:
+   * Receives a sentence when this runner waits for another one, and when that one arrives. It also gets the warnings:
    * a rejected connection, or an exposed port. Without it, these go to `process.emitWarning`.
    */
   readonly onNotice?: (sentence: string) => void
@@ -118,7 +118,7 @@ class Inbox {
 
 /**
  * Makes this process a runner of a cluster, until the scope ends: give what comes of it to `check` as `cluster`. The runners may start in any order.
- * Give all of them the same `secret`, or `tls` certificates: without either, they trust whoever reaches their ports.
+ * Give all of them the same `secret`, or `tls` certificates: without either, they trust anyone who reaches their ports.
  *
  * @returns fails with {@link ClusterFailed} where an address or a secret is invalid, or this process cannot listen at its own.
  *

@@ -35,7 +35,7 @@ export interface TcpOptions extends SecurityOptions {
   readonly peerTimeout?: number | undefined
 }
 
-/** So many messages of the largest size may wait to be sent to a peer; further ones are dropped. */
+/** This many messages of the largest size may wait to be sent to a peer; further ones are dropped. */
 const MOST_BUFFERED = 16
 /** Milliseconds to wait for the answer to a question. A paused peer delays the start of a process by this much. */
 const ANSWER = 1_000

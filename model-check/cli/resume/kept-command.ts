@@ -100,7 +100,7 @@ const located = (folder: string, search: Searched, configuration: string): Effec
   return Effect.succeed(found === resolve(path) ? argument : `${found}/${wanted}`)
 }
 
-/** The flags by which `touchstone check` goes on with a search; fails with {@link Refused} where there is none, or its file is not found. */
+/** The flags by which `touchstone check` resumes a search; fails with {@link Refused} where there is none, or its file is not found. */
 export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: ResumeFlags) {
   const search = yield* Effect.try({
     try: () => searchedIn(folder),

@@ -21,7 +21,7 @@ import { digest, type Searched } from "./identity.ts"
 const STATES = 2_048
 /** The states that it then keeps of each batch of successors. */
 const BEAM = 8
-/** It keeps no more states after so many calls of the model's functions. */
+/** It stores no more states after this many calls of the model's functions. */
 const CALLS = 20_000
 
 /** An order-sensitive hash of integers. */

@@ -1,5 +1,5 @@
 /**
- * Actors and their pending events. An actor is whoever runs code in an execution: a process, a remote, or the scenario
+ * Actors and their pending events. An actor runs code in an execution: a process, a remote, or the scenario
  * itself. `AsyncLocalStorage` follows it through promises and callbacks, so user code needs no instrumentation.
  *
  * @module

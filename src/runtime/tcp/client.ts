@@ -130,7 +130,7 @@ export class Sender {
   #retryAt = 0
   #isClosed = false
 
-  /** @param mostBuffered - with so many bytes waiting to be sent, further lines are dropped. */
+  /** @param mostBuffered - with this many bytes waiting to be sent, further lines are dropped. */
   constructor(route: Route, greeting: string, mostBuffered: number, report: Reachability) {
     this.#route = route
     this.#greeting = greeting

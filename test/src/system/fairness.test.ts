@@ -222,7 +222,7 @@ describe("a timer", () => {
   })
 
   it.each([["without a clock", {}], ["with a clock", { clock: {} }]])(
-    "fires although its process pauses again and again, %s",
+    "fires although its process pauses repeatedly, %s",
     (_, world) => expect(verdictOf(finishing(alarm, {}, { ...pausing, ...world }))).toBe("holds"),
   )
 
@@ -236,7 +236,7 @@ describe("a timer", () => {
     expect(verdictOf(eventuallySynchronous(finishing(alarm, heart)))).toBe("holds")
   })
 
-  it("fires although timers of 0 ticks are set again and again", () => {
+  it("fires although timers of 0 ticks are set repeatedly", () => {
     const busy = { ...alarm, inputs: { poke: input((state) => next(state, setTimer("side", 0))) } }
     expect(verdictOf(finishing(busy, {}, { clock: {} }))).toBe("holds")
   })
