@@ -3,11 +3,13 @@
  *
  * An `async_hooks` hook sees every native resource that is created: files, sockets, DNS queries, child processes, the
  * thread pool, and timers whose function was captured before the simulation started. A write to a connection that is
- * already open creates no resource, so those methods are intercepted.
+ * already open creates no resource, nor does a synchronous call, so those functions are intercepted.
  *
  * @module
  */
 import { type AsyncHook, asyncWrapProviders, createHook } from "node:async_hooks"
+import childProcess from "node:child_process"
+import fs from "node:fs"
 import { Socket } from "node:net"
 import { MessagePort } from "node:worker_threads"
 import { currentActor, outside } from "../actor.ts"
@@ -21,6 +23,16 @@ for (const harmless of ["PROMISE", "SIGNALWRAP"]) RESOURCES.delete(harmless)
 /** Synchronous crypto and zlib functions create the same resources as their asynchronous forms. */
 const isSynchronous = (type: string): boolean =>
   /REQUEST$|^ZLIB$/.test(type) && /(?:Sync|[sS]yncBufferWrapper|OneShot)\b.*\(node:/.test(captureStack())
+
+/** The functions of `node:fs` whose synchronous form changes the file system. Module loaders read, so reads must pass. */
+const MUTATIONS = "appendFile copyFile cp link mkdir rename rm rmdir symlink truncate unlink utimes writeFile".split(
+  " ",
+)
+
+const opensForWriting = (flags: unknown): boolean =>
+  typeof flags === "number"
+    ? (flags & (fs.constants.O_WRONLY | fs.constants.O_RDWR | fs.constants.O_CREAT)) !== 0
+    : /[aw+]/.test(String(flags ?? "r"))
 
 const SAVED_TIMER = "Its timer function was saved before the simulation started, as `promisify(setTimeout)` does. " +
   "Look the function up when it is called, or load the module inside the scenario with await import()."
@@ -52,6 +64,19 @@ export const interceptRealIo = (interception: Interception): void => {
   for (const stream of [process.stdout, process.stderr]) allow(stream, "write")
   for (const key of ["log", "info", "debug", "warn", "error", "trace", "dir", "table"]) allow(console, key)
   allow(process, "emitWarning")
+
+  // Processes that share files race between two synchronous calls, where there is no scheduling point. A remote's
+  // method is one step, so it may make such calls.
+  const detectSynchronous = (holder: object, key: string, applies?: (args: Array<unknown>) => boolean): void =>
+    interception.substitute(holder, key, (actor, args, original) => {
+      if (actor.kind === "process" && applies?.(args) !== false) {
+        actor.environment.didIo(actor, `does real I/O (${key})`)
+      }
+      return original(...args)
+    })
+  for (const name of MUTATIONS) detectSynchronous(fs, `${name}Sync`)
+  detectSynchronous(fs, "openSync", ([, flags]) => opensForWriting(flags))
+  for (const name of ["exec", "execFile", "spawn"]) detectSynchronous(childProcess, `${name}Sync`)
 
   detect(Socket.prototype, "write", "writes to a real socket")
   detect(MessagePort.prototype, "postMessage", "posts a message to a real port")

@@ -1,8 +1,10 @@
 import assert from "node:assert"
 import nodeCrypto, { pbkdf2, pbkdf2Sync, randomBytes, randomInt, randomUUID } from "node:crypto"
 import { once } from "node:events"
+import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs"
 import { readFile } from "node:fs/promises"
 import { type AddressInfo, connect, createServer, Socket } from "node:net"
+import { devNull } from "node:os"
 import { scheduler, setImmediate as immediate, setInterval as every, setTimeout as sleep } from "node:timers/promises"
 import { promisify } from "node:util"
 import { gzipSync } from "node:zlib"
@@ -223,6 +225,8 @@ describe("code that escapes control is an error that names the place", () => {
     ["does real I/O \\(FSREQ", () => readFile(import.meta.filename)],
     ["does real I/O \\(FSREQ", () => void readFile(import.meta.filename).catch(() => {})],
     ["does real I/O \\(PBKDF2", () => pbkdf2("a", "b", 1, 1, "sha1", () => {})],
+    ["does real I/O \\(mkdirSync", () => mkdirSync(import.meta.dirname, { recursive: true })],
+    ["does real I/O \\(openSync", () => closeSync(openSync(devNull, "w"))],
     ["starts a real timer", () => saved(() => {}, 1)],
     ["calls fetch", () => fetch("data:,").catch(() => {})],
     ["busy-waits", () => {
@@ -230,6 +234,11 @@ describe("code that escapes control is an error that names the place", () => {
     }],
   ])("%s", async (what, body) => {
     await expect(simulate(alone(body))).rejects.toMatchObject(escaped(what))
+  })
+
+  it("but not reading a file synchronously, as loading a module does", async () => {
+    const reading = alone(() => [readFileSync(import.meta.filename), closeSync(openSync(import.meta.filename, "r"))])
+    expect((await simulate(reading)).verdict).toBe("holds")
   })
 
   it("but not synchronous work or logging", async () => {
