@@ -397,7 +397,7 @@ export class Instances {
     }
     if (step === undefined) return reaction._tag
     if (instance.state !== before && !this.#isBlank(instance)) this.#world.changed(name, instance.state)
-    // The step that has released the deferred messages goes on with them, and then asks what is due.
+    // The step that has released the deferred messages handles them, and then checks what is due.
     if (this.#isDelivering) return reaction._tag
     if (instance.state !== before) this.#deliverWhatWaited(name, instance)
     this.#askWhatIsDue(name, instance)

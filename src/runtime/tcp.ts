@@ -3,7 +3,7 @@
  * sends, and starts with a greeting that names both.
  *
  * With a secret or certificates, every connection is TLS. Without, anyone who can connect is trusted; so a process
- * listens on loopback unless it is told otherwise.
+ * listens on loopback by default.
  *
  * @module
  */

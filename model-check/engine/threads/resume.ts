@@ -25,7 +25,7 @@ import type { Numbered } from "./state-transfer.ts"
 /** The states that are looked up at once. */
 const BATCH = 2 ** 16
 
-/** Of so many pages that wait, some states are reached once more by their paths, to see whether these lead there still. */
+/** How many frontier pages are sampled; the paths to the sampled states are replayed to check that they still lead there. */
 const TRIED = 32
 
 /** States have the numbers of the first thread, then those of the second … */
