@@ -1,5 +1,6 @@
 /**
- * What the generated specification says of a protocol, beyond what its doc comments and its suite say: for readers who have two minutes.
+ * The hand-written part of a protocol's specification page. The site generates the rest from the suite and the doc
+ * comments.
  *
  * @module
  */
@@ -7,7 +8,11 @@ import type { ToldProtocol } from "../report/telling.ts"
 
 export type { Happening, ToldProtocol, Words } from "../report/telling.ts"
 
-/** The groups of protocols, in the order of the index. */
+/**
+ * The groups of protocols, in the order of the index.
+ *
+ * @category Specification pages
+ */
 export type Group =
   | "commit"
   | "consensus"
@@ -18,61 +23,84 @@ export type Group =
   | "tutorials"
   | "specifications"
 
-/** How a protocol breaks, or seems to: the trace of a configuration, told as a story. */
+/**
+ * A failure scenario: the trace of a configuration, with a headline and an explanation.
+ *
+ * @category Specification pages
+ */
 export interface Story {
-  /** Its address on the page: `everybody-waits`. */
+  /** The anchor on the page: `everybody-waits`. */
   readonly id: string
-  /** A headline that tells the end, in at most eight words. */
+  /** A headline that states the outcome, in at most 10 words. */
   readonly title: string
-  /** A sentence or two that say why, in at most twenty words. */
+  /** The cause, in at most 35 words. */
   readonly why: string
-  /** The end in words. */
+  /** A description of the final state. */
   readonly end: string
-  /** The rule that is missing; nothing where the protocol is as it should be. */
+  /** The rule that this variant breaks. Absent for a limitation of the correct protocol. */
   readonly rule?: string
-  /** What helps. */
+  /** The mitigation. */
   readonly helps?: string
-  /** The troubles of the index that lead to it. */
+  /** The symptoms under which the index lists the scenario. */
   readonly troubles?: ReadonlyArray<string>
-  /** The property whose trace it is: the violated one, unless given. */
+  /** The property whose trace is shown. Defaults to the violated one. */
   readonly property?: string
-  /** How its trace is told, where the words or the rows of the page do not fit. */
+  /** Overrides the page's sentences or state rows for this trace. */
   readonly telling?: Partial<ToldProtocol>
 }
 
-/** What is said of a configuration. */
+/**
+ * The description of one configuration.
+ *
+ * @category Specification pages
+ */
 export interface ToldConfiguration {
-  /** What goes wrong in it, or what is different: its row in the table. */
+  /** The faults or the change that distinguish the configuration: its row in the table of results. */
   readonly fails?: string
+  /**
+   * Why the configuration violates a property. Defaults to `seeded` (a seeded bug) if its name starts with `sabotage`,
+   * to `flawed` (a flawed variant) if its story has a `rule`, and otherwise to `limitation` (of the correct protocol).
+   */
+  readonly kind?: "seeded" | "flawed" | "limitation"
   readonly story?: Story
 }
 
-/** What the page of a protocol says first. All else on it is folded. */
+/**
+ * The summary and the failure scenarios on a protocol's specification page.
+ *
+ * @category Specification pages
+ */
 export interface ProtocolPage extends ToldProtocol {
   readonly group: Group
-  /** What it is for, in at most twenty words. */
+  /** Abbreviations, synonyms and product names. The search ranks them like the title. */
+  readonly keywords?: ReadonlyArray<string>
+  /** The problem that the protocol solves, in at most 30 words. */
   readonly purpose: string
-  /** How it does that, in a sentence or two. */
+  /** How it works, in a sentence or two. */
   readonly idea: string
-  /** What is surprising about it: its line in the index. */
+  /** Products that use it, as Markdown. */
+  readonly usedIn?: string
+  /** Its least obvious property, in at most 25 words: its line in the index. */
   readonly surprise: string
-  /** Each in at most thirty words. */
+  /** Its guarantees. This and the next three fields have at most 50 words each. */
   readonly promises: string
   readonly assumes: string
   readonly doesNotPromise: string
   readonly costs?: string
-  /** The good case: the shortest way in a configuration to what one of its properties wants to be reached, or to a state as properties see it. */
+  /** The normal case: a configuration's shortest trace to a `reachable` property, or to a state that satisfies a predicate. */
   readonly good?: {
     readonly configuration: string
     readonly title: string
     readonly reaches: string | ((state: any) => boolean)
   }
-  /** What lanes mean that wait, are done, or are undone. */
+  /** The legend of the three lane styles in diagrams. */
   readonly looks?: { readonly waits?: string; readonly done?: string; readonly undone?: string }
-  /** Properties in words: `agreement: "all decide alike"`. */
+  /** Properties in words: `agreement: "no two participants decide differently"`. */
   readonly claims?: { readonly [property: string]: string }
-  /** By the names of configurations. */
+  /** Formulas of properties that have none in a table of the specification's doc comments. */
+  readonly formulas?: { readonly [property: string]: string }
+  /** Descriptions by configuration name. */
   readonly configurations: { readonly [name: string]: ToldConfiguration }
-  /** What to read next: the names of suites, and why. */
+  /** Related pages: by suite name, the reason to read it. */
   readonly next?: { readonly [suite: string]: string }
 }

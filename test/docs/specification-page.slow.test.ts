@@ -90,13 +90,13 @@ describe("what suites say of their protocols", () => {
 
   it.each(pages)("%s is short", (_, page) => {
     const { assumes, configurations, costs = "", doesNotPromise, promises, purpose, surprise } = page
-    expect(words(purpose)).toBeLessThanOrEqual(20)
-    expect(words(surprise)).toBeLessThanOrEqual(20)
-    for (const said of [promises, assumes, doesNotPromise, costs]) expect(words(said)).toBeLessThanOrEqual(30)
+    expect(words(purpose)).toBeLessThanOrEqual(30)
+    expect(words(surprise)).toBeLessThanOrEqual(25)
+    for (const said of [promises, assumes, doesNotPromise, costs]) expect(words(said)).toBeLessThanOrEqual(50)
     const stories = Object.values(configurations).flatMap(({ story }) => story ?? [])
     expect(stories.length).toBeGreaterThan(0)
-    expect(stories.filter(({ title }) => words(title) > 8)).toEqual([])
-    expect(stories.filter(({ why }) => words(why) > 20)).toEqual([])
+    expect(stories.filter(({ title }) => words(title) > 10)).toEqual([])
+    expect(stories.filter(({ why }) => words(why) > 35)).toEqual([])
     expect(new Set(stories.map(({ id }) => id)).size).toBe(stories.length)
   })
 
