@@ -12,16 +12,17 @@ import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { deserialize } from "node:v8"
 import { check } from "../../model-check/check/check.ts"
+import { optionsFor } from "../../model-check/check/configured-search.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 
 /** The report of a configuration with its own constants. */
 export const checked = async (
   { name: suite }: Suite,
-  { constants, model, name }: Suite["configurations"][number],
+  { constants, expected, model, name }: Suite["configurations"][number],
 ): Promise<Report> => {
   const folder = process.env["TOUCHSTONE_RESULTS"]
   return folder && existsSync(join(folder, suite, name))
     ? deserialize(readFileSync(join(folder, suite, name))) as Report
-    : await Effect.runPromise(check(model(constants)))
+    : await Effect.runPromise(check(model(constants), optionsFor(expected)))
 }

@@ -10,34 +10,79 @@ import { Shown } from "../../src/system/specification.ts"
 import type { Expressions } from "../report/expression.ts"
 import { type Constant, constantOf, type ConstantSchemas, type ConstantsOf, refusal } from "./constant.ts"
 import type { ProtocolPage } from "./protocol-page.ts"
+import { FAULT_KINDS, namesIn, type Pairwise, witnessed } from "./witness.ts"
 
-/** What a configuration must give. Counts are compared where they are given. */
+/**
+ * The settings of a configuration that is fuzzed instead of explored. The same settings always give the same walks.
+ *
+ * @category Suites
+ */
+export interface Fuzzing {
+  /** The number of random walks. */
+  readonly walks: number
+  /** The maximum number of steps in a walk. */
+  readonly depth: number
+  /** The random seed. Default: 0. */
+  readonly seed?: number
+}
+
+/**
+ * The expected result of a configuration. Counts are compared only if they are given.
+ *
+ * @category Suites
+ */
 export type Expected =
-  | { readonly verdict: "holds"; readonly distinct?: number; readonly generated?: number; readonly depth?: number }
-  /** The named property is violated, by a counterexample of so many steps. */
+  | {
+    readonly verdict: "holds"
+    readonly distinct?: number
+    readonly generated?: number
+    readonly depth?: number
+    /**
+     * Fuzzes the configuration instead of exploring it. Its report is `incomplete`, never `holds`. It is as expected if no
+     * walk violates a property and every `reachable` property is reached.
+     */
+    readonly fuzz?: Fuzzing
+  }
+  /** The named property is violated, and the shortest counterexample has `steps` steps. */
   | { readonly verdict: "violated"; readonly property: string; readonly steps?: number }
 
-/** What is expected with other constants: counts are those of the configuration's own. */
-export const withoutCounts = (expected: Expected): Expected =>
-  expected.verdict === "holds" ? { verdict: "holds" } : { verdict: "violated", property: expected.property }
+/** Whether a configuration with this expected result is fuzzed instead of explored. */
+export const isFuzzed = (expected: Expected): boolean => expected.verdict === "holds" && expected.fuzz !== undefined
 
-/** A model with its constants bound, and the verdict expected of it. */
+/** The expected result when constants are overridden: pinned counts apply only to the configuration's own constants. */
+export const withoutCounts = (expected: Expected): Expected =>
+  expected.verdict === "holds"
+    ? { verdict: "holds", ...expected.fuzz !== undefined && { fuzz: expected.fuzz } }
+    : { verdict: "violated", property: expected.property }
+
+/**
+ * A model with values for its constants, and its expected result.
+ *
+ * @category Suites
+ */
 export interface Configuration<C extends ConstantSchemas = ConstantSchemas> {
   readonly name: string
   readonly constants: ConstantsOf<C>
-  /** Makes the model. */
+  /** Builds the model. */
   readonly model: (constants: ConstantsOf<C>) => Model<any>
   readonly expected: Expected
-  /** Whether it takes long: then it is checked only where it is asked for by its own name, or all are. */
+  /** Marks a slow configuration, which is checked only if it is named explicitly or `--all` is given. */
   readonly long?: boolean
+  /**
+   * Combinations of features and fault kinds that occur together in one run, such as `"reads + loss + crashRecovery"`. Each
+   * becomes a `reachable` property of that name, and covers all its pairs: see {@link Pairwise}. Like pinned counts, these
+   * properties apply only to the configuration's own constants.
+   */
+  readonly covers?: ReadonlyArray<string>
 }
 
-/** A configuration as one row of a suite. `K` are its constants. */
+/** A configuration as one row of a suite. `K` is the type of its constants. */
 export interface Row<K> {
   readonly name: string
   readonly constants: K
   readonly model: (constants: K) => Model<any>
   readonly expected: Expected
+  readonly covers?: ReadonlyArray<string>
 }
 
 /**
@@ -87,6 +132,25 @@ export const violated = <K = {}>(
   expected: { verdict: "violated", property, ...steps !== undefined && { steps } },
 })
 
+/**
+ * A configuration that is too large to explore and is fuzzed instead, as a row of its suite.
+ *
+ * @param covers - the combinations of features and fault kinds that some walk must witness.
+ */
+export const fuzzed = <K = {}>(
+  name: string,
+  constants: NoInfer<K>,
+  model: (constants: K) => Model<any>,
+  fuzz: Fuzzing,
+  ...covers: ReadonlyArray<string>
+): Row<K> => ({ name, constants, model, expected: { verdict: "holds", fuzz }, covers })
+
+/** Adds witnesses to a row: each combination, such as `"join + crashStop"`, must occur in one run. */
+export const covering = <R extends Row<any>>(row: R, ...covers: ReadonlyArray<string>): R => ({
+  ...row,
+  covers: [...row.covers ?? [], ...covers],
+})
+
 const SuiteTypeId = Symbol.for("touchstone/Suite")
 
 /** A protocol's configurations, sabotaged variants included. */
@@ -106,6 +170,8 @@ export interface Suite {
   readonly show: Expressions
   /** What no configuration can put to the test, by name, and why: see {@link untested}. */
   readonly unreachable: { readonly [name: string]: string }
+  /** The protocol's features, for pairwise coverage: see {@link pairwiseMatrix}. */
+  readonly pairwise?: Pairwise
   /** What its page in the generated specification says first; it has one without, too. */
   readonly page?: ProtocolPage
 }
@@ -125,6 +191,51 @@ const wrongConstants = (
       ? []
       : [`${name} sets ${constant}=${Array.isArray(value) ? show(value) : String(value)}: ${reason}`]
   })[0]
+}
+
+/** Describes the first mistake in the settings of a fuzzed configuration. */
+const wrongFuzzing = ({ expected, name }: Configuration): string | undefined => {
+  if (expected.verdict !== "holds" || expected.fuzz === undefined) return undefined
+  const setting = (["walks", "depth"] as const).find((key) =>
+    !Number.isSafeInteger(expected.fuzz?.[key]) || expected.fuzz![key] < 1
+  )
+  if (setting !== undefined) return `fuzzes ${name} with ${setting}=${expected.fuzz[setting]}; give a positive integer`
+  return (expected.distinct ?? expected.generated ?? expected.depth) === undefined
+    ? undefined
+    : `pins counts for ${name}, but fuzzing does not count states; remove the counts or \`fuzz\``
+}
+
+/** Describes the first mistake in a suite's features, witnesses and excluded pairs. */
+const wrongPairwise = (configurations: ReadonlyArray<Configuration>, pairwise?: Pairwise): string | undefined => {
+  const covering = configurations.filter(({ covers = [] }) => covers.length > 0)
+  const failing = covering.find(({ expected }) => expected.verdict !== "holds")
+  if (failing !== undefined) return `has \`covers\` on ${failing.name}, which is not expected to hold`
+  if (pairwise === undefined && covering.length === 0) return undefined
+  if (typeof pairwise?.progress !== "function") return "needs `pairwise.progress`, the step with which a witness ends"
+  const { excluded = {}, features = {} } = pairwise
+  const clash = Object.keys(features).find((name) => FAULT_KINDS.includes(name) || namesIn(name)[0] !== name)
+  if (clash !== undefined) return `cannot name a feature "${clash}": it is a fault kind, or has a "+" or outer spaces`
+  const known = [...Object.keys(features), ...FAULT_KINDS]
+  const unknown = [...covering.flatMap(({ covers = [] }) => covers), ...Object.keys(excluded)].flatMap(namesIn)
+    .find((name) => !known.includes(name))
+  if (unknown !== undefined) return `has no feature or fault kind "${unknown}"; use one of: ${known.join(", ")}`
+  const [unjustified] = Object.entries(excluded).find(([, why]) =>
+    typeof why === "string"
+      ? why.trim() === ""
+      : !configurations.some(({ expected, name }) => name === why?.violated && expected.verdict === "violated")
+  ) ?? []
+  return unjustified && `excludes "${unjustified}" without a reason or the name of a violated configuration`
+}
+
+/** Adds its witnesses to the model of a configuration. */
+const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Configuration => {
+  const { constants: own, covers = [], model } = configuration
+  if (pairwise === undefined || covers.length === 0) return configuration
+  const isOwn = (constants: ConstantsOf) => Object.keys(own).every((name) => show(own[name]) === show(constants[name]))
+  return {
+    ...configuration,
+    model: (constants) => witnessed(model(constants), constants, pairwise, isOwn(constants) ? covers : []),
+  }
 }
 
 /**
@@ -174,6 +285,7 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   readonly configurations: ReadonlyArray<Configuration<NoInfer<C>>>
   readonly show?: Expressions
   readonly unreachable?: { readonly [name: string]: string }
+  readonly pairwise?: Pairwise<ConstantsOf<NoInfer<C>>>
   readonly page?: ProtocolPage
 }): Suite => {
   const refuse = (reason: string): never => {
@@ -204,7 +316,17 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   if (noReason !== undefined) refuse(`says that ${noReason[0]} is unreachable, and not why`)
   const untold = Object.keys(definition.page?.configurations ?? {}).find((name) => !names.includes(name))
   if (untold !== undefined) refuse(`has a page that tells of a configuration that does not exist: ${untold}`)
-  return { [SuiteTypeId]: true, aliases: [], show: {}, unreachable: {}, ...definition, constants, configurations }
+  const mistake = configurations.map(wrongFuzzing).find(Boolean) ?? wrongPairwise(configurations, definition.pairwise)
+  if (mistake !== undefined) refuse(mistake)
+  return {
+    [SuiteTypeId]: true,
+    aliases: [],
+    show: {},
+    unreachable: {},
+    ...definition,
+    constants,
+    configurations: configurations.map((configuration) => withWitnesses(configuration, definition.pairwise)),
+  }
 }
 
 /**
@@ -251,6 +373,9 @@ export const shown = (
   }
   if (found.expected.verdict !== "holds") {
     throw refuse(`the configuration ${configuration} of ${name} shows that something is wrong`)
+  }
+  if (found.expected.fuzz !== undefined) {
+    throw refuse(`the configuration ${configuration} of ${name} is only fuzzed; name one that is explored exhaustively`)
   }
   const model = found.model(found.constants)
   const claimed = Object.keys(model.properties)

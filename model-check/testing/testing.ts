@@ -8,6 +8,7 @@ import { Effect } from "effect"
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
 import { show } from "../../src/model/show.ts"
 import { check, type CheckOptions } from "../check/check.ts"
+import { optionsFor } from "../check/configured-search.ts"
 import type { Report } from "../engine/report.ts"
 import { isDecidedByWalks } from "../engine/walk/walk.ts"
 import { drawnIn } from "../report/failure-page.ts"
@@ -291,7 +292,10 @@ export const checkSuite = (
           return new NotAsExpected({ message })
         },
       })
-      const outcome = yield* outcomeOf({ suite: name, configuration, constants, model, expected }, how)
+      const outcome = yield* outcomeOf(
+        { suite: name, configuration, constants, model, expected },
+        optionsFor(expected, how),
+      )
       outcomes.push(outcome)
       complaints.push(...[complaint(outcome)].filter((said) => said !== undefined))
     }

@@ -6,14 +6,23 @@
 import type { Report } from "../../model-check/engine/report.ts"
 import type { Expected } from "../../model-check/suite-definition/suite.ts"
 
-/** `npm test` checks the configurations with at most this many states. */
+/** `npm test` checks the configurations with at most this many states, and none that is fuzzed. */
 export const MOST_QUICK = 5_000
 /** The list of the others. A configuration that is missing from it is checked by `npm test`. */
 export const LARGE = new URL("large-configurations.txt", import.meta.url).pathname
 
 /** The part of a report that is expected: the counts, or the violated property and the length of its counterexample. */
 export const outcome = (report: Report, expected: Expected): object => {
-  if (expected.verdict === "holds") return report
+  if (expected.verdict === "holds") {
+    if (expected.fuzz === undefined) return report
+    const wrong = report.properties.filter(({ kind, verdict }) =>
+      verdict !== (kind === "reachable" ? "holds" : "incomplete")
+    )
+    const isFuzzed = report.verdict === "incomplete" && report.walks === expected.fuzz.walks
+    return isFuzzed && wrong.length === 0
+      ? expected
+      : { verdict: wrong.map(({ name, verdict }) => `${name}: ${verdict}`) }
+  }
   const violated = report.properties.find(({ name, verdict }) => name === expected.property && verdict === "violated")
   return { verdict: report.verdict, property: violated?.name, steps: (violated?.trace?.steps.length ?? 0) - 1 }
 }

@@ -8,7 +8,7 @@ import { mutualExclusion, noDeadlock, starvationFree } from "../../../spec/lock/
 import { andThen, connections, names } from "../../../src/index.ts"
 import { DatabaseLock, databaseLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, saying } from "../sabotage.ts"
@@ -59,6 +59,9 @@ const staying = claiming({}, (system, constants) => {
 
 const row = { lock: "row", clients: 2, entries: 1, disconnects: 0, stops: 0, crashes: 0 } as const
 const uniqueRow = { ...row, lock: "uniqueRow" } as const
+const allFaults = { clients: 3, entries: 1, disconnects: 1, stops: 1, crashes: 1 }
+const FAULTS = "disconnects + crashStop + crashRecovery"
+const WALKS = { walks: 200, depth: 80 }
 
 /** The suite `database-lock`. */
 export const databaseLockSuite: Suite = suite({
@@ -69,6 +72,14 @@ export const databaseLockSuite: Suite = suite({
   source:
     "Gray and Reuter, Transaction Processing: Concepts and Techniques (1993), and the documentation of PostgreSQL",
   constants,
+  pairwise: {
+    features: {
+      rowLock: (s, { lock }) => lock === "row" && s.state.database.queue.length > 0,
+      uniqueRow: (s, { lock }) => lock === "uniqueRow" && s.state.database.owner !== null,
+    },
+    progress: (before, after) => after.state.database.value > before.state.database.value,
+    excluded: { "rowLock + uniqueRow": "They are alternative ways to store the lock." },
+  },
   configurations: [
     holds("row-3", { ...row, clients: 3 }, claiming({}, whole, { starvationFree }), 298, 649, 19),
     holds("row-crashes-2", { ...row, disconnects: 1, crashes: 1 }, dying, 3092, 9906, 19),
@@ -76,6 +87,8 @@ export const databaseLockSuite: Suite = suite({
     holds("row-dies-2", { ...row, entries: 2, disconnects: 2, stops: 1 }, dying, 55700, 187078, 32),
     holds("row-dies-3", { ...row, clients: 3, disconnects: 1 }, dying, 6452, 21637, 22),
     holds("unique-row-dies-2", { ...uniqueRow, entries: 2, disconnects: 2, stops: 1 }, staying, 47016, 158306, 32),
+    fuzzed("row-all-faults-3", { ...row, ...allFaults }, dying, WALKS, `rowLock + ${FAULTS}`),
+    fuzzed("unique-row-all-faults-3", { ...uniqueRow, ...allFaults }, staying, WALKS, `uniqueRow + ${FAULTS}`),
     // The database notices first that a connection is dead, and gives the lock to the next client.
     violating("connection-dies", { ...row, disconnects: 1 }, "exclusive", 8, {}),
     // A client reads without a lock, and another one writes before it does.

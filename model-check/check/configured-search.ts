@@ -1,0 +1,20 @@
+/**
+ * The search that a suite's configuration needs.
+ *
+ * @module
+ */
+import type { WalkOptions } from "../engine/walk/walk-search.ts"
+import type { CheckOptions } from "./chosen-search.ts"
+
+/**
+ * The options of `check` for a configuration with this expected result. A fuzzed configuration is too large to explore, so
+ * it is fuzzed whatever search was requested; `walks`, `depth` and a `seed` other than 0 override its own settings.
+ */
+export const optionsFor = (
+  { fuzz }: { readonly verdict: string; readonly fuzz?: Pick<WalkOptions, "depth" | "seed" | "walks"> },
+  requested: CheckOptions = {},
+): CheckOptions => {
+  if (fuzz === undefined) return requested
+  const { exact: _, maxDepth: __, maxStates: ___, seed = 0, ...others } = requested
+  return { ...fuzz, ...others, ...seed !== 0 && { seed }, search: "walk" }
+}

@@ -1,0 +1,106 @@
+/**
+ * Witnesses: `reachable` properties that show that some features and faults occur together in one run.
+ *
+ * A witness is a step in which the protocol makes progress *after* each of the faults has occurred, so a crash at the end
+ * of a run that is already complete does not count. It reads the fault budgets that the states of a system already have,
+ * and adds no variable: the state space stays the same.
+ *
+ * @module
+ */
+import type { AnyState } from "../../src/model/action.ts"
+import { InvalidDefinition } from "../../src/model/errors.ts"
+import type { Model } from "../../src/model/model.ts"
+import type { StepProperty } from "../../src/model/property.ts"
+import type { Budget } from "../../src/system/budget.ts"
+import type { BudgetName } from "../../src/system/fault.ts"
+
+/** The fault kinds of a system, named as their budgets are. */
+export const FAULT_KINDS: ReadonlyArray<string> = [
+  "loss",
+  "duplication",
+  "partitions",
+  "links",
+  "disconnects",
+  "crashStop",
+  "crashRecovery",
+  "replacement",
+  "pause",
+  "jumps",
+  "wrongSuspicions",
+] satisfies ReadonlyArray<BudgetName>
+
+/**
+ * The features of a protocol, for pairwise coverage. Fault kinds are not declared: they are those for which some
+ * configuration of the suite has a budget.
+ *
+ * @typeParam K - the constants of the suite.
+ * @category Suites
+ */
+export interface Pairwise<K = any> {
+  /** For each feature, a predicate that is true in a state in which the feature is in use, or has been used. */
+  readonly features?: { readonly [name: string]: (state: AnyState, constants: K) => boolean }
+  /**
+   * Whether a step does the protocol's work: a participant decides, a client acquires the lock, a request completes.
+   * Every witness ends with such a step.
+   */
+  readonly progress: (before: AnyState, after: AnyState, constants: K) => boolean
+  /**
+   * Pairs that are outside the protocol's assumptions, each with a reason, or with the violated configuration that shows
+   * the limitation. The key `"a + b + c"` excludes every pair of these, and the key `"a"` every pair with `a`.
+   */
+  readonly excluded?: { readonly [names: string]: string | { readonly violated: string } }
+}
+
+/** The features and fault kinds in `"loss + crashRecovery"`. */
+export const namesIn = (combination: string): ReadonlyArray<string> => combination.split("+").map((name) => name.trim())
+
+/** The initial fault budgets of a model that are not zero. A model that is not a system has none. */
+export const budgetsOf = ({ initial: [first], processes }: Model<any>): ReadonlyMap<string, Budget> => {
+  const left: { readonly [kind: string]: Budget } = processes === undefined ? {} : (first as AnyState)?.left ?? {}
+  return new Map(Object.entries(left).filter(([kind, budget]) => FAULT_KINDS.includes(kind) && budget !== 0))
+}
+
+const witness = <K>(
+  model: Model<any>,
+  constants: K,
+  { features = {}, progress }: Pairwise<K>,
+  combination: string,
+): StepProperty => {
+  const budgets = budgetsOf(model)
+  const conditions = namesIn(combination).map((name): (before: AnyState, after: AnyState) => boolean => {
+    const feature = features[name]
+    if (feature !== undefined) return (before, after) => feature(before, constants) || feature(after, constants)
+    const budget = budgets.get(name)
+    if (typeof budget === "number") return (before) => before.left[name] < budget
+    throw new InvalidDefinition({
+      reason: `the witness "${combination}" needs a finite budget for ${name}, but ${
+        budget === undefined ? "the model has none" : "it is unbounded, so no state records the fault"
+      }; give the budget a number`,
+    })
+  })
+  return {
+    kind: "reachable",
+    about: "steps",
+    sought: "example",
+    parameters: {},
+    holds: (before, after) => conditions.every((holds) => holds(before, after)) && progress(before, after, constants),
+  }
+}
+
+/**
+ * Adds a witness for each combination to a model, as a property with the combination's name.
+ *
+ * @throws InvalidDefinition if a fault kind has no finite budget in the model.
+ */
+export const witnessed = <K>(
+  model: Model<any>,
+  constants: K,
+  pairwise: Pairwise<K>,
+  combinations: ReadonlyArray<string>,
+): Model<any> => ({
+  ...model,
+  properties: {
+    ...model.properties,
+    ...Object.fromEntries(combinations.map((names) => [names, witness(model, constants, pairwise, names)])),
+  },
+})
