@@ -31,7 +31,11 @@ export const askedAndReplied: Recording = {
     seen._tag === "Chosen" && seen.input === "ask"
       ? { client: seen.process, operation: seen.args.operation }
       : undefined,
-  response: (seen) => seen._tag === "Replied" ? { client: seen.from, result: seen.value } : undefined,
+  // After a session has expired the outcome is unknown, so the operation stays pending.
+  response: (seen) =>
+    seen._tag === "Replied" && seen.value?._tag !== "SessionExpired"
+      ? { client: seen.from, result: seen.value }
+      : undefined,
 }
 
 /** What is observed of servers, and the history. */

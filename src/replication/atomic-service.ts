@@ -16,7 +16,7 @@ import type { Network } from "../system/network.ts"
 import { specification } from "../system/specification.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, ServiceMessage, type ServiceRequests } from "./client.ts"
-import { applyOnce, noSessions, Sessions } from "./sessions.ts"
+import { applyOnce, latestResponse, noSessions, type SessionLimit, Sessions } from "./sessions.ts"
 import { firstView, ViewMessage } from "./view-service.ts"
 
 const server = machine({
@@ -39,36 +39,35 @@ const server = machine({
  * // => [{ _tag: "Send", to: "c1", message: { _tag: "Response", sequence: 1, result: { _tag: "ReadOk", value: 7 } } }]
  * ```
  */
-export const atomicServer = (object: SequentialObject<any, any, any>) => {
+export const atomicServer = (object: SequentialObject<any, any, any>, { maxSessions }: SessionLimit = {}) => {
   const { next, process, send } = server
   return process({
-    initial: { sessions: noSessions(object) },
+    initial: { sessions: noSessions(object, maxSessions) },
     receive: {
       Request: (state, { operation, sequence }, { from }) => {
         const sessions = applyOnce(object, state.sessions, { client: from, sequence, operation })
-        const { [from]: answer } = sessions.answers
-        return next({ sessions }, answer === undefined ? [] : send(from, { _tag: "Response", ...answer }))
+        return next({ sessions }, send(from, latestResponse(sessions, from)))
       },
     },
   })
 }
 
 /** What a service is made of, whoever keeps it running: the object, its clients `c1`, `c2`, …, and the network. */
-export interface ServiceDefinition {
+export interface ServiceDefinition extends SessionLimit {
   readonly object: SequentialObject<any, any, any>
   readonly clients: ReadonlyArray<ServiceRequests>
   readonly network: Network
 }
 
 /** The specification of a service: a `server`, and clients `c1`, `c2`, …, which are those of {@link primaryBackup}. */
-export const atomicService = specification(({ clients, network, object }: ServiceDefinition) => {
+export const atomicService = specification(({ clients, maxSessions, network, object }: ServiceDefinition) => {
   const view = firstView(["server"], ["server"])
   return system({
     name: "an atomic service",
     processes: [
-      named("server", atomicServer(object)),
+      named("server", atomicServer(object, { maxSessions })),
       ...names("c", clients.length).map((name, index) =>
-        named(name, serviceClient({ ...clients[index]!, view, serverFor: ([first]) => first }))
+        named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([first]) => first }))
       ),
     ],
     network,

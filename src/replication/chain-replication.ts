@@ -65,6 +65,7 @@ import type { Network } from "../system/network.ts"
 import { system } from "../system/system.ts"
 import { chainServer } from "./chain-replication/server.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
+import type { SessionLimit } from "./sessions.ts"
 import { firstView, viewService } from "./view-service.ts"
 
 export { ChainMessage, ChainReplicationMessage } from "./chain-replication/message.ts"
@@ -105,17 +106,19 @@ export interface ChainClient extends ServiceRequests {
  * ```
  */
 export const chainReplication = <R extends Recording | undefined = undefined>(
-  { clients, detector, faults = {}, members, network, object, reads = "anywhere", recording, servers }: {
-    readonly object: SequentialObject<any, any, any>
-    readonly servers: ReadonlyArray<string>
-    readonly members?: ReadonlyArray<string>
-    readonly clients: ReadonlyArray<ChainClient>
-    readonly reads?: "anywhere" | "asUpdates"
-    readonly network: Network
-    readonly detector: DetectorKind | Detector
-    readonly faults?: Faults
-    readonly recording?: R
-  },
+  { clients, detector, faults = {}, maxSessions, members, network, object, reads = "anywhere", recording, servers }:
+    & SessionLimit
+    & {
+      readonly object: SequentialObject<any, any, any>
+      readonly servers: ReadonlyArray<string>
+      readonly members?: ReadonlyArray<string>
+      readonly clients: ReadonlyArray<ChainClient>
+      readonly reads?: "anywhere" | "asUpdates"
+      readonly network: Network
+      readonly detector: DetectorKind | Detector
+      readonly faults?: Faults
+      readonly recording?: R
+    },
 ) => {
   const view = firstView(servers, members ?? servers)
   const clientNames = names("c", clients.length)
@@ -126,12 +129,15 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
     name: "chain replication",
     processes: [
       named("views", viewService({ servers, view, hears: "all", told: clientNames })),
-      ...servers.map((self) => named(self, chainServer({ self, views: "views", view, object: replicated }))),
+      ...servers.map((self) =>
+        named(self, chainServer({ self, views: "views", view, object: replicated, maxSessions }))
+      ),
       ...clientNames.map((name, index) => {
         const { readsAt = Infinity, ...requests } = clients[index]!
         const serverFor = (members: ReadonlyArray<string>, operation: unknown) =>
           isQuery?.(operation) === true ? members[Math.min(readsAt, members.length - 1)] : members[0]
-        return named(name, serviceClient({ ...requests, view, serverFor }))
+        const needsSession = (operation: unknown) => isQuery?.(operation) !== true
+        return named(name, serviceClient({ ...requests, view, serverFor, maxSessions, needsSession }))
       }),
     ],
     network,

@@ -1,47 +1,64 @@
 /**
- * The client of a service that is told of views by a {@link viewService}.
+ * The client of a replicated service that announces its views, such as one with a {@link viewService}.
  *
  * @module
  */
-import { Schema } from "effect"
-import { type Budget, budget } from "../system/budget.ts"
+import { Effect, Schema } from "effect"
+import { atMost, type Budget } from "../system/budget.ts"
 import { machine, type MachineState } from "../system/machine.ts"
 import { ignore } from "../system/process.ts"
+import { clientSession, clientSessionFields, type SessionStep } from "./client-session.ts"
+import type { SessionLimit } from "./sessions.ts"
 import { ReplicaView, ViewMessage } from "./view-service.ts"
 
-/** What clients ask of a replicated service, and what it answers. */
+/**
+ * The messages between a replicated service and its clients.
+ *
+ * @category Clients
+ */
 export const ServiceMessage = Schema.TaggedUnion({
-  /** A client asks for its `sequence`-th operation, in the last view that it knows. */
+  /** An operation with its sequence number, and the latest view that the client knows. */
   Request: { view: Schema.Int, sequence: Schema.Int, operation: Schema.Json },
-  /** The answer to a client's `sequence`-th request. */
+  /** The result of the request with this sequence number. */
   Response: { sequence: Schema.Int, result: Schema.Json },
-})
-
-/** What a client of a replicated service does: the `operations` that it may be asked for, and how many of them in all. */
-export interface ServiceRequests {
-  readonly operations: ReadonlyArray<Schema.Json>
-  readonly requests: Budget
-}
-
-const client = machine({
-  volatile: {
-    view: ReplicaView,
-    /** Its last request. */
-    asked: Schema.NullOr(Schema.Struct({ sequence: Schema.Int, operation: Schema.Json })),
-    /** Whether it waits for the answer. */
-    waiting: Schema.Boolean,
-  },
-  messages: Schema.Union([ServiceMessage, ViewMessage]),
-  replies: Schema.Json,
+  /** The client has no session. Its requests numbered up to `upTo` are rejected; they may have been executed before. */
+  SessionExpired: { upTo: Schema.Int },
 })
 
 /**
- * A client, which asks for one operation after the other when its environment wants to (input `ask`), and replies with the result. When there is
- * a new view while it waits, it asks again there: whoever it had asked may be gone. It gives the request the same number, so that nobody does twice what was
- * only answered too late.
+ * The workload of a client.
  *
- * @param definition - the first `view`; `operations`: what it may ask for; `requests`: how often it asks at most; `serverFor`: which of the members it
- *   asks for an operation.
+ * @category Clients
+ */
+export interface ServiceRequests {
+  /** The operations from which the environment chooses. */
+  readonly operations: ReadonlyArray<Schema.Json>
+  /** The maximum number of requests between two restarts. */
+  readonly requests: Budget
+}
+
+const client = (first: ReplicaView) =>
+  machine({
+    durable: {
+      /** Each view is announced only once, so it must survive a crash. Logs of release 0.3.0 have none. */
+      view: ReplicaView.pipe(Schema.withDecodingDefaultKey(Effect.succeed(first))),
+      /** No incarnation of the client has used a greater sequence number. Absent until the first restart. */
+      reserved: Schema.optionalKey(Schema.Int),
+    },
+    volatile: clientSessionFields,
+    messages: Schema.Union([ServiceMessage, ViewMessage]),
+    replies: Schema.Json,
+  })
+
+/**
+ * A client that runs one operation at a time (input `ask`) and replies with its result. If the view changes while a
+ * request is outstanding, it retries in the new view with the same sequence number, so the servers can deduplicate it.
+ *
+ * The client may crash and restart: it never reuses a sequence number. A client that loses its disk needs a new name.
+ *
+ * @param definition - the first `view`; the workload ({@link ServiceRequests}); `serverFor`, which picks the member
+ *   that receives an operation; the servers' `maxSessions` ({@link SessionLimit}); and `needsSession`, which is false
+ *   for operations that bypass the session table.
  * @throws InvalidBudget
  *
  * @example
@@ -59,40 +76,49 @@ const client = machine({
  * const reaction = react("c1", client, client.start.state, ask, { now: 0 })
  * reaction._tag === "Next" && reaction.commands[0]?._tag === "Send" && reaction.commands[0].to // => "s1"
  * ```
+ *
+ * @category Clients
  */
-export const serviceClient = ({ operations, requests, serverFor, view: first }: ServiceRequests & {
-  readonly view: ReplicaView
-  readonly serverFor: (members: ReadonlyArray<string>, operation: any) => string | undefined
-}) => {
-  const limit = budget("requests", requests)
-  const most = limit === "unbounded" ? Infinity : limit
-  const { input, next, process, reply, send } = client
-  type State = MachineState<typeof client>
+export const serviceClient = (
+  { maxSessions, needsSession = () => true, operations, requests, serverFor, view: first }:
+    & ServiceRequests
+    & SessionLimit
+    & {
+      readonly view: ReplicaView
+      readonly serverFor: (members: ReadonlyArray<string>, operation: any) => string | undefined
+      readonly needsSession?: (operation: any) => boolean
+    },
+) => {
+  const expires = maxSessions !== undefined
+  const session = clientSession({ most: atMost("requests", requests), expires, needsSession })
+  const constructors = client(first)
+  const { input, next, process, reply, send } = constructors
+  type State = MachineState<typeof constructors>
 
-  const ask = (state: State, asked: NonNullable<State["asked"]>) => {
-    const server = serverFor(state.view.members, asked.operation)
-    const request = { _tag: "Request", view: state.view.number, ...asked } as const
-    return next({ ...state, asked, waiting: true }, server === undefined ? [] : send(server, request))
+  /** Sends the outstanding request, if there is one. */
+  const transmit = (state: State) => {
+    const { asked, view, waiting } = state
+    if (!waiting || asked === null) return next(state)
+    const server = serverFor(view.members, asked.operation)
+    return next(state, server === undefined ? [] : send(server, { _tag: "Request", view: view.number, ...asked }))
   }
+
+  const perform = (step: SessionStep<State> | undefined) =>
+    step === undefined ? ignore : step._tag === "Send" ? transmit(step.state) : next(step.state, reply(step.result))
 
   return process({
     initial: { view: first, asked: null, waiting: false },
+    restart: (state) => next(session.restarted(state)),
     inputs: {
       ask: input({ operation: operations }, (state, { operation }) => {
-        const sequence = (state.asked?.sequence ?? 0) + 1
-        return state.waiting || sequence > most ? ignore : ask(state, { sequence, operation })
+        const invoked = session.invoked(state, operation)
+        return invoked === undefined ? ignore : transmit(invoked)
       }),
     },
     receive: {
-      Response: (state, { result, sequence }) =>
-        state.waiting && state.asked?.sequence === sequence
-          ? next({ ...state, waiting: false }, reply(result))
-          : ignore,
-      NewView: (state, { view }) => {
-        if (view.number <= state.view.number) return ignore
-        const informed = { ...state, view }
-        return state.waiting && state.asked !== null ? ask(informed, state.asked) : next(informed)
-      },
+      Response: (state, response) => perform(session.responded(state, response)),
+      ...expires && { SessionExpired: (state, expiry) => perform(session.expired(state, expiry)) },
+      NewView: (state, { view }) => view.number <= state.view.number ? ignore : transmit({ ...state, view }),
     },
   })
 }

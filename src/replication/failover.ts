@@ -66,6 +66,7 @@ import { FailoverMessage } from "./failover/message.ts"
 import type { Safeguards } from "./failover/safeguards.ts"
 import { failoverServer } from "./failover/server.ts"
 import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./heartbeat.ts"
+import type { SessionLimit } from "./sessions.ts"
 import { firstView } from "./view-service.ts"
 
 export { failoverManager } from "./failover/manager.ts"
@@ -74,7 +75,7 @@ export type { Safeguards } from "./failover/safeguards.ts"
 export { failoverServer } from "./failover/server.ts"
 
 /** A service that fails over. */
-export interface Failover<R extends Recording | undefined = undefined> {
+export interface Failover<R extends Recording | undefined = undefined> extends SessionLimit {
   /** What is replicated. */
   readonly object: SequentialObject<any, any, any>
   readonly servers: ReadonlyArray<string>
@@ -109,7 +110,7 @@ const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
 }
 
 const processesOf = (
-  { clients, members, object, promotions = 0, safeguards = {}, servers }: Failover<any>,
+  { clients, maxSessions, members, object, promotions = 0, safeguards = {}, servers }: Failover<any>,
   heartbeat?: HeartbeatTiming,
 ) => {
   const view = firstView(servers, members ?? servers)
@@ -119,11 +120,20 @@ const processesOf = (
     ...servers.map((self) =>
       named(
         self,
-        failoverServer({ self, servers, manager: "manager", view, object, safeguards, ...heartbeat && { heartbeat } }),
+        failoverServer({
+          self,
+          servers,
+          manager: "manager",
+          view,
+          object,
+          safeguards,
+          maxSessions,
+          ...heartbeat && { heartbeat },
+        }),
       )
     ),
     ...clientNames.map((name, index) =>
-      named(name, serviceClient({ ...clients[index]!, view, serverFor: ([primary]) => primary }))
+      named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))
     ),
     ...(promotions === 0 ? [] : [named("operator", operator(servers, promotions))]),
   ]

@@ -59,6 +59,7 @@ import type { Network } from "../system/network.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { primaryBackupServer } from "./primary-backup/server.ts"
+import type { SessionLimit } from "./sessions.ts"
 import { firstView, viewService } from "./view-service.ts"
 
 export { CopyMessage, PrimaryBackupMessage } from "./primary-backup/message.ts"
@@ -89,7 +90,7 @@ export { primaryBackupServer } from "./primary-backup/server.ts"
  * ```
  */
 export const primaryBackup = <R extends Recording | undefined = undefined>(
-  { clients, detector, faults = {}, members, network, object, recording, servers }: {
+  { clients, detector, faults = {}, maxSessions, members, network, object, recording, servers }: SessionLimit & {
     readonly object: SequentialObject<any, any, any>
     readonly servers: ReadonlyArray<string>
     readonly members?: ReadonlyArray<string>
@@ -106,9 +107,9 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
     name: "primary-backup replication",
     processes: [
       named("views", viewService({ servers, view, hears: "first", told: clientNames })),
-      ...servers.map((self) => named(self, primaryBackupServer({ self, views: "views", view, object }))),
+      ...servers.map((self) => named(self, primaryBackupServer({ self, views: "views", view, object, maxSessions }))),
       ...clientNames.map((name, index) =>
-        named(name, serviceClient({ ...clients[index]!, view, serverFor: ([primary]) => primary }))
+        named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))
       ),
     ],
     network,

@@ -1,33 +1,86 @@
 /**
- * Client sessions: an object that applies no request twice, however often it is told of it. Ongaro, *Consensus: bridging theory and
- * practice* (2014), section 6.3.
+ * Client sessions: exactly-once execution of retried requests. Ongaro, *Consensus: Bridging Theory and Practice*
+ * (2014), section 6.3.
  *
- * A client numbers its requests and has one at a time, so the last answer to each client is enough to remember.
+ * A client numbers its requests and has at most one outstanding, so the replicated state only needs the latest result
+ * per client.
+ *
+ * With `maxSessions`, the least recently used session expires when the table is full. Expiry is part of the replicated
+ * state, so all replicas agree on it. The table keeps the greatest sequence number of any expired session, and rejects
+ * a request up to that number from a client without a session: it may have been executed already. This is the lower
+ * bound of Liskov, Shrira and Wroclawski, *Efficient At-Most-Once Messages Based on Synchronized Clocks* (1991), with
+ * sequence numbers for timestamps.
  *
  * @module
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
+import { InvalidDefinition } from "../model/errors.ts"
+import { show } from "../model/show.ts"
 
-/** An object, and for each client the number of its last request that was applied, with the result. */
+/**
+ * The replicated state: the object, and the sequence number and result of each client's latest request.
+ *
+ * @category Sessions
+ */
 export const Sessions = Schema.Struct({
   object: Schema.Json,
   answers: Schema.Record(Schema.String, Schema.Struct({ sequence: Schema.Int, result: Schema.Json })),
+  /** Absent if sessions never expire. */
+  expiry: Schema.optionalKey(Schema.Struct({
+    maxSessions: Schema.Int,
+    /** The clients that have a session, least recently used first. */
+    clients: Schema.Array(Schema.String),
+    /** The greatest sequence number of any expired session. */
+    upTo: Schema.Int,
+  })),
 })
-/** The type of {@link Sessions}. */
+/**
+ * The type of {@link Sessions}.
+ *
+ * @category Sessions
+ */
 export type Sessions = typeof Sessions.Type
 
-/** The `sequence`-th request of a client. */
+/**
+ * An operation, identified by its client and sequence number.
+ *
+ * @category Sessions
+ */
 export const ClientRequest = Schema.Struct({
   client: Schema.String,
   sequence: Schema.Int,
   operation: Schema.Json,
 })
-/** The type of {@link ClientRequest}. */
+/**
+ * The type of {@link ClientRequest}.
+ *
+ * @category Sessions
+ */
 export type ClientRequest = typeof ClientRequest.Type
 
 /**
- * An object to which nothing was applied.
+ * The size limit of a service's session table.
+ *
+ * @category Sessions
+ */
+export interface SessionLimit {
+  /**
+   * The number of client sessions to keep; the least recently used one expires. Unlimited by default. All replicas and
+   * clients need the same value. A client whose session expires during a request replies `{ _tag: "SessionExpired" }`:
+   * the operation was executed once or not at all.
+   */
+  readonly maxSessions?: number | undefined
+}
+
+/** The sequence number of a request that is never executed. Its response tells a client the state of its session. */
+export const PROBE = 0
+
+/**
+ * The initial replicated state of an object.
+ *
+ * @param maxSessions - see {@link SessionLimit}.
+ * @throws InvalidDefinition when `maxSessions` is not a positive integer.
  *
  * @example
  * ```ts
@@ -36,17 +89,27 @@ export type ClientRequest = typeof ClientRequest.Type
  *
  * noSessions(register(0)) // => { object: 0, answers: {} }
  * ```
+ *
+ * @category Sessions
  */
-export const noSessions = ({ initial }: SequentialObject<any, any, any>): Sessions => ({ object: initial, answers: {} })
+export const noSessions = ({ initial }: SequentialObject<any, any, any>, maxSessions?: number): Sessions => {
+  if (maxSessions === undefined) return { object: initial, answers: {} }
+  if (!Number.isSafeInteger(maxSessions) || maxSessions < 1) {
+    throw new InvalidDefinition({
+      reason: `maxSessions is ${show(maxSessions)}; give a positive integer, or omit it to keep all sessions`,
+    })
+  }
+  return { object: initial, answers: {}, expiry: { maxSessions, clients: [], upTo: 0 } }
+}
 
-/** Whether a request has been applied. */
-export const isApplied = (
-  { answers }: Sessions,
-  { client, sequence }: Pick<ClientRequest, "client" | "sequence">,
-): boolean => (answers[client]?.sequence ?? 0) >= sequence
+type RequestId = Pick<ClientRequest, "client" | "sequence">
+
+/** Whether a request must not be executed: it was applied, is superseded, or may belong to an expired session. */
+export const isApplied = ({ answers, expiry }: Sessions, { client, sequence }: RequestId): boolean =>
+  (answers[client]?.sequence ?? expiry?.upTo ?? 0) >= sequence
 
 /**
- * An object after a request; as it was, if that has been applied before.
+ * Applies a request, unless it is a duplicate or may belong to an expired session.
  *
  * @example
  * ```ts
@@ -58,6 +121,8 @@ export const isApplied = (
  * once.object // => 7
  * applyOnce(register(0), once, write) === once // => true
  * ```
+ *
+ * @category Sessions
  */
 export const applyOnce = (
   { apply }: SequentialObject<any, any, any>,
@@ -67,5 +132,25 @@ export const applyOnce = (
   if (isApplied(sessions, request)) return sessions
   const { client, operation, sequence } = request
   const [object, result] = apply(sessions.object, operation)
-  return { object, answers: { ...sessions.answers, [client]: { sequence, result } } }
+  const answers = { ...sessions.answers, [client]: { sequence, result } }
+  const { expiry } = sessions
+  if (expiry === undefined) return { object, answers }
+
+  const clients = [...expiry.clients.filter((other) => other !== client), client]
+  if (clients.length <= expiry.maxSessions) return { object, answers, expiry: { ...expiry, clients } }
+  const { [clients[0]!]: expired, ...live } = answers
+  const upTo = Math.max(expiry.upTo, expired!.sequence)
+  return { object, answers: live, expiry: { ...expiry, clients: clients.slice(1), upTo } }
+}
+
+/** The message for a client whose request {@link isApplied}: its latest result, or that it has no session. */
+export const latestResponse = ({ answers, expiry }: Sessions, client: string) =>
+  Object.hasOwn(answers, client)
+    ? { _tag: "Response", ...answers[client]! } as const
+    : { _tag: "SessionExpired", upTo: expiry?.upTo ?? 0 } as const
+
+/** The {@link latestResponse} for an applied request, or nothing if a later request of the client has superseded it. */
+export const responseTo = (sessions: Sessions, { client, sequence }: RequestId) => {
+  const response = latestResponse(sessions, client)
+  return response._tag === "Response" && response.sequence !== sequence && sequence !== PROBE ? undefined : response
 }

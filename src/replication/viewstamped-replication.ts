@@ -57,6 +57,7 @@ import { system } from "../system/system.ts"
 import type { Ticks } from "../system/ticks.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./heartbeat.ts"
+import type { SessionLimit } from "./sessions.ts"
 import { refuseWithoutMajority, viewstampedView } from "./viewstamped-replication/configuration.ts"
 import { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
 
@@ -65,22 +66,22 @@ export { ViewstampedMessage, ViewstampedReplicationMessage } from "./viewstamped
 export { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
 
 /** What is replicated, by whom, and for whom. */
-interface Service {
+interface Service extends SessionLimit {
   readonly object: SequentialObject<any, any, any>
   readonly replicas: ReadonlyArray<string>
   readonly clients: ReadonlyArray<ServiceRequests>
   readonly recovery: ViewstampedRecovery
 }
 
-const processesOf = ({ clients, object, recovery, replicas }: Service, heartbeats?: HeartbeatTiming) => {
+const processesOf = ({ clients, maxSessions, object, recovery, replicas }: Service, heartbeats?: HeartbeatTiming) => {
   refuseWithoutMajority(replicas)
   const view = viewstampedView(replicas, 1)
   const clientNames = names("c", clients.length)
-  const replica = { replicas, clients: clientNames, object, recovery, ...heartbeats && { heartbeats } }
+  const replica = { replicas, clients: clientNames, object, recovery, maxSessions, ...heartbeats && { heartbeats } }
   return [
     ...replicas.map((self) => named(self, viewstampedReplica({ ...replica, self }))),
     ...clientNames.map((name, index) =>
-      named(name, serviceClient({ ...clients[index]!, view, serverFor: ([primary]) => primary }))
+      named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))
     ),
   ]
 }

@@ -8,7 +8,7 @@ import { InvalidReaction } from "../model/errors.ts"
 import { type Objection, objectionOf } from "../model/objection.ts"
 import { show } from "../model/show.ts"
 import type { PlannedClock } from "./clock.ts"
-import { type AnyProcess, type Event, fieldsOf, type Tagged } from "./process.ts"
+import { type AnyProcess, type Event, fieldsOf, isOptionalField, type Tagged } from "./process.ts"
 
 /** What a Schema has against a value, if anything. A field too many is left to the variable in which the value is kept. */
 export const objectionTo = (schema: Schema.Top): Objection => {
@@ -64,7 +64,10 @@ export const checkState = (
     )
   }
   for (const [field, objection] of fields) {
-    if (!Object.hasOwn(Object(after), field)) throw refuse(`gives a state without the field ${field}`)
+    if (!Object.hasOwn(Object(after), field)) {
+      if (isOptionalField(fieldsOf(process)[field]!)) continue
+      throw refuse(`gives a state without the field ${field}`)
+    }
     const reason = after[field] === before?.[field] ? undefined : objection(after[field])
     if (reason !== undefined) throw refuse(`gives the field ${field} a value outside its Schema: ${reason}`)
   }

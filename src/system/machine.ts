@@ -20,6 +20,7 @@ import {
   fieldsOf,
   ignore,
   type Input,
+  isOptionalField,
   type MessageContext,
   type Next,
   type Process,
@@ -155,6 +156,7 @@ const refuseUnencodable = (
   initial: { readonly [field: string]: unknown },
 ): void => {
   for (const [field, schema] of Object.entries(fields)) {
+    if (isOptionalField(schema) && !Object.hasOwn(initial, field)) continue
     try {
       encoder(instancesOf(schema))(initial[field])
       Schema.encodeUnknownSync(Schema.toCodecJson(schema as Schema.Codec<unknown>))(initial[field])

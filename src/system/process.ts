@@ -12,7 +12,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Schema, SchemaAST } from "effect"
 import type { Parameters } from "../model/action.ts"
 
 /** A message: plain data with a tag. */
@@ -156,7 +156,15 @@ export interface Input<S> {
 export type Fields = { readonly [name: string]: Schema.Top }
 
 /** The values of {@link Fields}. */
-export type FieldValues<F> = { readonly [name in keyof F]: F[name] extends { readonly Type: infer T } ? T : never }
+export type FieldValues<F> =
+  & { readonly [name in keyof F as F[name] extends OptionalField ? never : name]: ValueOf<F[name]> }
+  & { readonly [name in keyof F as F[name] extends OptionalField ? name : never]?: ValueOf<F[name]> }
+
+type OptionalField = { readonly "~type.optionality": "optional" }
+type ValueOf<S> = S extends { readonly Type: infer T } ? T : never
+
+/** Whether a field is a `Schema.optionalKey`. A state may omit it, so logs and traces that predate it stay valid. */
+export const isOptionalField = ({ ast }: Schema.Top): boolean => SchemaAST.isOptional(SchemaAST.toType(ast))
 
 /** The state of a process: its durable, its unforced and its volatile fields side by side. */
 export type ProcessState<D, U, V> = {

@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/machine.ts"
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process.ts"
-import { applyOnce, ClientRequest, noSessions, Sessions } from "../sessions.ts"
+import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { ChainReplicationMessage } from "./message.ts"
 
@@ -45,7 +45,7 @@ const server = machine({
  * asked._tag === "Next" && asked.commands.map((command) => command._tag === "Send" && command.to) // => ["s2"]
  * ```
  */
-export const chainServer = ({ object, self, view: first, views }: {
+export const chainServer = ({ maxSessions, object, self, view: first, views }: SessionLimit & {
   readonly self: string
   readonly views: string
   readonly view: ReplicaView
@@ -78,14 +78,15 @@ export const chainServer = ({ object, self, view: first, views }: {
 
   /** The tail has all its updates, and answers those who asked for them: those it has `sent`, though there is nobody after it. */
   const answering = (state: State, sessions: Sessions) => {
-    const { answers } = stateAfter(state, sessions)
+    const applied = stateAfter(state, sessions)
     return acknowledged(
       state,
       sessions,
       state.count + state.sent.length,
-      state.sent.flatMap(({ client, sequence }) =>
-        answers[client]?.sequence === sequence ? send(client, { _tag: "Response", ...answers[client] }) : []
-      ),
+      state.sent.flatMap((update) => {
+        const response = responseTo(applied, update)
+        return response === undefined ? [] : send(update.client, response)
+      }),
     )
   }
 
@@ -129,7 +130,7 @@ export const chainServer = ({ object, self, view: first, views }: {
 
   const isMember = first.members.includes(self)
   return process({
-    initial: { view: first, sessions: isMember ? noSessions(object) : null, count: 0, sent: [] },
+    initial: { view: first, sessions: isMember ? noSessions(object, maxSessions) : null, count: 0, sent: [] },
     start: (state) => isMember ? next(state) : join(first),
     // It has forgotten the state.
     restart: ({ view }) => join(view),

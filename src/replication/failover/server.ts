@@ -8,6 +8,7 @@ import { machine, type MachineState } from "../../system/machine.ts"
 import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { primaryBackupServer, primaryBackupState } from "../primary-backup/server.ts"
+import { latestResponse, type SessionLimit } from "../sessions.ts"
 import type { ReplicaView } from "../view-service.ts"
 import { FailoverMessage } from "./message.ts"
 import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
@@ -32,15 +33,17 @@ import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
  * // => { _tag: "Send", to: "manager", message: { _tag: "Lead", view: 1, without: "s1" } }
  * ```
  */
-export const failoverServer = ({ heartbeat, manager, object, safeguards = {}, self, servers, view: first }: {
-  readonly self: string
-  readonly servers: ReadonlyArray<string>
-  readonly manager: string
-  readonly view: ReplicaView
-  readonly object: SequentialObject<any, any, any>
-  readonly heartbeat?: HeartbeatTiming
-  readonly safeguards?: Partial<Safeguards>
-}) => {
+export const failoverServer = (
+  { heartbeat, manager, maxSessions, object, safeguards = {}, self, servers, view: first }: SessionLimit & {
+    readonly self: string
+    readonly servers: ReadonlyArray<string>
+    readonly manager: string
+    readonly view: ReplicaView
+    readonly object: SequentialObject<any, any, any>
+    readonly heartbeat?: HeartbeatTiming
+    readonly safeguards?: Partial<Safeguards>
+  },
+) => {
   const kept = { ...ALL_SAFEGUARDS, ...safeguards }
   const others = servers.filter((name) => name !== self)
   const server = machine({
@@ -50,7 +53,7 @@ export const failoverServer = ({ heartbeat, manager, object, safeguards = {}, se
   })
   const { broadcast, cancelTimer, next, process, send, setTimer } = server
   type State = MachineState<typeof server>
-  const { receive, restart, start } = primaryBackupServer({ self, views: manager, view: first, object })
+  const { receive, restart, start } = primaryBackupServer({ self, views: manager, view: first, object, maxSessions })
 
   const isPrimary = ({ sessions, view }: State): boolean => sessions !== null && view.members[0] === self
 
@@ -75,10 +78,9 @@ export const failoverServer = ({ heartbeat, manager, object, safeguards = {}, se
 
   const answerAtOnce = (state: State, client: string) => {
     const { [client]: waiting, ...unanswered } = state.unanswered
-    const answer = state.sessions?.answers[client]
-    return waiting === undefined || answer === undefined
+    return waiting === undefined || state.sessions === null
       ? ignore
-      : next({ ...state, unanswered }, send(client, { _tag: "Response", ...answer }))
+      : next({ ...state, unanswered }, send(client, latestResponse(state.sessions, client)))
   }
 
   const lead = (state: State, without: string | null) =>

@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/machine.ts"
 import { defer, ignore, type Next } from "../../system/process.ts"
-import { applyOnce, isApplied, noSessions, Sessions } from "../sessions.ts"
+import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { PrimaryBackupMessage } from "./message.ts"
 
@@ -48,7 +48,7 @@ const server = machine({ ...primaryBackupState, messages: PrimaryBackupMessage }
  * asked._tag === "Next" && asked.commands.map((command) => command._tag === "Send" && command.to) // => ["s2"]
  * ```
  */
-export const primaryBackupServer = ({ object, self, view: first, views }: {
+export const primaryBackupServer = ({ maxSessions, object, self, view: first, views }: SessionLimit & {
   readonly self: string
   readonly views: string
   readonly view: ReplicaView
@@ -65,22 +65,20 @@ export const primaryBackupServer = ({ object, self, view: first, views }: {
   const backupsOf = ({ view }: State): ReadonlyArray<string> => view.members.slice(1)
 
   /** The primary answers those who wait for no more requests than all backups have. */
-  const answering = (state: State, { answers }: Sessions, ...commands: ReadonlyArray<Commands>) => {
+  const answering = (state: State, sessions: Sessions, ...commands: ReadonlyArray<Commands>) => {
     const everywhere = Math.min(state.count, ...backupsOf(state).map((backup) => state.copied[backup] ?? -1))
     const waiting = Object.entries(state.unanswered)
     return next(
       { ...state, unanswered: Object.fromEntries(waiting.filter(([, count]) => count > everywhere)) },
       ...commands,
-      waiting.flatMap(([client, count]) =>
-        count <= everywhere ? send(client, { _tag: "Response", ...answers[client]! }) : []
-      ),
+      waiting.flatMap(([client, count]) => count <= everywhere ? send(client, latestResponse(sessions, client)) : []),
     )
   }
 
   return process({
     initial: {
       ...without(first),
-      sessions: noSessions(object),
+      sessions: noSessions(object, maxSessions),
       copied: Object.fromEntries(first.members[0] === self ? first.members.slice(1).map((name) => [name, 0]) : []),
     },
     start: (state) => first.members.includes(self) ? next(state) : join(first),

@@ -9,7 +9,15 @@ import { machine, type MachineCommand, type MachineState } from "../../system/ma
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { replicaSet } from "../replica-set.ts"
-import { applyOnce, ClientRequest, isApplied, noSessions, Sessions } from "../sessions.ts"
+import {
+  applyOnce,
+  ClientRequest,
+  isApplied,
+  latestResponse,
+  noSessions,
+  type SessionLimit,
+  Sessions,
+} from "../sessions.ts"
 import { refuseWithoutMajority, viewstampedView } from "./configuration.ts"
 import { ViewstampedMessage, ViewstampedReplicationMessage } from "./message.ts"
 
@@ -102,14 +110,16 @@ const replica = (others: ReadonlyArray<string>) =>
  * asked._tag === "Next" && asked.commands.flatMap((command) => command._tag === "Send" ? [command.to] : []) // => ["r2", "r3"]
  * ```
  */
-export const viewstampedReplica = ({ clients, heartbeats, object, recovery, replicas, self }: {
-  readonly self: string
-  readonly replicas: ReadonlyArray<string>
-  readonly clients: ReadonlyArray<string>
-  readonly object: SequentialObject<any, any, any>
-  readonly recovery: ViewstampedRecovery
-  readonly heartbeats?: HeartbeatTiming
-}) => {
+export const viewstampedReplica = (
+  { clients, heartbeats, maxSessions, object, recovery, replicas, self }: SessionLimit & {
+    readonly self: string
+    readonly replicas: ReadonlyArray<string>
+    readonly clients: ReadonlyArray<string>
+    readonly object: SequentialObject<any, any, any>
+    readonly recovery: ViewstampedRecovery
+    readonly heartbeats?: HeartbeatTiming
+  },
+) => {
   refuseWithoutMajority(replicas)
   replicaSet(replicas, [self])
   const f = (replicas.length - 1) / 2
@@ -137,7 +147,7 @@ export const viewstampedReplica = ({ clients, heartbeats, object, recovery, repl
     return next(
       { ...state, committed: state.committed + due.length, sessions },
       ...commands,
-      answered.map((client) => send(client, { _tag: "Response", ...sessions.answers[client]! })),
+      answered.map((client) => send(client, latestResponse(sessions, client))),
       // Where time passes, that is set already.
       answered.length > 0 && heartbeats === undefined ? setTimer("commit") : [],
     )
@@ -227,7 +237,7 @@ export const viewstampedReplica = ({ clients, heartbeats, object, recovery, repl
       status: { _tag: "Normal", prepared: {} },
       log: [],
       committed: 0,
-      sessions: noSessions(object),
+      sessions: noSessions(object, maxSessions),
       crashes: {},
     },
     start: (state) => next(state, waiting(1), self === primaryOf(1) ? beat : []),
@@ -245,7 +255,7 @@ export const viewstampedReplica = ({ clients, heartbeats, object, recovery, repl
           if (self !== primaryOf(view)) return ignore
           const request = { client, sequence, operation }
           if (isApplied(state.sessions, request)) {
-            return next(state, send(client, { _tag: "Response", ...state.sessions.answers[client]! }))
+            return next(state, send(client, latestResponse(state.sessions, client)))
           }
           // It is under way, and will be answered.
           if (state.log.some((entry) => entry.client === client && entry.sequence === sequence)) return ignore

@@ -1,0 +1,28 @@
+import { Schema } from "effect"
+import { expect, it } from "vitest"
+import { machine, react, recovered } from "../../../src/index.ts"
+
+const { input, next, process } = machine({
+  durable: { floor: Schema.optionalKey(Schema.Int) },
+  volatile: { count: Schema.Int },
+  messages: Schema.Never,
+})
+const counter = process({
+  initial: { count: 0 },
+  inputs: {
+    tick: input((state) => next({ ...state, count: state.count + 1 })),
+    save: input(({ count }) => next({ count, floor: count })),
+    spoil: input(({ count }) => next({ count, floor: 0.5 })),
+  },
+})
+const after = (input: string) => react("p", counter, { count: 1 }, { _tag: "Input", input, args: {} }, { now: 0 })
+
+it("a state may omit a field that is an optional key", () => {
+  expect([after("tick"), after("save")]).toMatchObject([{ state: { count: 2 } }, { state: { count: 1, floor: 1 } }])
+  expect([recovered(counter, { count: 1 }), recovered(counter, { count: 1, floor: 1 })])
+    .toStrictEqual([{ count: 0 }, { count: 0, floor: 1 }])
+})
+
+it("an optional field that is present must fit its Schema", () => {
+  expect(() => after("spoil")).toThrow("floor")
+})
