@@ -301,7 +301,7 @@ export const raftReadsSuite: Suite = suite({
       35,
     ),
     holds("asks", base, claiming({ timers: inTurn }, safe, achieves), 125710, 493176, 46),
-    holds("lease", alone, claiming({ ...drifting, timers: inTurn }, safe, leased), 27440, 266517, 44),
+    holds("lease", alone, claiming({ ...drifting, timers: inTurn }, safe, leased), 16139, 168933, 44),
     {
       ...holds(
         "lease-read",
@@ -318,6 +318,14 @@ export const raftReadsSuite: Suite = suite({
     violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {
       ...tooLong,
       timers: writeInTurn,
+    }),
+    // Up to 0.3.0, `longestLease` rounded the timeout up to whole global ticks. For clocks that advance by 2 per tick,
+    // which do not drift at all, it allowed a lease of 4 with a timeout of 3.
+    violating("sabotage-lease-rounded-up", alone, "leaseIsExclusive", 27, {
+      clock: {},
+      election: 3,
+      lease: 4,
+      timers: inTurn,
     }),
     broken("sabotage-reads-alone", base, "linearizable", 25, "s", sabotage.readsAlone, { timers: inTurn }),
     // Where messages keep their order, it knows when it is confirmed.

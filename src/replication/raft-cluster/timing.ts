@@ -31,21 +31,26 @@ export class LeaseTooLong extends Data.TaggedError("LeaseTooLong")<{
 }
 
 /**
- * The longest lease of a leader: on its clock, the time that surely passes until the time-out of a follower ends, however far their clocks run apart.
+ * The longest safe lease: the election timeout divided by the bound on clock drift (Ongaro 2014, section 6.4.1). This
+ * many ticks of the slowest clock pass no later than the election timeout does on the fastest one. The result is 0 if
+ * no lease is safe.
  *
- * @param election - the time-out, in ticks of the follower's clock.
+ * @param election - the shortest election timeout, in ticks of a follower's clock.
+ * @category Raft
  *
  * @example
  * ```ts
  * import { longestLease } from "touchstone/replication"
  *
  * longestLease(10, {}) // => 10
- * longestLease(10, { rate: { min: 9, max: 10 } }) // => 9
+ * longestLease(150, { rate: { min: 99, max: 100 } }) // => 148
  * ```
  */
 export const longestLease = (election: number, clock: HeartbeatClock): number => {
   const { rate } = clockOf(clock)
-  return rate.min * Math.ceil(wholeTicks("the election time-out", election, 1) / rate.max)
+  // Only the ratio of the rates counts. A model's timers fire at whole global ticks, but real ones fire in between, so
+  // the timeout must not be rounded up to such a tick.
+  return Math.floor(wholeTicks("the election timeout", election, 1) * rate.min / rate.max)
 }
 
 /**

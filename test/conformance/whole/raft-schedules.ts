@@ -302,6 +302,21 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c1")
     },
   },
+  // No clock drifts, but the lease is longer than the election timeout.
+  "replication/raft-reads/sabotage-lease-rounded-up": {
+    ...store(["s1", "s2"], { clock: {}, ...leasing, mistake: { reads: { isRead, lease: 4 }, mayBeWrong: true } }),
+    happens: async (run) => {
+      await run.hurry("s3", ELECTION)
+      await elect(run, "s1", 1)
+      await get(run, "c1")
+      run.lose(among("s1"))
+      await run.hurry("s1", 3)
+      await run.hurry("s3", ELECTION)
+      await elect(run, "s2", 2)
+      await put(run, "c2")
+      await get(run, "c1")
+    },
+  },
   // The mistake of 2015: the first server adds the fifth one, and the second server removes the first.
   "replication/raft/change-before-commit": {
     ...store(["s1", "s2"], {

@@ -545,7 +545,10 @@ describe("a Raft cluster that is refused", () => {
     const timing = { heartbeat: 2, election: 10 }
     expect(refused({ reads, timing, clock })).toThrow(new LeaseTooLong({ lease: 6, election: 10, longest: 5 }))
     expect(refused({ reads, timing, clock })).toThrow("give a lease of at most 5, or say mayBeWrong")
-    expect(longestLease(11, { rate: { min: 9, max: 10 } })).toBe(18)
+    expect(longestLease(11, { rate: { min: 9, max: 10 } })).toBe(9)
+    expect(longestLease(150, { rate: { min: 99, max: 100 } })).toBe(148)
+    // The same clocks, described in a finer unit, allow the same lease.
+    for (const unit of [1, 2, 7, 100]) expect(longestLease(11, { rate: { min: unit, max: 2 * unit } })).toBe(5)
     expect(longestLease(1, {})).toBe(1)
     expect(() => longestLease(0, {})).toThrow(InvalidDefinition)
     expect(longestLease(10, clock)).toBe(5)
