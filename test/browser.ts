@@ -30,8 +30,8 @@ export interface Page {
   readonly resize: (width: number, height: number) => Promise<void>
   /** Shows the page on a screen, light or dark, or as it is printed. */
   readonly showAs: (how: "light" | "dark" | "print") => Promise<void>
-  /** The page as a picture, all of it, as PNG. */
-  readonly picture: () => Promise<Buffer>
+  /** A PNG screenshot of the whole page, or only of the viewport. */
+  readonly picture: (isWhole?: boolean) => Promise<Buffer>
 }
 
 /** What there is to type that the protocol knows by a number only. */
@@ -115,8 +115,8 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A |
           media: how === "print" ? "print" : "screen",
           features: [{ name: "prefers-color-scheme", value: how === "dark" ? "dark" : "light" }],
         }),
-      picture: async () => {
-        const { data } = await tell("Page.captureScreenshot", { captureBeyondViewport: true })
+      picture: async (isWhole = true) => {
+        const { data } = await tell("Page.captureScreenshot", { captureBeyondViewport: isWhole })
         return Buffer.from(data as string, "base64")
       },
     })
