@@ -7,6 +7,7 @@ import type { Model, Refines } from "../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../src/model/trace.ts"
 import type { PropertyResult } from "../engine/report.ts"
 import { type Read, reads, seenThrough } from "../engine/step/evaluator.ts"
+import { FieldReads } from "./field-reads.ts"
 import { foreverWords } from "./forever.ts"
 import { isHistory, operationsOf } from "./history-text.ts"
 import { at, changes, stateLines } from "./trace.ts"
@@ -15,7 +16,7 @@ import { showAction, showValue } from "./value.ts"
 const listed = (members: ReadonlyArray<unknown>): string => members.map(showValue).join(", ")
 
 /** What was read of a variable in a state: `rmState.rm1 = aborted`, `messages has Commit`. */
-const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read): string => {
+const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read, fields?: FieldReads): string => {
   const { kind, name, path, place } = slot
   if (kind === "value") {
     const [value] = found
@@ -24,6 +25,7 @@ const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read)
         "; ",
       )
     }
+    if (place === undefined && fields !== undefined) return fields.lines(name, value).join(", ")
     if (place === "length") return `${name}.length = ${listed(found)}`
     // At a place of a list there is an item, or nothing.
     return `${name} = ${listed(place === undefined ? found : found.flat())}`
@@ -44,6 +46,21 @@ const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read)
 export const readOf = (model: Model<any>, name: string, state: PlainState, of: (state: object) => unknown): string =>
   reads(model, name, [state], of).map((read) => readWords(state, read)).join(", ")
 
+/** The fields that a predicate reads; undefined if the proxies change its answer, as they do for `structuredClone`. */
+const fieldsRead = (
+  model: Model<any>,
+  predicate: (...views: ReadonlyArray<object>) => unknown,
+  views: ReadonlyArray<object>,
+  answer: unknown,
+): FieldReads | undefined => {
+  const fields = new FieldReads(model)
+  try {
+    return predicate(...views.map((view) => fields.view(view))) === answer ? fields : undefined
+  } catch {
+    return undefined
+  }
+}
+
 const readsWords = (
   model: Model<any>,
   { name, parameters = {} }: PropertyResult,
@@ -56,10 +73,16 @@ const readsWords = (
     ? (...views: ReadonlyArray<object>) => property.holds(...views as [object, object], parameters)
     : undefined
   if (of === undefined) return []
-  const all = reads(model, name, states, of as (...views: ReadonlyArray<object>) => unknown)
+  const predicate = of as (...views: ReadonlyArray<object>) => unknown
+  let fields: FieldReads | undefined
+  const all = reads(model, name, states, (...views) => {
+    const answer = predicate(...views)
+    fields = fieldsRead(model, predicate, views, answer)
+    return answer
+  })
   const words = (isBefore: boolean) =>
     all.filter((read) => read.isBefore === isBefore)
-      .map((read) => readWords((isBefore ? states[0] : states.at(-1)) as PlainState, read)).join(", ")
+      .map((read) => readWords((isBefore ? states[0] : states.at(-1)) as PlainState, read, fields)).join(", ")
   const [before, after] = [words(true), words(false)]
   return [
     ...(before === "" ? [] : [`before the last step ${before}`]),

@@ -59,23 +59,52 @@ const messageIn = (diagram: SpaceTime, row: number) => (message: Message): strin
   }).join("")
 }
 
-/** What messages are called, once for those that a process sends to the same side. */
-const labelsIn = (diagram: SpaceTime, row: number): string => {
-  const said = new Set<string>()
-  return diagram.messages.map((message) => {
+/** The name of a message, and where its centre is. */
+interface Label {
+  readonly text: string
+  readonly at: Point
+}
+
+/** In pixels: the narrowest rail on which labels are shown, the lowest row, and the width and height of a character. */
+const [LABELLED_RAIL, LOWEST_ROW, LABEL_CHARACTER, LABEL_HEIGHT] = [210, 44, 7, 14]
+
+/** Where along its arrow a label may stand if the preferred place is taken. */
+const OTHER_PLACES = [0.5, 0.7, 0.3, 0.85, 1]
+
+/**
+ * Places the labels greedily so that none overlaps another at the narrowest width. Delivered messages go first, and a
+ * broadcast is labelled once per side. A label that fits nowhere is left out.
+ */
+const labelsOf = (diagram: SpaceTime): ReadonlyArray<Label> => {
+  const rail = Math.min(LABELLED_RAIL, diagram.lanes.length * 112)
+  const halfWidth = (text: string): number => [...text].length * LABEL_CHARACTER / 2 / rail * 100
+  const overlaps = (one: Label, other: Label): boolean =>
+    Math.abs(one.at[0] - other.at[0]) < halfWidth(one.text) + halfWidth(other.text) &&
+    Math.abs(one.at[1] - other.at[1]) * LOWEST_ROW < LABEL_HEIGHT
+  const labels: Array<Label> = []
+  const labelled = new Set<string>()
+  const rank = ({ how }: Message): number => ["arrives", "lost", "underway"].indexOf(how)
+  for (const message of diagram.messages.toSorted((one, other) => rank(one) - rank(other))) {
     const { from, how, label, sentAt, to } = message
     const side = JSON.stringify([from, sentAt, label, Math.sign(to - from)])
-    if (said.has(side)) return ""
-    said.add(side)
+    if (labelled.has(side)) continue
     const [start, end] = wayOf(diagram, message) as [Point, Point]
-    const [x, at] = between(start, end, how === "arrives" && Math.abs(from - to) > 1 ? 0.5 / Math.abs(from - to) : 0.5)
-    return Math.floor(at) === row
-      ? `<text class="what" x="${short(x)}%" y="${short((at - row) * 100)}%" dy="-.1em">${
-        escaped(cut(label, 24))
-      }</text>`
-      : ""
-  }).join("")
+    const text = cut(label, 24)
+    const preferred = how === "arrives" && Math.abs(from - to) > 1 ? 0.5 / Math.abs(from - to) : 0.5
+    const near = labels.filter(({ at }) => at[1] > start[1] - 1 && at[1] < end[1] + 1)
+    const free = [preferred, ...OTHER_PLACES].map((part): Label => ({ text, at: between(start, end, part) }))
+      .find((candidate) => !near.some((other) => overlaps(candidate, other)))
+    if (free === undefined) continue
+    labelled.add(side)
+    labels.push(free)
+  }
+  return labels
 }
+
+const labelsIn = (labels: ReadonlyArray<Label>, row: number): string =>
+  labels.filter(({ at }) => Math.floor(at[1]) === row).map(({ at: [x, y], text }) =>
+    `<text class="what" x="${short(x)}%" y="${short((y - row) * 100)}%" dy="-.1em">${escaped(text)}</text>`
+  ).join("")
 
 /** A text with so many characters at most. */
 const cut = (text: string, most: number): string => {
@@ -84,7 +113,7 @@ const cut = (text: string, most: number): string => {
 }
 
 /** The marks of a row. */
-const marksIn = (diagram: SpaceTime, row: number): string => {
+const marksIn = (diagram: SpaceTime, labels: ReadonlyArray<Label>, row: number): string => {
   const { lanes, messages, rows } = diagram
   const { isFault, lanes: concerned, looks } = rows[row] as Row
   const passing = messages.filter((message) => {
@@ -104,7 +133,7 @@ const marksIn = (diagram: SpaceTime, row: number): string => {
     ...concerned.map((lane) =>
       `<circle${isFault ? " class=\"fault\"" : ""} cx="${short(across(diagram, lane))}%" cy="50%" r="5"/>`
     ),
-    labelsIn(diagram, row),
+    labelsIn(labels, row),
   ].join("")
 }
 
@@ -176,7 +205,8 @@ export const TRACE_STYLE = `${THEME}
 .trace .again { box-shadow: inset -4px 0 var(--lane) }
 @container (max-width: 30rem) { .trace svg .what { display: none } }
 .state table { border-collapse: collapse; width: 100%; font-size: .9rem; line-height: 1.35 }
-.state th, .state td { text-align: left; vertical-align: top; padding: .25rem .35rem .25rem 0; border-bottom: 1px solid var(--line); overflow-wrap: anywhere }
+.state th, .state td { text-align: left; vertical-align: top; padding: .25rem .35rem .25rem 0; border-bottom: 1px solid var(--line) }
+.state .cells { overflow-x: auto } .state table:not(:has(thead)) td { overflow-wrap: anywhere }
 .state th { font-weight: 400 } .state thead th { color: var(--quiet); font-weight: 600; min-width: 2rem }
 .state tbody th { min-width: 4.5rem } .state table:not(:has(thead)) tbody th { min-width: 8.5rem } .state td:has(> .changed:not([hidden])) { background: var(--now) }
 .state tbody tr:not(:has(td > :not([hidden], :empty))) { display: none }
@@ -230,7 +260,7 @@ const play = (player) => {
     said.textContent = now === last && end !== "" ? end : buttons[now].textContent
     said.classList.toggle("over", now === last && end !== "")
     back.disabled = now === 0
-    next.textContent = now < last ? "Next step" : again > 0 ? "Once more" : "From the start"
+    next.textContent = now < last ? "Next step" : again > 0 ? "Repeat the loop" : "Restart"
     steps.lastChild.textContent = now + " of " + last
   }
   const onward = () => show(now < last ? now + 1 : again)
@@ -256,14 +286,14 @@ export const traceMarkup = (diagram: SpaceTime): string => {
   const { lanes, loop = Infinity, rows } = diagram
   const drawn = (marks: string, style = ""): string =>
     lanes.length === 0 ? "" : `<svg aria-hidden="true"${style}>${marks}</svg>`
-  const names = namesOf(diagram)
+  const [names, labels] = [namesOf(diagram), labelsOf(diagram)]
   return [
     `<div class="trace" style="--lanes:${lanes.length}">${
       drawn(names.marks, ` style="height:${short(names.height * 0.75)}rem"`)
     }`,
     "<ol role=\"list\">",
     ...rows.map(({ changes, says }, row) =>
-      `<li${row > loop ? " class=\"again\"" : ""}>${drawn(marksIn(diagram, row))}<span class="says">${
+      `<li${row > loop ? " class=\"again\"" : ""}>${drawn(marksIn(diagram, labels, row))}<span class="says">${
         escaped(says)
       }</span>${changes.length === 0 ? "" : `<small>${escaped(changes.join("\n"))}</small>`}</li>`
     ),
@@ -288,20 +318,23 @@ const cellOf = (values: ReadonlyArray<Since>, last: number): string =>
  */
 export const playerMarkup = (diagram: SpaceTime, end = "", below = ""): string => {
   const { loop, rows, state } = diagram
-  const heads = state.columns.some((name) => name !== "")
-    ? `<thead><tr><td></td>${
-      state.columns.map((name) => `<th scope="col">${escaped(name)}</th>`).join("")
-    }</tr></thead>`
+  const cell = (values: ReadonlyArray<Since> = []): string => cellOf(values, rows.length - 1)
+  // Many or long process names do not fit side by side, so each process then gets a row.
+  const isTransposed = state.columns.length > 4 || state.columns.join("").length > 20
+  const columns = isTransposed ? state.rows.map(({ name }) => name) : state.columns
+  const table = isTransposed
+    ? state.columns.map((name, column) => ({ name, cells: state.rows.map(({ cells }) => cell(cells[column])) }))
+    : state.rows.map(({ cells, name }) => ({ name, cells: cells.map((values) => cell(values)) }))
+  const heads = columns.some((name) => name !== "")
+    ? `<thead><tr><td></td>${columns.map((name) => `<th scope="col">${escaped(name)}</th>`).join("")}</tr></thead>`
     : ""
   return [
     `<div class="player"${loop === undefined ? "" : ` data-loop="${loop}"`}>`,
     traceMarkup(diagram),
     `<div class="state">\n<p class="end${end === "" ? "" : " over"}" role="status">${escaped(end)}</p>`,
-    `<table>${heads}<tbody>`,
-    ...state.rows.map(({ cells, name }) =>
-      `<tr><th scope="row">${escaped(name)}</th>${cells.map((cell) => cellOf(cell, rows.length - 1)).join("")}</tr>`
-    ),
-    `</tbody></table>${below}\n</div>\n</div>`,
+    `<div class="cells" role="group" aria-label="State" tabindex="0"><table>${heads}<tbody>`,
+    ...table.map(({ cells, name }) => `<tr><th scope="row">${escaped(name)}</th>${cells.join("")}</tr>`),
+    `</tbody></table></div>${below}\n</div>\n</div>`,
   ].join("\n")
 }
 
@@ -319,7 +352,7 @@ export const traceSvg = (diagram: SpaceTime): string => {
   const says = rows.map((row) => cut(row.says, LONGEST))
   const rail = lanes.length * LANE
   const width = Math.ceil(rail + 24 + Math.max(...says.map((words) => words.length)) * LETTER)
-  const names = namesOf(diagram)
+  const [names, labels] = [namesOf(diagram), labelsOf(diagram)]
   const top = Math.ceil(names.height * 12)
   const height = top + rows.length * ROW + 8
   return [
@@ -330,7 +363,9 @@ export const traceSvg = (diagram: SpaceTime): string => {
     `<svg width="${rail}" height="${top}" overflow="visible">${names.marks}</svg>`,
     ...rows.map((row, at) =>
       [
-        `<svg y="${top + at * ROW}" width="${rail}" height="${ROW}" overflow="visible">${marksIn(diagram, at)}</svg>`,
+        `<svg y="${top + at * ROW}" width="${rail}" height="${ROW}" overflow="visible">${
+          marksIn(diagram, labels, at)
+        }</svg>`,
         `<text class="says" x="${rail + 12}" y="${top + at * ROW + ROW / 2 + 5}">${escaped(says[at] as string)}${
           says[at] === row.says ? "" : `<title>${escaped(row.says)}</title>`
         }</text>`,

@@ -52,6 +52,45 @@ describe("the reason of a violation", () => {
     ])
   })
 
+  it("names the fields that the property read, not the whole value", () => {
+    const Role = Schema.TaggedUnion({ Follower: {}, Leader: { next: Schema.Int } })
+    const Server = Schema.Struct({
+      term: Schema.Int,
+      role: Role,
+      log: Schema.Array(Schema.Int),
+      lease: Schema.optionalKey(Schema.Int),
+    })
+    const { action, always, model, step } = variables({ server: record(keys, Server) })
+    const elected = model({
+      name: "elected",
+      initial: { server: () => ({ term: 0, role: { _tag: "Follower" }, log: [] }) },
+      actions: {
+        lead: action({ k: ["k1"] }, (_, { k }) => ({
+          server: { [k]: { term: 1, role: { _tag: "Leader", next: 3 }, log: [7, 8] } },
+        })),
+      },
+      properties: {
+        tag: always(({ server }) => server.k1.role._tag !== "Leader" || server.k1.term === server.k2.term),
+        length: always((s) => s.server.k1.log.length < 2),
+        items: always((s) => !s.server.k1.log.includes(8)),
+        absent: always((s) => s.server.k1.term === 0 || s.server.k1.lease !== undefined),
+        whole: always((s) => JSON.stringify(s.server.k1.role).length < 20),
+        cloned: always((s) => structuredClone(s.server.k1).term === 0),
+        still: step((before, after) => before.server.k1.term === after.server.k1.term),
+      },
+    })
+    const { properties } = Effect.runSync(check(elected, { keepGoing: true }))
+    expect(properties.map((result) => reasonOf(elected, result))).toEqual([
+      "tag is false, since server.k1.role._tag = Leader, server.k1.term = 1, server.k2.term = 0",
+      "length is false, since server.k1.log.length = 2",
+      "items is false, since server.k1.log = [7, 8]",
+      "absent is false, since server.k1.term = 1, server.k1 has no lease",
+      "whole is false, since server.k1.role = Leader{next: 3}",
+      "cloned is false, since server.k1 = {term: 1, role: Leader{next: 3}, log: [7, 8]}",
+      "still is false, since before the last step server.k1.term = 0, and after it server.k1.term = 1",
+    ])
+  })
+
   it("is, of a step, what it has read before and after", () => {
     expect(reasons({
       still: step((before, after) => before.lit.k1 === after.lit.k1),

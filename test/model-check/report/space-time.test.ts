@@ -183,3 +183,28 @@ describe("a player", () => {
     expect(said()).toBe("Nobody answers.")
   })
 })
+
+describe("a crowded diagram", () => {
+  const row = { says: "", changes: [], lanes: [], isFault: false, looks: ["free", "free", "free"] as const }
+  const sent = { from: 1, to: 2, sentAt: 0, endsAt: 1, how: "arrives" } as const
+  const lanes = ["customer", "inventory.server", "payment.server"]
+  const crowded = {
+    lanes,
+    rows: [row, row],
+    messages: [{ ...sent, label: "RequestVote" }, { ...sent, label: "AppendEntries" }],
+    state: { columns: lanes, rows: [{ name: "stock", cells: lanes.map(() => [{ row: 0, value: "1" }]) }] },
+  }
+
+  it("keeps its labels a line apart", () => {
+    const heights = traceMarkup(crowded).split("<li").slice(1).flatMap((item, row) =>
+      Array.from(item.matchAll(/class="what" x="[\d.]+%" y="([\d.]+)%"/g), ([, y]) => (row + Number(y) / 100) * 44)
+    )
+    expect(heights).toHaveLength(2)
+    expect(Math.abs(heights[0]! - heights[1]!)).toBeGreaterThanOrEqual(14)
+  })
+
+  it("gives each process a row of the state table if the names are long", () => {
+    const names = Array.from(playerMarkup(crowded).matchAll(/scope="row">([^<]*)/g), ([, name]) => name)
+    expect(names).toEqual(lanes)
+  })
+})
