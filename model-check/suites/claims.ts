@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model, Properties, Property, System } from "../../src/index.ts"
+import { InvalidDefinition, type Model, type Properties, type Property, type System } from "../../src/index.ts"
 import { type Row, violated } from "../suite-definition/suite.ts"
 import { type Sabotage, sabotage, showing } from "./sabotage.ts"
 
@@ -84,3 +84,17 @@ export const claims = <K, C extends Timing, S extends { readonly model: (propert
     },
   }
 }
+
+/** Builds the same model without some of its properties, such as a goal that is too deep for a few random walks. */
+export const omitting =
+  <K>(modelOf: (constants: K) => Model<any>, ...names: ReadonlyArray<string>) => (constants: K): Model<any> => {
+    const model = modelOf(constants)
+    const unknown = names.find((name) => !Object.hasOwn(model.properties, name))
+    if (unknown !== undefined) {
+      throw new InvalidDefinition({ reason: `${model.name} has no property ${unknown} to omit` })
+    }
+    return {
+      ...model,
+      properties: Object.fromEntries(Object.entries(model.properties).filter(([name]) => !names.includes(name))),
+    }
+  }

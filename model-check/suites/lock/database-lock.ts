@@ -9,7 +9,7 @@ import { andThen, connections, names } from "../../../src/index.ts"
 import { DatabaseLock, databaseLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { claims } from "../claims.ts"
+import { claims, omitting } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, saying } from "../sabotage.ts"
 import { databaseLockPage } from "./database-lock/page.ts"
@@ -59,7 +59,7 @@ const staying = claiming({}, (system, constants) => {
 
 const row = { lock: "row", clients: 2, entries: 1, disconnects: 0, stops: 0, crashes: 0 } as const
 const uniqueRow = { ...row, lock: "uniqueRow" } as const
-const allFaults = { clients: 3, entries: 1, disconnects: 1, stops: 1, crashes: 1 }
+const allFaults = { clients: 5, entries: 2, disconnects: 1, stops: 1, crashes: 1 }
 const FAULTS = "disconnects + crashStop + crashRecovery"
 const WALKS = { walks: 200, depth: 80 }
 
@@ -87,8 +87,14 @@ export const databaseLockSuite: Suite = suite({
     holds("row-dies-2", { ...row, entries: 2, disconnects: 2, stops: 1 }, dying, 55700, 187078, 32),
     holds("row-dies-3", { ...row, clients: 3, disconnects: 1 }, dying, 6452, 21637, 22),
     holds("unique-row-dies-2", { ...uniqueRow, entries: 2, disconnects: 2, stops: 1 }, staying, 47016, 158306, 32),
-    fuzzed("row-all-faults-3", { ...row, ...allFaults }, dying, WALKS, `rowLock + ${FAULTS}`),
-    fuzzed("unique-row-all-faults-3", { ...uniqueRow, ...allFaults }, staying, WALKS, `uniqueRow + ${FAULTS}`),
+    fuzzed("row-all-faults-5", { ...row, ...allFaults }, omitting(dying, "mayCommit"), WALKS, `rowLock + ${FAULTS}`),
+    fuzzed(
+      "unique-row-all-faults-5",
+      { ...uniqueRow, ...allFaults },
+      omitting(staying, "mayCommit"),
+      WALKS,
+      `uniqueRow + ${FAULTS}`,
+    ),
     // The database notices first that a connection is dead, and gives the lock to the next client.
     violating("connection-dies", { ...row, disconnects: 1 }, "exclusive", 8, {}),
     // A client reads without a lock, and another one writes before it does.

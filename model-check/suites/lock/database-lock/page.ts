@@ -72,8 +72,8 @@ export const databaseLockPage: ProtocolPage = {
     starvationFree: "each client that waits gets the lock in the end",
   },
   configurations: {
-    "row-all-faults-3": { fails: "Three clients use a row lock under every kind of fault" },
-    "unique-row-all-faults-3": { fails: "Three clients use a unique row under every kind of fault" },
+    "row-all-faults-5": { fails: "Five clients use a row lock under every kind of fault" },
+    "unique-row-all-faults-5": { fails: "Five clients use a unique row under every kind of fault" },
     "row-3": { fails: "Nothing" },
     "row-dies-2": { fails: "Connections die, and a client stops" },
     "row-dies-3": { fails: "A connection dies" },
