@@ -283,8 +283,8 @@ describe("installed into an empty folder", () => {
     const command = join(folder, "node_modules/.bin/touchstone")
     const begun = await execute(command, ["init", "my-protocol"], folder)
     expect(begun.output).toBe([
-      "A first model is in my-protocol/lease.ts, and its test beside it. You need Node >=22.19.0 <23 || >=24.0.0, which",
-      "node --version shows. To check the model:",
+      "Created an example model, my-protocol/lease.ts, and its test. It requires Node >=22.19.0 <23 || >=24.0.0",
+      "(see node --version). To check the model:",
       ...["cd my-protocol", "npm install", "npx touchstone check .", "npm test"].map((step) => `  ${step}`),
       "",
     ].join("\n"))
@@ -312,7 +312,7 @@ describe("installed into an empty folder", () => {
     expect(await execute(command, ["init", "my-protocol"], folder)).toMatchObject({
       status: 2,
       output: expect.stringMatching(
-        /^touchstone: my-protocol\/package\.json exists already, so nothing was written/,
+        /^touchstone: my-protocol\/package\.json already exists, so nothing was written/,
       ),
     })
   })
@@ -362,7 +362,7 @@ describe("installed into an empty folder", () => {
     expect(await execute(node, [main, "check", "enum.ts"], folder)).toMatchObject({
       status: 2,
       output: expect.stringMatching(
-        /enum\.ts:1:1: TypeScript enum is not supported .*; Node 26\.15\.1 only takes types away: /,
+        /enum\.ts:1:1: TypeScript enum is not supported .*; Node 26\.15\.1 only strips types: /,
       ),
     })
   })
@@ -387,7 +387,7 @@ describe("installed into an empty folder", () => {
     }
     writeFileSync(join(elsewhere, "other.ts"), `import "nonsense"\n${model}`)
     const { output, status } = await execute(command, ["check", "other.ts"], elsewhere)
-    expect(output).toMatch(/^touchstone: other\.ts: it cannot be loaded: Cannot find (package|module) 'nonsense'/)
+    expect(output).toMatch(/^touchstone: other\.ts: failed to load: Cannot find (package|module) 'nonsense'/)
     expect(status).toBe(2)
   })
 })

@@ -37,9 +37,9 @@ export class MemoryTooSmall extends Data.TaggedError("MemoryTooSmall")<{
   override get message(): string {
     const [memory, needed] = [this.memory, this.needed].map((bytes) => `${Math.ceil(bytes / 2 ** 20)} MiB`)
     return this.isGuessed === true
-      ? `there is too little free memory: the process could use ${memory}, and needs at least ${needed}; ` +
-        "if there is more, say how much it may use, with --memory or the option memory"
-      : `a memory limit of ${memory} is too small: give at least ${needed}`
+      ? `not enough free memory: the process can use ${memory} but needs at least ${needed}; ` +
+        "if more is available, set the limit with --memory or the memory option"
+      : `a memory limit of ${memory} is too small: allow at least ${needed}`
   }
 }
 
@@ -95,7 +95,7 @@ export class GraphTooLarge extends Data.TaggedError("GraphTooLarge")<{
   }
 
   override get message(): string {
-    const what = this.reached === "states" ? `has more than ${this.limit} states` : "does not fit into memory"
+    const what = this.reached === "states" ? `has more than ${this.limit} states` : "does not fit in memory"
     return `the state graph ${what}; choose smaller constants`
   }
 }
@@ -180,7 +180,7 @@ const withGrowth = (model: Model<any>, search: Search): Report => {
 /** Milliseconds that a slice may take. */
 const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
   if (typeof slice === "number" && slice >= 0) return slice
-  throw new InvalidDefinition({ reason: `the slice is ${show(slice)}; give a number of milliseconds from 0` })
+  throw new InvalidDefinition({ reason: `slice must be a non-negative number of milliseconds, got ${show(slice)}` })
 }
 
 /** Audits the view of a model in slices. If the view is unsound, nothing that was found under it is reported. */

@@ -142,18 +142,18 @@ const ALONE: ThreadOptions = { count: 1, module: "" }
 const refuseWrong = (threads: unknown): void => {
   if (typeof threads !== "object" || threads === null) {
     const count = Number.isInteger(threads) ? threads : 2
-    const reason = `the option threads is ${show(threads)}, but other threads must load the model from a module; ` +
-      `give { count: ${count}, module: new URL("./model.ts", import.meta.url) }`
+    const reason = `the threads option is ${show(threads)}, but worker threads must load the model from a module; ` +
+      `pass { count: ${count}, module: new URL("./model.ts", import.meta.url) }`
     throw new InvalidDefinition({ reason })
   }
   const { count, module } = threads as { readonly count?: unknown; readonly module?: unknown }
   if (!Number.isInteger(count) || Number(count) < 1 || Number(count) > MOST_THREADS) {
-    const reason = `the count of threads is ${show(count)}; give an integer from 1 to ${MOST_THREADS}`
+    const reason = `threads.count must be an integer from 1 to ${MOST_THREADS}, got ${show(count)}`
     throw new InvalidDefinition({ reason })
   }
   if (typeof module !== "string" && !(module instanceof URL)) {
     const reason =
-      "threads need the address of a module that exports the model, as new URL(\"./model.ts\", import.meta.url)"
+      "threads.module must be the URL of a module that exports the model, such as new URL(\"./model.ts\", import.meta.url)"
     throw new InvalidDefinition({ reason })
   }
 }
@@ -165,11 +165,11 @@ const refuseUnkept = (
   { folder }: { readonly folder?: unknown },
 ): void => {
   if (typeof folder !== "string" || folder === "") {
-    throw new InvalidDefinition({ reason: `the folder of the checkpoint is ${show(folder)}; give its path` })
+    throw new InvalidDefinition({ reason: `checkpoint.folder must be a path, got ${show(folder)}` })
   }
   const reason = onlyAlone(model, options)
   if (reason !== undefined) {
-    throw new InvalidDefinition({ reason: `this search cannot be kept in a checkpoint: ${reason}` })
+    throw new InvalidDefinition({ reason: `this search does not support checkpoints: ${reason}` })
   }
 }
 
@@ -187,19 +187,19 @@ export const searchOf = (
     ![undefined, false].includes(given[option] as undefined)
   )
   if (refused !== undefined) {
-    const [there, instead] = search === "walk"
-      ? ["by walks", refused === "maxDepth" ? "give depth" : "leave it out"]
-      : ["that is none by walks", `let search be "walk"`]
-    throw new InvalidDefinition({ reason: `${refused} has no meaning in a search ${there}; ${instead}` })
+    const reason = search === "walk"
+      ? `${refused} does not apply to search: "walk"; ${refused === "maxDepth" ? "use depth instead" : "remove it"}`
+      : `${refused} requires search: "walk"`
+    throw new InvalidDefinition({ reason })
   }
   if (threads !== undefined) refuseWrong(threads)
   if (checkpoint !== undefined) refuseUnkept(model, { ...options, search }, checkpoint)
   if (cluster !== undefined) {
     const reason = (threads?.count ?? 1) > 1
-      ? "each runner has one thread; start one for each core"
+      ? "a runner is single-threaded; start one runner per core"
       : onlyAlone(model, { ...options, search })
     if (reason === undefined) return new ClusterSearch(model, options, { runners: cluster, checkpoint })
-    throw new InvalidDefinition({ reason: `a cluster cannot do this search: ${reason}` })
+    throw new InvalidDefinition({ reason: `this search cannot run on a cluster: ${reason}` })
   }
   switch (search) {
     case "walk":

@@ -26,7 +26,7 @@ const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, Refused>
   const argument = flags.find((arg) => /^-[^-\d]./.test(arg))
   return argument === undefined
     ? Effect.void
-    : new Refused(`there is no flag ${argument}; a file of that name is ./${argument}`)
+    : new Refused(`unknown flag ${argument}; for a file of that name, write ./${argument}`)
 }
 
 /** Node itself looks whether standard output takes colours, at NO_COLOR and at FORCE_COLOR. */
@@ -36,7 +36,7 @@ const initCommand = Command.make(
   "init",
   {
     folder: Argument.String("folder").pipe(
-      Argument.withDescription("the folder, which is created if it does not exist; this one if not given"),
+      Argument.withDescription("project folder, created if necessary (default: the current folder)"),
       Argument.withDefault("."),
     ),
   },
@@ -45,9 +45,9 @@ const initCommand = Command.make(
       Effect.flatMap(({ beginProject }) => beginProject(folder)),
     ),
 ).pipe(
-  Command.withDescription("Creates a project: a package.json, a tsconfig.json, a first model and its test"),
+  Command.withDescription("Creates a project with a package.json, a tsconfig.json, an example model and its test"),
   Command.withExamples([
-    { command: "touchstone init my-protocol", description: "in a new folder" },
+    { command: "touchstone init my-protocol", description: "create a project in a new folder" },
   ]),
 )
 
@@ -58,12 +58,12 @@ const checkCommand = (target: Argument.Argument<string>) =>
     (flags) =>
       Effect.promise(() => import("./check/checking.ts")).pipe(Effect.flatMap(({ checkAll }) => checkAll(flags))),
   ).pipe(
-    Command.withDescription("Checks suites, single configurations, or the models that your files export"),
+    Command.withDescription("Model-checks suites, single configurations, or the models exported by your files"),
     Command.withExamples([
-      { command: "touchstone check", description: "the whole standard suite" },
-      { command: "touchstone check two-phase --set rms=6", description: "a suite, with other constants" },
-      { command: "touchstone check ./my-protocol.ts", description: "the models that a file of your own exports" },
-      { command: "touchstone check .", description: "those of all files of this folder" },
+      { command: "touchstone check", description: "check all built-in suites" },
+      { command: "touchstone check two-phase --set rms=6", description: "check one suite with different constants" },
+      { command: "touchstone check ./my-protocol.ts", description: "check the models that a file exports" },
+      { command: "touchstone check .", description: "check all models in this folder" },
     ]),
   )
 
@@ -75,10 +75,10 @@ const resumeCommand = Command.make(
       Effect.flatMap(([{ checkAll }, { keptCommand }]) => Effect.flatMap(keptCommand(flags), checkAll)),
     ),
 ).pipe(
-  Command.withDescription("Resumes a check from the checkpoint that `touchstone check … --checkpoint folder` wrote"),
+  Command.withDescription("Resumes a check from a checkpoint written by `touchstone check … --checkpoint folder`"),
   Command.withExamples([
-    { command: "touchstone resume kept", description: "from the last checkpoint in that folder" },
-    { command: "touchstone resume kept --threads 4 --memory 8G", description: "with other limits, or more threads" },
+    { command: "touchstone resume ./checkpoint", description: "resume from the latest checkpoint in the folder" },
+    { command: "touchstone resume ./checkpoint --threads 4 --memory 8G", description: "resume with other limits" },
   ]),
 )
 
@@ -92,25 +92,26 @@ const clusterCommand = Command.make(
       ),
     ),
 ).pipe(
-  Command.withDescription("Checks one model together with other machines, each of which holds a part of its states"),
+  Command.withDescription("Checks one model on several machines, each holding a part of the state space"),
   Command.withExamples([
     {
-      command: "touchstone cluster ./my-protocol.ts --runners a:7700,b:7700,c:7700 --as a:7700 --checkpoint kept",
-      description: "on the machine a; b and c run the same, each with its own --as",
+      command:
+        "touchstone cluster ./my-protocol.ts --runners a:7700,b:7700,c:7700 --as a:7700 --checkpoint ./checkpoint",
+      description: "run on machine a; run the same command on b and c, each with its own --as",
     },
   ]),
 )
 
 const listCommand = (name: Argument.Argument<string>) =>
   Command.make("list", {
-    names: name.pipe(Argument.withDescription("what to show; without any, all suites"), Argument.variadic()),
+    names: name.pipe(Argument.withDescription("what to list (default: all built-in suites)"), Argument.variadic()),
   }, ({ names }) =>
     Effect.gen(function*() {
       const suites = yield* suitesFor(names)
       const { targets, unnamed } = yield* withFiles(suites, names)
       yield* Console.log(listText(yield* suitesNamed(suites, targets, unnamed), paint))
     })).pipe(
-      Command.withDescription("Shows suites with their configurations, constants and expected verdicts"),
+      Command.withDescription("Lists suites with their configurations, constants and expected verdicts"),
     )
 
 /** Shells complete what is typed: there the names of the suites are all that there is. */
@@ -146,7 +147,7 @@ const wordsOf = (error: CliError.CliError): string => {
   if (error._tag !== "UnrecognizedOption" && error._tag !== "UnknownSubcommand") return error.message
   const [kind, name] = error._tag === "UnrecognizedOption" ? ["flag", error.option] : ["command", error.subcommand]
   const instead = error.suggestions.length === 0 ? "" : `; did you mean ${error.suggestions.join(" or ")}?`
-  return `there is no ${kind} ${name}${instead}`
+  return `unknown ${kind} ${name}${instead}`
 }
 
 /** Says what is wrong with a command line on standard error, and nothing on standard output: that is for results. */

@@ -18,7 +18,7 @@ const failures = new Set<string>()
 const report = (thrown: unknown): void => {
   const reason = reasonOf(thrown)
   if (!failures.has(reason)) {
-    console.error(`touchstone: something outside of the check threw an error: ${legible(reason)}`)
+    console.error(`touchstone: uncaught error outside the check: ${legible(reason)}`)
   }
   failures.add(reason)
 }

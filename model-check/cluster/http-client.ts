@@ -12,7 +12,7 @@ import { CONNECT_TIMEOUT, KEEP_ALIVE, type Transport } from "./http-server.ts"
 type Fetch = typeof globalThis.fetch
 
 /** A peer that rejects a plain connection, or our certificate, only closes the connection. */
-const closedOn = (host: string, hint: string): string => `${host} closed the connection without an answer; ${hint}`
+const closedOn = (host: string, hint: string): string => `${host} closed the connection without a response; ${hint}`
 
 /** `fetch` has its own keep-alive and connect timeout; the heartbeats of `join.ts` abort a request sooner. */
 const plain = (warn: Transport["warn"]): Fetch => async (url, options) => {

@@ -71,7 +71,7 @@ export const serve = Effect.fnUntraced(
     const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       // A page in a browser says from where it is, and is no runner.
       if (!(Number(request.headers["content-length"]) <= LARGEST) || request.headers.origin !== undefined) {
-        return void response.writeHead(400, { connection: "close" }).end("a runner of touchstone listens here\n")
+        return void response.writeHead(400, { connection: "close" }).end("this is a Touchstone cluster runner\n")
       }
       const answered = await handler(new Request("http://runner/", { method: "POST", body: await buffer(request) }))
       const body = new Uint8Array(await answered.arrayBuffer())
@@ -80,7 +80,7 @@ export const serve = Effect.fnUntraced(
     const refused = (cause: unknown) => {
       const { message } = Object(Object(cause).cause ?? cause)
       return new ClusterFailed(
-        `this runner cannot listen at ${name}: ${message}; give an address of this machine, with another port`,
+        `this runner cannot listen on ${name}: ${message}; use an address of this machine and a different port`,
       )
     }
     const server = serverFor(transport, (request, response) => {
@@ -114,6 +114,6 @@ export const addressWarnings = (
   if (exposure !== undefined) return [`this runner ${exposure}`]
   // Debian resolves a machine's own name to 127.0.1.1.
   return isLoopback(bound) && !isLoopback(host)
-    ? [`${host} resolves to ${bound} here, which no other machine can reach; give a listen address, such as 0.0.0.0`]
+    ? [`${host} resolves to ${bound} here, which no other machine can reach; set a listen address, such as 0.0.0.0`]
     : []
 }

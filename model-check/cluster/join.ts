@@ -51,18 +51,20 @@ const MOST_RUNNERS = 1_024
 const addressOf = (name: string): Address => {
   const [, host, port] = /^(?:\[?((?<=\[)[\d:a-f.]+(?=\])|(?<!\[)[\w.-]+)\]?):(\d{1,5})$/i.exec(name) ?? []
   if (host !== undefined && Number(port) >= 1 && Number(port) < 2 ** 16) return { name, host, port: Number(port) }
-  throw new ClusterFailed(`${show(name)} is no address of a runner; give a host and a port, like 10.0.0.1:7700`)
+  throw new ClusterFailed(`${show(name)} is not a valid runner address; use host:port, such as 10.0.0.1:7700`)
 }
 
 const addressesOf = ({ runners, self }: ClusterOptions): ReadonlyArray<Address> => {
   if (!Array.isArray(runners) || runners.length > MOST_RUNNERS) {
-    throw new ClusterFailed(`the runners of a cluster are a list of at most ${MOST_RUNNERS} addresses`)
+    throw new ClusterFailed(`runners must be a list of at most ${MOST_RUNNERS} addresses`)
   }
   const addresses = runners.map(addressOf)
   const twice = runners.find((name, at) => runners.indexOf(name) !== at)
-  if (twice !== undefined) throw new ClusterFailed(`${twice} is among the runners twice; give each a port of its own`)
+  if (twice !== undefined) {
+    throw new ClusterFailed(`${twice} is listed twice in the runners; each runner needs its own port`)
+  }
   if (runners.includes(self)) return addresses
-  throw new ClusterFailed(`this runner, ${self}, is none of ${runners.join(", ")}; write it as it stands there`)
+  throw new ClusterFailed(`this runner, ${self}, is not one of ${runners.join(", ")}; spell it exactly as in that list`)
 }
 
 const listenAddress = (listen: unknown, self: Address): Address => {
@@ -72,7 +74,7 @@ const listenAddress = (listen: unknown, self: Address): Address => {
     return addressOf(/:\d+$/.test(text) ? text : `${text}:${self.port}`)
   } catch {
     throw new ClusterFailed(
-      `${show(listen)} is no address to listen on; give a host, like 0.0.0.0, or a host and a port`,
+      `${show(listen)} is not a valid listen address; use a host such as 0.0.0.0, or host:port`,
     )
   }
 }
@@ -176,10 +178,10 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   const returns = new Map<string, number>()
   const notePresence = (name: string, isThere: boolean): void => {
     if (!isThere) {
-      if (!away.has(name)) onNotice(`waiting for ${name}, which does not answer`)
+      if (!away.has(name)) onNotice(`waiting for ${name}, which is not responding`)
       away.add(name)
     } else if (away.delete(name)) {
-      onNotice(`${name} is there`)
+      onNotice(`${name} is reachable`)
       returns.set(name, (returns.get(name) ?? 0) + 1)
     }
   }
@@ -189,7 +191,9 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       yield* insisting(mailboxOf(name).Who(), PATIENCE, () => notePresence(name, false))
     notePresence(name, true)
     return runners.join() === names.join() ? incarnation : yield* Effect.fail(
-      new ClusterFailed(`${name} has the runners ${runners.join(", ")}; give all the same list, in the same order`),
+      new ClusterFailed(
+        `${name} has the runners ${runners.join(", ")}; all runners need the same list, in the same order`,
+      ),
     )
   })
   const currentView = Effect.map(Effect.forEach(names, incarnationOf, together), (all) => all.join())
@@ -200,7 +204,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     Effect.suspend(() => {
       inbox.forget(view)
       known = undefined
-      onNotice("a runner was replaced; all go back to their last checkpoint, or to the beginning")
+      onNotice("a runner was replaced; all runners restart from their last checkpoint, or from the beginning")
       return Effect.fail(new Regrouped())
     })
 
@@ -234,13 +238,14 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       if (runner === self) return messages[runner] as A
       const sent = serialize(messages[runner])
       if (sent.length > LARGEST / 2) {
-        return yield* Effect.fail(new ClusterFailed(`the states of this model are too large to send them to ${name}`))
+        return yield* Effect.fail(new ClusterFailed(`the states of this model are too large to send to ${name}`))
       }
       yield* deliver(name, { view, exchange, from: self, bytes: sent })
       const bytes = yield* Effect.promise(() => inbox.read({ view, exchange, from: runner }))
       return yield* Effect.try({
         try: () => deserialize(bytes) as A,
-        catch: () => new ClusterFailed(`what ${name} says cannot be read; let all runners use one version of Node`),
+        catch: () =>
+          new ClusterFailed(`cannot decode a message from ${name}; all runners must use the same version of Node`),
       })
     })
     return yield* Effect.raceFirst(Effect.forEach(names, swap, together), watched(view))

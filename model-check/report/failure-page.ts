@@ -52,7 +52,7 @@ export const drawnIn = (name: string, said: string, page: () => string): Readonl
     }
     const file = join(folder, `${fileOf(name)}-${createHash("sha256").update(said).digest("hex").slice(0, 8)}.html`)
     writeFileSync(file, page())
-    return [`  as a picture: ${legible(packages === undefined ? file : relative(process.cwd(), file), true)}`]
+    return [`  diagram: ${legible(packages === undefined ? file : relative(process.cwd(), file), true)}`]
   } catch {
     // The test has failed for another reason, and that is what is to be told.
     return []

@@ -10,16 +10,19 @@ import type { KeptFairness, PropertyResult } from "../engine/report.ts"
 export const loopWords = ({ loop, steps }: Trace): string | undefined => {
   const last = steps.length - 1
   if (loop === undefined) return undefined
-  if (loop === last) return "then nothing happens any more"
+  if (loop === last) return "then the behaviour stutters forever"
   return last === loop + 1
-    ? `then step ${last} happens again and again`
-    : `then steps ${loop + 1} to ${last} happen again and again`
+    ? `then step ${last} repeats forever`
+    : `then steps ${loop + 1} to ${last} repeat forever`
 }
+
+const NO_FAIRNESS = "no action is fair; if one must eventually be taken, wrap it in fair(…), or an input in due(…)"
 
 /** The same of a counterexample, and whether anything is fair; {@link fairnessLines} say why. */
 export const foreverWords = ({ fairness = [], trace }: PropertyResult): string | undefined => {
   const what = trace && loopWords(trace)
-  return what && (fairness.length === 0 ? `${what}: no action is fair` : `${what}, and that is fair:`)
+  return what &&
+    (fairness.length === 0 ? `${what}: ${NO_FAIRNESS}` : `${what}, which satisfies the fairness assumptions:`)
 }
 
 /** More fair actions than these that are not enabled at all are counted, not named. */
@@ -34,7 +37,7 @@ const whyKept = ({ action, kept, parameters, step, strength }: KeptInWords): str
     case "taken":
       return `${name} is taken in step ${step}`
     case "reset":
-      return `${name} need not fire: the timer is set anew in step ${step}`
+      return `${name} need not fire: the timer is reset in step ${step}`
     case "renumbered":
       return `${name} is renumbered by the view in step ${step}`
     case "disabled":
@@ -42,7 +45,7 @@ const whyKept = ({ action, kept, parameters, step, strength }: KeptInWords): str
         step === 0 ? "in the initial state" : `after step ${step}`
       }`
     case "never enabled":
-      return `${name} is never enabled there`
+      return `${name} is never enabled in the cycle`
   }
 }
 
@@ -57,6 +60,6 @@ export const fairnessLines = (fairness: ReadonlyArray<KeptInWords>, most = MOST_
   const what = others.length === 0 ? "fair actions are" : "other fair actions are"
   return [
     ...others.map(whyKept),
-    ...(never.length > most ? [`${never.length} ${what} never enabled there`] : never.map(whyKept)),
+    ...(never.length > most ? [`${never.length} ${what} never enabled in the cycle`] : never.map(whyKept)),
   ]
 }

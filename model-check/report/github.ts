@@ -61,11 +61,11 @@ export const annotations = (reported: ReadonlyArray<Reported>, untested: Readonl
       const title = `${name}: ${complaintOf(one as Reported)}`
       return { name, text: annotation({ ...placeOf(outcome), title }, error ?? renderedText(outcome, plain)) }
     }),
-    ...untested.map((text) => ({ name: text, text: annotation({ title: "never put to the test" }, text) })),
+    ...untested.map((text) => ({ name: text, text: annotation({ title: "never exercised" }, text) })),
   ]
   if (all.length <= SHOWN) return all.map(({ text }) => text).join("")
   const left = all.slice(SHOWN - 1)
-  const title = `${left.length} more are not as expected: the log shows them`
+  const title = `${left.length} more unexpected results: see the log`
   const names = [...left.slice(0, NAMED).map(({ name }) => name), ...(left.length > NAMED ? ["…"] : [])]
   return [...all.slice(0, SHOWN - 1).map(({ text }) => text), annotation({ title }, names.join("\n"))].join("")
 }

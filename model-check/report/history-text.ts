@@ -31,9 +31,9 @@ export const operationsOf = (history: History, client: string): ReadonlyArray<st
   const { abandoned = [], completed, pending } = history[client] as ClientHistory
   const said = ({ after, operation }: Pending, answer: string) =>
     `${showValue(operation)}${showAfter(after, client)} ${answer}`
-  const answered = (operation: Completed) => said(operation, `answered ${showValue(operation.result)}`)
+  const answered = (operation: Completed) => said(operation, `returned ${showValue(operation.result)}`)
   const givenUpAt = (place: number) =>
-    abandoned.filter(({ after }) => (after[client] ?? 0) === place).map((operation) => said(operation, "given up"))
+    abandoned.filter(({ after }) => (after[client] ?? 0) === place).map((operation) => said(operation, "abandoned"))
   return [
     ...completed.flatMap((operation, place) => [...givenUpAt(place), answered(operation)]),
     ...givenUpAt(completed.length),

@@ -62,7 +62,7 @@ export const outcomeText = (outcome: Outcome, paint: Paint, detailed = false): s
  * const report = Effect.runSync(check(model, { maxStates: 2 }))
  * const about = { suite: "consensus", configuration: "3-values", constants: { values: 3 } }
  * errorText({ ...about, model, expected: { verdict: "holds" }, report })
- * // => "consensus/3-values: incomplete: the limit of distinct states was reached; what was found so far is reported"
+ * // => "consensus/3-values: incomplete: the state limit was reached; the results are partial"
  * ```
  */
 export const errorText = (outcome: Outcome): string => renderedErrorText(renderOutcome(outcome, inWords))

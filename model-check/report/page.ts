@@ -95,7 +95,7 @@ const section = (reported: Reported, isOpen: boolean): string => {
       escaped(showConstants(outcome.constants))
     }</summary>`,
     wordsOf(reported),
-    ...led === undefined ? [] : [drawnTrace("the path that led there", "", led)],
+    ...led === undefined ? [] : [drawnTrace("trace to the error", "", led)],
     ...properties.map((property) => traceOf(property, outcome)),
     coverageOf(outcome),
     "</details>",

@@ -21,11 +21,11 @@ export const TraceJson = Schema.Struct({
     }),
     parameters: Values.annotate({ description: "the arguments of the action, by name" }),
     state: Values.annotate({ description: "the state reached: one entry per variable, a set as an array" }),
-    shown: Schema.optionalKey(Values).annotate({ description: "what --show asks for, by name" }),
+    shown: Schema.optionalKey(Values).annotate({ description: "the values requested with --show, by name" }),
   })),
   loop: Schema.optionalKey(Count).annotate({
     description:
-      "where the behaviour goes on for ever: the entry, from 0, to whose state the last one leads back; the last entry itself if nothing happens any more",
+      "for an infinite behaviour (a lasso): the index, from 0, of the entry whose state the last entry returns to; the index of the last entry if the behaviour ends in stuttering",
   }),
 })
 
@@ -43,23 +43,23 @@ export const CheckResult = Schema.Struct({
   expected: Schema.Literals(["holds", "violated"]),
   asExpected: Schema.Boolean.annotate({
     description:
-      "whether the verdict, the property violated and the counts are the expected ones; of walks, whether nothing speaks against it",
+      "whether the verdict, the violated property and the counts are as expected; for random walks, whether no result contradicts the expectation",
   }),
   differences: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
-    description: "what is not as expected, one sentence each",
+    description: "the differences from the expected result, one sentence each",
   }),
   properties: Schema.Array(Schema.Struct({
     name: Schema.String,
     kind: Schema.String.annotate({
       description:
-        "always, step, reachable, deadlockFree, refines, eventually, leadsTo, infinitelyOften, eventuallyAlways, or a kind of the model's own",
+        "always, step, reachable, deadlockFree, refines, eventually, leadsTo, infinitelyOften, eventuallyAlways, or a custom kind",
     }),
     verdict: Verdict,
     parameters: Schema.optionalKey(Values).annotate({
-      description: "the arguments for which the property is violated or, of kind reachable, was reached",
+      description: "the arguments for which the property is violated or, for a reachable property, satisfied",
     }),
     trace: Schema.optionalKey(TraceJson).annotate({
-      description: "a counterexample or, of kind reachable, a path to the state",
+      description: "a counterexample or, for a reachable property, a witness trace",
     }),
     fairness: Schema.optionalKey(Schema.Array(Schema.Struct({
       action: Schema.String,
@@ -69,10 +69,10 @@ export const CheckResult = Schema.Struct({
       step: Schema.optionalKey(Count),
     }))).annotate({
       description:
-        "of a counterexample that goes on for ever: for each fair action, why it is fair to it, and the entry that shows it",
+        "for an infinite counterexample: how it satisfies the fairness of each fair action, and the entry that shows this",
     }),
     replay: Schema.optionalKey(Schema.Array(Count)).annotate({
-      description: "of a search by walks: what --replay takes to go the way of the trace again",
+      description: "for random walks: the value of --replay that reproduces the trace",
     }),
   })),
   coverage: Schema.Array(
@@ -82,15 +82,17 @@ export const CheckResult = Schema.Struct({
       fresh: Count.annotate({ description: "how many states it was the first to reach" }),
     }),
   ),
-  stuttering: Count.annotate({ description: "states in which actions are enabled, and none of them changes anything" }),
+  stuttering: Count.annotate({
+    description: "the number of states in which actions are enabled but none changes the state",
+  }),
   symmetric: Schema.optionalKey(Schema.Array(Schema.Array(Schema.String))).annotate({
-    description: "where states count as one that differ only in which name is which: the lists of these names",
+    description: "with symmetry reduction: the groups of names that were permuted",
   }),
   outside: Schema.optionalKey(Count).annotate({
-    description: "states outside of the model's constraint: counted and checked, and not explored further",
+    description: "the number of states outside the model's constraint, which are counted and checked but not expanded",
   }),
   withinConstraint: Schema.optionalKey(Schema.Literal(true)).annotate({
-    description: "there are states outside of the constraint, so every verdict is one within it",
+    description: "some states are outside the constraint, so every verdict applies only within it",
   }),
   vacuous: Schema.optionalKey(
     Schema.Array(
@@ -100,25 +102,32 @@ export const CheckResult = Schema.Struct({
         reason: Schema.String,
       }),
     ),
-  ).annotate({ description: "what was never put to the test; given when the whole state space was explored" }),
+  ).annotate({
+    description:
+      "the properties, actions and milestones that were never exercised; present only if the whole state space was explored",
+  }),
   remarks: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
-    description: "what has happened and you should know, such as a process whose `start` ran again after a crash",
+    description: "notes on the run, such as a process whose `start` ran again after a crash",
   }),
   assumptions: Schema.optionalKey(Schema.Array(Schema.Struct({
     kind: Schema.Literals(ASSUMPTION_KINDS),
     description: Schema.String,
-  }))).annotate({ description: "everything that the verdicts rest on; absent if there is nothing" }),
-  distinct: Count.annotate({ description: "distinct states; 0 in a search by walks, which does not count them" }),
+  }))).annotate({ description: "the assumptions on which the verdicts depend; absent if there are none" }),
+  distinct: Count.annotate({ description: "distinct states; 0 for random walks, which do not count them" }),
   generated: Count.annotate({
-    description: "initial states, plus one per enabled action instance of each distinct state; the steps of walks",
+    description:
+      "initial states, plus one per enabled action instance of each distinct state; for random walks, the number of steps",
   }),
-  depth: Count.annotate({ description: "levels, the initial states being the first; the states of the longest walk" }),
-  walks: Schema.optionalKey(Count).annotate({ description: "walks made, where the search is one by walks" }),
+  depth: Count.annotate({
+    description:
+      "the number of levels, with the initial states as level 1; for random walks, the number of states in the longest walk",
+  }),
+  walks: Schema.optionalKey(Count).annotate({ description: "for random walks: the number of walks" }),
   seconds: NonNegative,
-  userCalls: Count.annotate({ description: "calls of the model's functions" }),
+  userCalls: Count.annotate({ description: "the number of calls to model functions" }),
   peakMemoryBytes: Count,
   collisionProbability: NonNegative.annotate({
-    description: "an upper bound of the probability that a fingerprint collision hid a state",
+    description: "an upper bound on the probability that a fingerprint collision hid a state",
   }),
   stopped: Schema.optionalKey(
     Schema.Literals([
@@ -134,29 +143,29 @@ export const CheckResult = Schema.Struct({
   ).annotate({ description: "why the exploration ended early" }),
   growing: Schema.optionalKey(
     Schema.Array(Schema.Struct({
-      variable: Schema.String.annotate({ description: "the variable, or the part of one, as traces name it" }),
+      variable: Schema.String.annotate({ description: "the variable or field, named as in traces" }),
       how: Schema.Literals(["more", "longer", "higher", "lower"]).annotate({
-        description: "whether it holds more, is longer, or is a number that is higher or lower",
+        description: "whether it gains elements, gets longer, or is a number that increases or decreases",
       }),
-      from: Schema.Finite.annotate({ description: "its size, or the number, half way down: an average" }),
-      to: Schema.Finite.annotate({ description: "the same in the deepest level that was looked at" }),
+      from: Schema.Finite.annotate({ description: "its average size or value at half the depth" }),
+      to: Schema.Finite.annotate({ description: "its average size or value at the deepest sampled level" }),
       mostly: Schema.optionalKey(Schema.String).annotate({
-        description: "what most of that is by which it has grown",
+        description: "the kind of element that accounts for most of the growth",
       }),
     })),
   ).annotate({
-    description: "where a limit ended it: what is larger the deeper a state lies, and so may have no end",
+    description: "if a limit ended the search: the variables that grow with depth and may be unbounded",
   }),
   error: Schema.optionalKey(
     Schema.Struct({
       tag: Schema.String,
       message: Schema.String,
       at: Schema.optionalKey(Schema.String).annotate({
-        description: "where in a file of the user's own it was thrown: path:line:column",
+        description: "the location in user code that threw, as path:line:column",
       }),
       trace: Schema.optionalKey(TraceJson),
     }),
-  ).annotate({ description: "what ended the check, if it could not be carried out" }),
+  ).annotate({ description: "the error that ended the check, if any" }),
 }).annotate({ title: "touchstone check --json", description: "the result for one configuration" })
 
 /** The type of {@link CheckResult}. */

@@ -17,7 +17,7 @@ import { showAction, showSet, showValue } from "./value.ts"
 /** A sequence diagram was asked for, of a trace in which no processes send messages. */
 export class NotASystem extends Data.TaggedError("NotASystem")<{ readonly model: string }> {
   override get message(): string {
-    return `${this.model} has no processes, so it has no sequence diagram; only systems have one`
+    return `${this.model} has no processes; a sequence diagram requires a model built with system(…)`
   }
 }
 
@@ -120,7 +120,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
     const head = ["lost", "never sent", "gone"].includes(how) ? "lost" : "arrives"
     const mark = how === "arrives" ? "" : ` (${how})`
     if (isDirect(flight)) return arrow(from, head, to, `${showValue(message)}${mark}`)
-    const life = lifeOf(trace, from, at) === flight.life ? "" : ` in life ${flight.life}`
+    const life = lifeOf(trace, from, at) === flight.life ? "" : ` in incarnation ${flight.life}`
     return arrow(NETWORK, head, to, `${number(flight)}from ${from}${life}: ${showValue(message)}${mark}`)
   }
 
@@ -146,11 +146,11 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
     const part = partOf(timer ?? closed ?? write)
     if (part?._tag === "Timer") return [over(part.process, `timeout ${part.timer}`), ...crash(part.process)]
     if (part?._tag === "Channel") return [over(part.from, `connection to ${part.to} closed`), ...crash(part.from)]
-    if (part?._tag === "Unforced") return [over(part.process, `on the disk it still has ${showValue(part.before)}`)]
-    if (what === "cut" && Array.isArray(side)) return [overAll(`cut off: ${showSet(side)}`)]
+    if (part?._tag === "Unforced") return [over(part.process, `disk still holds ${showValue(part.before)}`)]
+    if (what === "cut" && Array.isArray(side)) return [overAll(`partitioned: ${showSet(side)}`)]
     if (typeof process === "string" && processes.includes(process)) {
       const begins = !isThere(before, process) && isThere(step.state, process)
-      const life = begins ? `, life ${lifeOf(trace, process, at)}` : ""
+      const life = begins ? `, incarnation ${lifeOf(trace, process, at)}` : ""
       return [over(process, `${by === undefined ? name : showAction(name, { by })}${life}`)]
     }
     const owner = processes.findLast((process) => what.startsWith(`${process}.`))
@@ -165,7 +165,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
   const marks = steps.map((step, at): ReadonlyArray<string> => {
     const before = steps[at - 1]?.state
     return [
-      ...loop !== undefined && at === loop + 1 ? ["loop again and again"] : [],
+      ...loop !== undefined && at === loop + 1 ? ["loop forever"] : [],
       ...before === undefined ? [] : happened(before, step, at),
       ...bars(thoseIn(before), thoseIn(step.state)),
       ...endsAt(at).filter(({ end }) => end.how === "gone").map(ended),
@@ -175,7 +175,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
       ),
       ...loop === undefined || at < end
         ? []
-        : [loop === end ? overAll("nothing happens any more") : "end"],
+        : [loop === end ? overAll("stutters forever") : "end"],
       // A bar is drawn when it ends.
       ...at === end ? bars(thoseIn(step.state), []) : [],
     ]

@@ -15,12 +15,12 @@ type Step = Pick<TraceStep, "action" | "parameters">
 /** What faults, and their ends, do to a process. */
 const OF_PROCESSES: { readonly [event: string]: string } = {
   crash: "crashes",
-  stop: "stops for ever",
-  wipe: "is lost, and its disk with it",
-  replace: "is replaced by a new process that knows nothing",
+  stop: "crashes permanently",
+  wipe: "crashes and loses its disk",
+  replace: "is replaced by a new process with an empty disk",
   restart: "restarts",
   pause: "pauses",
-  resume: "goes on as if nothing had happened",
+  resume: "resumes",
 }
 
 /** What happens in a step of a system, or nothing where its name and arguments say it best. */
@@ -35,18 +35,20 @@ const systemWords = (
   if (about?._tag === "Envelope") {
     const { from, message, to } = about
     const said = showValue(message)
-    if (event === "deliver") return `${to} gets ${said} from ${from}`
-    if (event === "redeliver") return `${to} gets ${said} from ${from}, and may get it again`
+    if (event === "deliver") return `${to} receives ${said} from ${from}`
+    if (event === "redeliver") return `${to} receives ${said} from ${from}, and a duplicate stays in flight`
     if (event === "lose") return `${said} from ${from} to ${to} is lost`
-    if (event === "loseUnsent") return `${from} has crashed before it sent ${said} to ${to}`
+    if (event === "loseUnsent") return `${from} crashed before sending ${said} to ${to}`
   }
   if (about?._tag === "Timer" && event === "timeout") return `The timer ${about.timer} of ${about.process} fires`
   if (about?._tag === "Channel") return `${about.from} notices that its connection to ${about.to} is closed`
   if (typeof process === "string" && processes.includes(process) && Object.hasOwn(OF_PROCESSES, event)) {
     return `${process} ${OF_PROCESSES[event]}`
   }
-  if (event === "cut" && Array.isArray(side)) return `The network splits: ${side.join(", ")} cannot reach the others`
-  if (event === "heal") return "The network is whole again"
+  if (event === "cut" && Array.isArray(side)) {
+    return `The network partitions: ${side.join(", ")} cannot reach the others`
+  }
+  if (event === "heal") return "The partition heals"
   if (event === "tick") return "Time passes"
   const owner = processes.findLast((process) => event.startsWith(`${process}.`))
   return owner && `${owner}: ${showAction(event.slice(owner.length + 1), step.parameters)}`
@@ -66,5 +68,5 @@ export const stepWords = (
   if (step.action === null) return "The initial state"
   const said = processes && systemWords(processes, before, step)
   if (said === undefined) return showAction(step.action, aboutMessages(before, step))
-  return crashesIn(step) ? `${said}, and crashes before it sends anything` : said
+  return crashesIn(step) ? `${said}, and crashes before sending anything` : said
 }

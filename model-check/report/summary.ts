@@ -57,7 +57,7 @@ const configurationLines = (outcomes: ReadonlyArray<Summed>, width: number): Rea
 
 /** Of each suite how many configurations it has, and what they come to; and which configuration took longest. */
 const suiteLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArray<string> => {
-  const suites = [...Map.groupBy(outcomes, ({ suite }) => suite).entries(), ["in all", outcomes] as const]
+  const suites = [...Map.groupBy(outcomes, ({ suite }) => suite).entries(), ["total", outcomes] as const]
   const cells = (of: (outcomes: ReadonlyArray<Summed>) => string) => suites.map(([, outcomes]) => of(outcomes))
   const bad = (outcomes: ReadonlyArray<Summed>) => outcomes.filter((outcome) => !isAsExpected(outcome)).length
   const [longest] = outcomes.toSorted((one, other) => other.report.seconds - one.report.seconds)
@@ -72,7 +72,7 @@ const suiteLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArr
     ], width),
     ...(longest === undefined
       ? []
-      : ["", `the longest was ${longest.suite}/${longest.configuration}, ${longest.report.seconds.toFixed(2)} s`]),
+      : ["", `slowest: ${longest.suite}/${longest.configuration}, ${longest.report.seconds.toFixed(2)} s`]),
   ]
 }
 

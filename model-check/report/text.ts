@@ -49,18 +49,22 @@ const magnitude = (count: number): string =>
 
 const seconds = (time: number): string => `${time.toFixed(time < 10 ? 2 : 1)} s`
 
+/** A count with its noun, in the singular or plural. */
+export const counted = (number: number, one: string, many = `${one}s`): string =>
+  `${count(number)} ${number === 1 ? one : many}`
+
 const steps = (length: number): string => `${length} ${length === 1 ? "step" : "steps"}`
 
 /** What ended an exploration early, in words. */
 const STOPPED: { readonly [why in Stopped]: string } = {
   violation: "a property is violated",
-  "max-states": "the limit of distinct states was reached",
-  "max-depth": "the limit of levels was reached",
+  "max-states": "the state limit was reached",
+  "max-depth": "the depth limit was reached",
   "max-seconds": "the time limit was reached",
-  "max-walks": "all walks were made, and something that none of them met may still happen",
+  "max-walks": "all walks finished, but random simulation cannot rule out a violation",
   memory: "the memory limit was reached",
-  interrupted: "it was interrupted",
-  error: "an error ended it",
+  interrupted: "the check was interrupted",
+  error: "an error occurred",
 }
 
 /** Columns, two spaces apart; those of numbers are set to the right. */
@@ -80,11 +84,11 @@ export const shortened = (text: string, most: number): string =>
 
 const reasonOf = ({ outside = 0, properties, remarks = [], stopped }: ReportInWords): string => {
   if (stopped !== undefined) return STOPPED[stopped]
-  if (outside > 0) return "what was not reached within the constraint may be reached beyond it"
+  if (outside > 0) return "a state that was not reached within the constraint may be reachable beyond it"
   // The search was complete, so a bound of the model left a property open. A remark names the bound.
   const open = properties.filter(({ verdict }) => verdict === "incomplete").map(({ name }) => name)
-  return remarks.find((remark) => open.some((name) => remark.startsWith(`${name} is left open`))) ??
-    `a bound of the model leaves ${open.join(", ")} open`
+  return remarks.find((remark) => open.some((name) => remark.startsWith(`${name} is undecided`))) ??
+    `a bound of the model leaves ${open.join(", ")} undecided`
 }
 
 /** A verdict, and whether it is one within a constraint. */
@@ -94,17 +98,17 @@ export const verdictWords = ({ outside = 0, verdict }: Pick<Report, "outside" | 
 /** What a constraint has left out. */
 const outsideLines = ({ outside }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
   if (outside === undefined) return []
-  if (outside === 0) return ["  no state is outside of the constraint"]
-  const states = outside === 1 ? "1 state outside of it was" : `${count(outside)} states outside of it were`
-  return [`  ${paint("yellow", `within the constraint alone: ${states} checked, and not explored further`)}`]
+  if (outside === 0) return ["  no state is outside the constraint"]
+  const states = outside === 1 ? "1 state outside it was" : `${count(outside)} states outside it were`
+  return [`  ${paint("yellow", `only within the constraint: ${states} checked but not expanded`)}`]
 }
 
 /** How something is larger the deeper a state lies. */
 const GROWS: { readonly [how in Growing["how"]]: string } = {
-  more: "holds more",
-  longer: "is longer",
-  higher: "is higher",
-  lower: "is lower",
+  more: "gains elements",
+  longer: "gets longer",
+  higher: "increases",
+  lower: "decreases",
 }
 
 /** The kinds of properties that are decided only where a search finds its end. */
@@ -121,12 +125,12 @@ const growingLines = ({ growing = [], properties }: ReportInWords, paint: Paint)
   const remedy = open === undefined || !growing.some(({ how }) => how === "higher")
     ? []
     : [
-      `no state comes back, so there is no verdict on ${open.name}; say by a view what matters of such numbers, or bound them`,
+      `no state repeats, so there is no verdict on ${open.name}; abstract these numbers with a view, or bound them`,
     ]
   return [
     ...growing.map(({ how, mostly, variable }) => {
-      const most = mostly === undefined ? "" : `, most of them ${mostly}`
-      return `${variable} ${GROWS[how]} at each depth${most}`
+      const most = mostly === undefined ? "" : `, mostly ${mostly}`
+      return `${variable} ${GROWS[how]} with depth${most}`
     }),
     ...remedy,
   ].map((line) => `  ${paint("yellow", line)}`)
@@ -231,8 +235,8 @@ const lastWord = (
   if (kind !== "refines" || trace.loop !== undefined) return reason === undefined ? [] : [reason]
   return [
     trace?.steps.length === 1
-      ? `seen through the mapping, this is no initial state of the abstract model${why}`
-      : `seen through the mapping, the last step is no step of the abstract model${why}`,
+      ? `under the refinement mapping, this is not an initial state of the abstract model${why}`
+      : `under the refinement mapping, the last step is not a step of the abstract model${why}`,
   ]
 }
 
@@ -248,7 +252,7 @@ export const belowTrace = (
 ): ReadonlyArray<string> => [
   ...lastWord(property, report),
   ...fairnessLines(property.fairness ?? [], mostNamed).map((line) => `  ${line}`),
-  ...(property.replay === undefined ? [] : [`again: --search walk --replay ${property.replay.join()}`]),
+  ...(property.replay === undefined ? [] : [`reproduce with: --search walk --replay ${property.replay.join()}`]),
 ]
 
 /** What came of a property, with its trace. */
@@ -279,7 +283,7 @@ const stutteringLines = (
   if (stuttering === 0) return []
   const said = `${count(stuttering)} ${
     stuttering === 1 ? "state" : "states"
-  } in which every enabled step changes nothing`
+  } in which every enabled action only stutters`
   const allowing = allowStutters.join(", ")
   return [`  ${allowing === "" ? said : paint("yellow", `warning: ${said}; ${allowing} allows them`)}`]
 }
@@ -303,9 +307,9 @@ const vacuousLines = ({ vacuous = [] }: ReportInWords, paint: Paint): ReadonlyAr
   const names = (kind: Vacuous["kind"]) => vacuous.flatMap((about) => about.kind === kind ? [about.name] : [])
   const [actions, milestones] = [names("action"), names("milestone")]
   return [
-    ...vacuous.filter(({ kind }) => kind === "property").map(({ name, reason }) => `${name} says nothing: ${reason}`),
+    ...vacuous.filter(({ kind }) => kind === "property").map(({ name, reason }) => `${name} is vacuous: ${reason}`),
     ...(actions.length === 0 ? [] : [`never enabled: ${actions.join(", ")}`]),
-    ...(milestones.length === 0 ? [] : [`never: ${grouped(milestones).join("; ")}`]),
+    ...(milestones.length === 0 ? [] : [`never happens: ${grouped(milestones).join("; ")}`]),
   ].map((line) => `  ${paint("yellow", `warning: ${line}`)}`)
 }
 
@@ -336,7 +340,7 @@ const exploredWords = ({ depth, distinct, generated, symmetric, walks }: ReportI
     ? `${count(distinct)} distinct ${distinct === 1 ? "state" : "states"}${upToWords(symmetric)}, ${
       count(generated)
     } generated, depth ${depth}`
-    : `${count(walks)} ${walks === 1 ? "walk" : "walks"}, ${count(generated)} steps in all, the longest of ${depth - 1}`
+    : `${count(walks)} ${walks === 1 ? "walk" : "walks"}, ${count(generated)} steps in total, longest ${depth - 1}`
 
 /** How much is said of an outcome. */
 export interface Telling {
@@ -361,10 +365,10 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
   return [
     `${paint("bold", nameOf(outcome))}${shown && ` with ${shown}`}`,
     ...report.properties.flatMap((property) => propertyLines(property, outcome, paint, telling)),
-    ...(isCut ? ["  what ends in … is longer; --full shows all of it"] : []),
+    ...(isCut ? ["  lines ending in … are truncated; --full shows them in full"] : []),
     `  ${exploredWords(report)}, ${seconds(report.seconds)}, ${showByteSize(report.peakMemoryBytes)}, ${
       count(report.userCalls)
-    } ${report.userCalls === 1 ? "call" : "calls"} of the model's functions`,
+    } ${report.userCalls === 1 ? "call" : "calls"} to model functions`,
     ...(report.walks !== undefined ? [] : [
       `  probability that a fingerprint collision hid a state: ${
         collisionProbability === 0 ? "0" : `at most ${collisionProbability.toExponential(1)}`
@@ -419,13 +423,13 @@ export const showPlace = (place: string): string => {
 export const renderedErrorText = (outcome: OutcomeInWords): string => {
   const { error, report } = outcome
   const name = nameOf(outcome)
-  if (error === undefined) return `${name}: incomplete: ${reasonOf(report)}; what was found so far is reported`
+  if (error === undefined) return `${name}: incomplete: ${reasonOf(report)}; the results are partial`
   const path = error.trace?.steps.flat() ?? []
   const thrown = error.at !== undefined ? [`  thrown in ${showPlace(error.at)}`] : []
   return [
     `${name}: ${error.message}`,
     ...thrown,
-    ...(path.length === 0 ? [] : ["  the path that led there:", ...indented(path, 4)]),
+    ...(path.length === 0 ? [] : ["  trace to the error:", ...indented(path, 4)]),
   ].join("\n")
 }
 
@@ -450,7 +454,7 @@ export const listText = (suites: ReadonlyArray<Suite>, paint: Paint): string =>
         suite.configurations.map(({ constants, expected, long = false, name }) => [
           `  ${name}`,
           showConstants(constants),
-          `${showExpected(expected)}${long ? "; takes long" : ""}`,
+          `${showExpected(expected)}${long ? "; long-running" : ""}`,
         ]),
       ),
       "",

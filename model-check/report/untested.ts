@@ -69,7 +69,7 @@ const find = ({ unreachable }: Pick<Suite, "unreachable">, reports: ReadonlyArra
  *   configurations: [{ name: "1 RM", constants: {}, model: () => model, expected: { verdict: "holds" } }],
  *   unreachable: { rmRecover: "nobody crashes" },
  * })
- * untested(mine, [Effect.runSync(check(model))]) // => ["rmRecover is said to be unreachable, and there is nothing of that name"]
+ * untested(mine, [Effect.runSync(check(model))]) // => ["rmRecover is declared unreachable, but does not exist"]
  * ```
  */
 export const untested = (
@@ -83,10 +83,10 @@ export const untested = (
   const needless = Object.keys(suite.unreachable).filter((name) => !never.some((one) => one.name === name))
   return [
     ...(isPart ? [] : unexplained).map(({ name, reason }) =>
-      `${name} is put to the test in no configuration that holds: ${reason}`
+      `${name} is not exercised by any configuration that holds: ${reason}`
     ),
     ...needless.filter((name) => !isPart || isReached(name)).map((name) =>
-      `${name} is said to be unreachable, and ${isReached(name) ? "is reached" : "there is nothing of that name"}`
+      `${name} is declared unreachable, but ${isReached(name) ? "is reached" : "does not exist"}`
     ),
   ]
 }

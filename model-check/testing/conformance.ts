@@ -339,7 +339,7 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
  * //   2 toggle
  * //       on: true → false
  * //   on is true, expected false
- * //   as a picture: node_modules/.cache/touchstone/lamp-0f3e02a7.html
+ * //   diagram: node_modules/.cache/touchstone/lamp-0f3e02a7.html
  * //   again: { replay: [0, 0, 0] }`
  * ```
  */

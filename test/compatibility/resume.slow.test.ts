@@ -28,5 +28,5 @@ it("resumes a user's file that 0.3.0 started, wherever the project and the check
   const again = ["check", "../models.mjs/lossy", "--checkpoint", moved]
   expect(touchstoneIn(join(project, "checkpoints"), ...again)).toMatchObject(RELEASED.lossy)
   appendFileSync(join(project, "models.mjs"), "// edited\n")
-  expect(touchstoneIn(project, "resume", "moved").stderr).toContain("the file models.mjs is not what it was")
+  expect(touchstoneIn(project, "resume", "moved").stderr).toContain("the file models.mjs has changed")
 })

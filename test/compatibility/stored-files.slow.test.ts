@@ -45,7 +45,7 @@ describe("a checkpoint of 0.3.0", () => {
 
   it.each(
     [
-      ["workers", "s.done[w] < 3", "s.done[w] <= 2", "the action work is not what it was"],
+      ["workers", "s.done[w] < 3", "s.done[w] <= 2", "the action work has changed"],
       [
         "lossy",
         "Pong: (state) => next({ count: state.count + 1 })",

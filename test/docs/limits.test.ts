@@ -32,7 +32,7 @@ const refused: ReadonlyArray<readonly [claim: string, attempt: () => unknown, me
     const { action, model } = variables({ on: [true] })
     const choose = action({ p: [1], q: () => [2], r: untyped(({ q }: { readonly q: number }) => [q]) }, () => false)
     return Effect.runSync(check(model({ name: "m", initial: { on: true }, actions: { choose } })))
-  }, "which has no domain of its own"],
+  }, "which is not an independent parameter"],
   ["`Schema.Record(…)` is not", () => checked(Schema.Record(Schema.String, Schema.Boolean)), "no greatest set of keys"],
   ["A list within a value is one value", () => checked(Schema.Array(Schema.Boolean)), "no greatest length"],
   ["they cannot be split themselves", () => {

@@ -43,7 +43,7 @@ describe("the page of a specification", () => {
 
   it("says why a behaviour that goes on for ever is fair", async () => {
     const page = await pageOf("tla/simple-allocator", "weakly-fair-2")
-    expect(page.body.textContent).toMatch(/Steps \d to \d happen again and again/)
+    expect(page.body.textContent).toMatch(/Steps \d to \d repeat forever/)
     expect(page.body.textContent).toMatch(/Allocate\(c: c\d\) is only weakly fair, and not enabled after/)
   })
 

@@ -12,7 +12,7 @@ describe("what is shown of an output", () => {
   it("may differ in what is measured, and in nothing else", () => {
     expect(agrees(["8 states, 1.50 s, 3 MiB"], "8 states, 0.02 s, 4.5 MiB\n")).toBe(true)
     expect(agrees(["8 states, 1.50 s, 3 MiB"], "9 states, 1.50 s, 3 MiB\n")).toBe(false)
-    expect(agrees(["1,023 calls of the model's functions"], "7 calls of the model's functions")).toBe(true)
+    expect(agrees(["1,023 calls to model functions"], "7 calls to model functions")).toBe(true)
   })
 
   it("may leave lines out where it says so", () => {

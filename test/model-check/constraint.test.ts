@@ -106,12 +106,12 @@ describe("a constraint", () => {
     const outcomeOf = (model: Model<any>) => ({ ...about, model, report: report(model) })
     const within = outcomeOf(counter())
     expect(outcomeText(within, plain)).toContain(
-      "  within the constraint alone: 1 state outside of it was checked, and not explored further\n",
+      "  only within the constraint: 1 state outside it was checked but not expanded\n",
     )
     expect(summaryText([within, within])).toMatch(/mine\n {2}small +holds within the constraint +6/)
     expect(checkResult(within)).toMatchObject({ verdict: "holds", outside: 1, withinConstraint: true })
     const everywhere = outcomeOf(variantWithin())
-    expect(outcomeText(everywhere, plain)).toContain("  no state is outside of the constraint\n")
+    expect(outcomeText(everywhere, plain)).toContain("  no state is outside the constraint\n")
     expect(checkResult(everywhere)).not.toHaveProperty("withinConstraint")
   })
 })

@@ -563,7 +563,7 @@ const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: ()
         },
       }
     },
-    /value what it cannot hold: .* is not the same whenever it is read/,
+    /value what it cannot hold: .* changes between reads/,
   ],
 }
 

@@ -136,7 +136,7 @@ describe("an instance that a function changes", () => {
 
   it.each(
     [
-      ["a value", { act: action((s) => ({ account: s.account.deposit(1) })) }, {}, "in account is no longer"],
+      ["a value", { act: action((s) => ({ account: s.account.deposit(1) })) }, {}, "in account was modified"],
       [
         "a value within Effect's",
         { act: action((s) => ({ option: Object.assign(s.option, { value: 2 }) })) },
@@ -147,13 +147,13 @@ describe("an instance that a function changes", () => {
         "a member",
         { act: action((s) => ({ account: [...s.all][0]?.deposit(1) as Account })) },
         {},
-        "in all is no longer",
+        "in all was modified",
       ],
       [
         "a parameter",
         { act: action({ it: each("all") }, (_, { it }) => ({ account: it.deposit(1) })) },
         {},
-        "in all is no longer",
+        "in all was modified",
       ],
       [
         "a constant",
@@ -161,7 +161,7 @@ describe("an instance that a function changes", () => {
         {},
         "its parameter it",
       ],
-      ["a value, by a property", {}, { p: always((s) => s.account.deposit(1).cents > 0) }, "in account is no longer"],
+      ["a value, by a property", {}, { p: always((s) => s.account.deposit(1).cents > 0) }, "in account was modified"],
     ] as const,
   )("%s, is noticed", (_, actions, properties, message) => {
     const changing = model({
@@ -172,7 +172,7 @@ describe("an instance that a function changes", () => {
     })
     for (const failure of failures(changing)) {
       expect(failure.tag).toBe("InputMutated")
-      expect(failure.message).toContain("changes its input (an instance of a class")
+      expect(failure.message).toContain("changes its input (a class instance")
       expect(failure.message).toContain(message)
     }
   })

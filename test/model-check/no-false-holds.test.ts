@@ -115,7 +115,7 @@ describe("a search for what no element can be", () => {
       Array.from(
         { length: 5 },
         () =>
-          "parameter vote of action count looks in sent for what can never be there: no element has the tag \"Vot\"; there are: Vote, Note",
+          "parameter vote of action count searches sent with a pattern that can never match: no element has the tag \"Vot\"; there are: Vote, Note",
       ),
     )
   })
@@ -142,7 +142,9 @@ describe("a limit", () => {
   it.each([{ maxStates: Number.NaN }, { maxDepth: Number.NaN }, { maxDepth: -1 }, { search: untyped("xyz") }])(
     "that is none is refused: %o",
     (options) => {
-      expect(Effect.runSync(Effect.flip(check(counter, options))).message).toMatch(/the limit|the search order/)
+      expect(Effect.runSync(Effect.flip(check(counter, options))).message).toMatch(
+        /must be a non-negative number|search must be/,
+      )
     },
   )
 })

@@ -106,7 +106,7 @@ describe("a parameter that depends on others", () => {
     [
       "has no value at all",
       { p: Processes, q: () => [] },
-      "the parameter q of action a has no value, whatever the others are",
+      "the parameter q of action a has an empty domain for all values of the other parameters",
     ],
     ["is a promise", { p: Processes, q: async () => [] }, "the parameter q of action a is "],
     ["is nothing", { p: Processes, q: () => undefined }, "return a list of values, a finite Schema, or each(…)"],
@@ -115,22 +115,22 @@ describe("a parameter that depends on others", () => {
       q: () => {
         throw new Error("oh")
       },
-    }, "has no domain where the others are {\"p\":\"p1\"}: oh at"],
+    }, "has no domain when the other parameters are {\"p\":\"p1\"}: oh at"],
     [
       "asks for what there is not",
       { p: Processes, q: ({ r }: any) => [r] },
-      "the parameter q of action a depends on r, which has no domain of its own; those that have are: p",
+      "the parameter q of action a depends on r, which is not an independent parameter; the independent parameters are: p",
     ],
-    ["asks where there is nothing", { q: ({ r }: any) => [r] }, "no other parameter has"],
+    ["asks where there is nothing", { q: ({ r }: any) => [r] }, "there are no independent parameters"],
     [
       "asks for another dependent one",
       { p: Processes, q: () => [1], r: ({ q }: any) => [q] },
-      "depends on q, which has no",
+      "depends on q, which is not an independent parameter",
     ],
     [
       "changes",
       { p: Processes, q: () => [calls++] },
-      "the parameter q of action a has two domains for the same others, {\"p\":\"p1\"}",
+      "the parameter q of action a returned two different domains for {\"p\":\"p1\"}",
     ],
     ["has no end", { p: Processes, q: () => Schema.Int }, "parameter q of action a cannot be enumerated"],
     [
@@ -152,7 +152,7 @@ describe("a parameter that depends on others", () => {
     const failed = Effect.runSync(Effect.flip(check(made)))
     expect(failed.reason).toBeInstanceOf(InvalidDefinition)
     expect(failed.reason.message).toContain(
-      "the parameter q of action late has no domain where the others are {\"m\":{\"n\":0}}: no zero",
+      "the parameter q of action late has no domain when the other parameters are {\"m\":{\"n\":0}}: no zero",
     )
   })
 })

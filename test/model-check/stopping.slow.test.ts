@@ -49,7 +49,7 @@ describe.concurrent("a check that is stopped", () => {
     const { status, stderr, stdout, took } = await interrupted(signal, [`${file}/slow`, "--json"])
     expect(status).toBe(2)
     expect(took).toBeLessThan(SOON)
-    expect(stderr).toContain(`${file}/slow: incomplete: it was interrupted; what was found so far is reported`)
+    expect(stderr).toContain(`${file}/slow: incomplete: the check was interrupted; the results are partial`)
     const [found, ...rest] = results(stdout)
     expect(rest).toEqual([])
     expect(found).toMatchObject({ verdict: "incomplete", stopped: "interrupted" })
@@ -68,8 +68,8 @@ describe.concurrent("a check that is stopped", () => {
       )
       // The state that it is asked about may be counted already.
       expect(stdout).toMatch(/\n {2}incomplete natural \(always\)\n {2}[23] distinct states, 3 generated, depth 2/)
-      expect(stdout).toContain("stopped: it was interrupted")
-      expect(stderr).toContain("\n  the function that was called last: property natural\n")
+      expect(stdout).toContain("stopped: the check was interrupted")
+      expect(stderr).toContain("\n  last function called: property natural\n")
       expect(stderr).toContain("interrupted: 1 of 2 configurations were started")
     },
   )
@@ -92,7 +92,7 @@ describe.concurrent("a check that is stopped", () => {
     expect(status).toBe(2)
     expect(stdout.match(/stopped: the time limit was reached/g)).toHaveLength(2)
     expect(stdout).toContain("2 configurations: 0 as expected, 2 not")
-    expect(stderr).toContain(`${file}/slow: incomplete: the time limit was reached; what was found so far is reported`)
+    expect(stderr).toContain(`${file}/slow: incomplete: the time limit was reached; the results are partial`)
   })
 
   it.each(["SIGINT", "limit"] as const)("while its state graph is drawn: %s", async (by) => {
@@ -110,9 +110,9 @@ describe.concurrent("a check that is stopped", () => {
       touchstone("check", spins, "--max-seconds", "1"),
     ])
     expect(byHand).toMatchObject({ status: 2, stdout: "" })
-    expect(byHand.stderr).toContain("touchstone: it was interrupted before there was anything to check\n")
+    expect(byHand.stderr).toContain("touchstone: interrupted before the check started\n")
     expect(byTime).toMatchObject({ status: 2, stdout: "" })
-    expect(byTime.stderr).toContain("touchstone: the time limit was reached before there was anything to check\n")
+    expect(byTime.stderr).toContain("touchstone: the time limit was reached before the check started\n")
   })
 
   it("in a large model, long before it would end", async () => {
@@ -129,15 +129,15 @@ describe.concurrent("a check that is stopped", () => {
   it("because the model ends the process", async () => {
     const { status, stderr, stdout } = await touchstone("check", "test/model-check/fixtures/rogue.ts/exits")
     expect(status).toBe(2)
-    expect(stderr).toContain("touchstone: the process was ended before everything was checked\n")
-    expect(stdout).toMatch(/stopped: an error ended it/)
+    expect(stderr).toContain("touchstone: the process exited before the check finished\n")
+    expect(stdout).toMatch(/stopped: an error occurred/)
   })
 
   it("not by what is thrown outside of it, which is told", async () => {
     const { status, stderr, stdout } = await touchstone("check", "test/model-check/fixtures/rogue.ts/throws")
     expect(status).toBe(2)
     expect(stderr).toMatch(
-      /something outside of the check threw an error: too late\n {2}thrown in .*rogue.ts:\d+:\d+\n/,
+      /uncaught error outside the check: too late\n {2}thrown in .*rogue.ts:\d+:\d+\n/,
     )
     expect(stdout).toMatch(/6 distinct states/)
   })
@@ -148,7 +148,7 @@ describe.concurrent("a check that is stopped", () => {
       ...["check", "test/model-check/fixtures/rogue.ts/hoards", "--json"],
     )
     expect(status).toBe(2)
-    expect(stderr).toContain("incomplete: the memory limit was reached; what was found so far is reported")
+    expect(stderr).toContain("incomplete: the memory limit was reached; the results are partial")
     expect(results(stdout)).toMatchObject([{ verdict: "incomplete", stopped: "memory", distinct: 3 }])
   })
 })
@@ -162,7 +162,7 @@ it("a limit on memory that nobody gave is said to be a guess, with how to set it
   )
   expect(status).toBe(2)
   expect(stdout).toContain("stopped: the memory limit was reached")
-  expect(stderr).toContain("the memory limit was a guess, nine tenths of what was free; --memory 8G sets it")
+  expect(stderr).toContain("the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G")
 })
 
 /** Twenty moments of ten seconds take some minutes: TOUCHSTONE_MOMENTS=20. */

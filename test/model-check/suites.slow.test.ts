@@ -31,8 +31,7 @@ describe.each(suites)("the suite $name", (suite) => {
     const found: Array<Report> = []
     for (const configuration of holding) found.push(await reportOf(configuration))
     // Some reasons are for configurations that take long.
-    const isNamedElsewhere = (said: string): boolean =>
-      holding.length < hold.length && said.endsWith("there is nothing of that name")
+    const isNamedElsewhere = (said: string): boolean => holding.length < hold.length && said.endsWith("does not exist")
     expect(untested(suite, found).filter((said) => !isNamedElsewhere(said))).toEqual([])
   })
 })

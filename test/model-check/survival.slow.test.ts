@@ -109,5 +109,5 @@ it("goes on in a cluster of three when a runner is killed and started again", as
     expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 0, ...SEVEN })
   }
   expect(runs[0]?.stderr).toContain("touchstone: a runner was replaced")
-  expect((await touchstone("resume", keptBy(0))).stderr).toContain("has the part of one runner")
+  expect((await touchstone("resume", keptBy(0))).stderr).toContain("holds the checkpoint of one cluster runner")
 })

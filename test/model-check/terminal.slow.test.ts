@@ -68,7 +68,7 @@ describe.concurrent("on a terminal", () => {
       expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(60)
       expect(lines).toContain("        text = \"a0, a1, a2, a3, a4, a5, a6, a7, a8, a9,")
     }
-    expect(cut).toContain("  what ends in … is longer; --full shows all of it")
+    expect(cut).toContain("  lines ending in … are truncated; --full shows them in full")
     expect(full.join("\n")).not.toContain("…")
     expect(full.join("\n")).toContain("a99")
   })

@@ -32,20 +32,21 @@ it("says why nobody helps", async () => {
   const { remarks, verdict } = await helped(undefined)
   expect(verdict).toBe("holds")
   expect(remarks).toEqual([
-    `one thread has searched alone: ${module.href} exports neither the model TwoPhase nor a function load that makes it`,
+    `the search ran on a single thread: ${module.href} exports neither the model TwoPhase nor a load function that builds it`,
   ])
 })
 
 it.each([
   {
     threads: 3 as never,
-    reason: "the option threads is 3, but other threads must load the model from a module; " +
-      `give { count: 3, module: new URL("./model.ts", import.meta.url) }`,
+    reason: "the threads option is 3, but worker threads must load the model from a module; " +
+      `pass { count: 3, module: new URL("./model.ts", import.meta.url) }`,
   },
-  { threads: { count: 0, module }, reason: "the count of threads is 0; give an integer from 1 to 32" },
+  { threads: { count: 0, module }, reason: "threads.count must be an integer from 1 to 32, got 0" },
   {
     threads: { count: 2 } as ThreadOptions,
-    reason: `threads need the address of a module that exports the model, as new URL("./model.ts", import.meta.url)`,
+    reason:
+      `threads.module must be the URL of a module that exports the model, such as new URL("./model.ts", import.meta.url)`,
   },
 ])("refuses $threads", async ({ reason, threads }) => {
   const { reason: said } = await Effect.runPromise(Effect.flip(check(TwoPhase({ rms: 1 }), { threads })))

@@ -17,7 +17,7 @@ describe("a suite", () => {
     ["an action", never("action", "p"), { ...nothing, coverage: [{ name: "p", enabled: 1, fresh: 0 }] }],
     ["a milestone", never("milestone", "p"), { ...nothing, reached: ["p"] }],
   ])("puts to the test %s if one configuration does", (_, without, within) => {
-    const said = ["p is put to the test in no configuration that holds: it never was"]
+    const said = ["p is not exercised by any configuration that holds: it never was"]
     expect(untested(none, [without])).toEqual(said)
     expect(untested(none, [without, without])).toEqual(said)
     expect(untested(none, [without, within])).toEqual([])
@@ -38,9 +38,9 @@ describe("a suite", () => {
     const excused = { unreachable: { p: "by design" } }
     expect(untested(excused, [never("milestone", "p")])).toEqual([])
     expect(untested(excused, [never("milestone", "p"), { ...nothing, reached: ["p"] }])).toEqual([
-      "p is said to be unreachable, and is reached",
+      "p is declared unreachable, but is reached",
     ])
-    expect(untested(excused, [nothing])).toEqual(["p is said to be unreachable, and there is nothing of that name"])
+    expect(untested(excused, [nothing])).toEqual(["p is declared unreachable, but does not exist"])
   })
 
   it("need not explain what follows from something else that never happens", () => {
@@ -49,7 +49,7 @@ describe("a suite", () => {
       vacuous: [{ kind: "milestone", name: "a: timer nap", reason: "it never was", needs }],
     })
     expect(untested(none, [never("action", "timeout"), needing("timeout")])).toEqual([
-      "timeout is put to the test in no configuration that holds: it never was",
+      "timeout is not exercised by any configuration that holds: it never was",
     ])
     expect(untested({ unreachable: { timeout: "nobody waits" } }, [never("action", "timeout"), needing("timeout")]))
       .toEqual([])
@@ -88,9 +88,9 @@ describe.concurrent("touchstone check", () => {
     expect(stdout).toContain("2 configurations: 2 as expected, 0 not")
     expect(stderr).toBe(
       ["a", "b"].map((name) =>
-        `touchstone: idle: ${name}: timer nap is put to the test in no configuration that holds: it never gave \`next\` for it\n`
+        `touchstone: idle: ${name}: timer nap is not exercised by any configuration that holds: it never gave \`next\` for it\n`
       ).join("") + [
-        "idle: if that is by design, say why in the suite:",
+        "idle: if this is intended, give the reasons in the suite:",
         "unreachable: {",
         ...["a", "b"].map((name) => `  "${name}: timer nap": "", // it never gave \`next\` for it`),
         "},\n",
@@ -110,14 +110,14 @@ describe.concurrent("touchstone check", () => {
   it("says which excuses are not needed, and goes by what is checked", async () => {
     const { status, stderr } = await asked(`${file}/excuses`, "--json")
     expect(stderr).toBe(
-      "left out, since they take long; --all checks them too: excuses/ringing\n" +
-        "touchstone: excuses: a receives Ping is said to be unreachable, and is reached\n",
+      "skipped long-running configurations (--all includes them): excuses/ringing\n" +
+        "touchstone: excuses: a receives Ping is declared unreachable, but is reached\n",
     )
     expect(status).toBe(1)
     const all = await asked(`${file}/excuses`, "--all")
     for (const name of ["a: timer alarm", "b: timer alarm", "timeout"]) {
-      expect(all.stderr).toContain(`excuses: ${name} is said to be unreachable, and is reached\n`)
+      expect(all.stderr).toContain(`excuses: ${name} is declared unreachable, but is reached\n`)
     }
-    expect(all.stderr).toContain("c receives Ping is said to be unreachable, and there is nothing of that name\n")
+    expect(all.stderr).toContain("c receives Ping is declared unreachable, but does not exist\n")
   })
 })

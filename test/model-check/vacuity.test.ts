@@ -27,22 +27,22 @@ describe("vacuity", () => {
       const { vacuous, verdict } = run(counter(properties), options)
       expect(verdict).toBe("holds")
       expect(vacuous).toEqual([
-        { kind: "property", name: "each", reason: "it never had arguments" },
-        { kind: "property", name: "none", reason: "it never had arguments" },
-        { kind: "property", name: "step", reason: "no step came with arguments for it" },
+        { kind: "property", name: "each", reason: "its parameters never had a value" },
+        { kind: "property", name: "none", reason: "its parameters never had a value" },
+        { kind: "property", name: "step", reason: "its parameters had no value in any step" },
       ])
     }
   })
 
   it("names a reachable that never had arguments, violated as it is", () => {
     const { vacuous } = run(counter({ heard: reachable({ message: each("sent") }, () => true) }))
-    expect(vacuous).toEqual([{ kind: "property", name: "heard", reason: "it never had arguments" }])
+    expect(vacuous).toEqual([{ kind: "property", name: "heard", reason: "its parameters never had a value" }])
   })
 
   it("names a property of steps where there are none", () => {
     const still = { ...counter({ up: step((before, after) => after.n > before.n) }), actions: {} }
     expect(run(still).vacuous).toEqual([
-      { kind: "property", name: "up", reason: "no step changes anything" },
+      { kind: "property", name: "up", reason: "no step changes the state" },
     ])
   })
 
@@ -64,7 +64,7 @@ describe("vacuity", () => {
       expect(vacuous).toEqual(["never", "neverFor", "neverStep"].map((name) => ({
         kind: "property",
         name,
-        reason: "its left side was never true",
+        reason: "its premise was never true",
       })))
     }
   })

@@ -76,7 +76,7 @@ describe("a mutant is noticed", () => {
     expect(omissionOf([one, other], seen("s/one", "s/other"))).toEqual({
       how: "untested",
       by: "s",
-      detail: "s: c receives Ping is put to the test in no configuration that holds: it never did",
+      detail: "s: c receives Ping is not exercised by any configuration that holds: it never did",
     })
     // What another suite does is of no use to this one.
     expect(omissionOf([one, testing("t/other", "c receives Ping")], seen("s/one"))).toMatchObject({ by: "s" })

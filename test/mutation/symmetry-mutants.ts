@@ -68,7 +68,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: an argument need not be there for all",
     file: PROOF,
-    from: `throw this.#asymmetry("it is not there for all of them")`,
+    from: `throw this.#asymmetry("it is not defined for all of them")`,
     to: "return",
   },
   {

@@ -32,7 +32,7 @@ export const limitFlags = (described: { readonly seconds: string; readonly memor
   memory: Flag.String("memory").pipe(
     Flag.filterMap(
       (text) => Option.fromUndefinedOr(parseByteSize(text)),
-      (text) => `a size like 512M or 2G, not ${text}`,
+      (text) => `a size such as 512M or 2G, not ${text}`,
     ),
     Flag.withMetavar("size"),
     Flag.withDescription(described.memory),
@@ -43,86 +43,86 @@ export const limitFlags = (described: { readonly seconds: string; readonly memor
 /** @param target - the argument that names what to check. */
 export const checkFlags = (target: Argument.Argument<string>) => ({
   targets: target.pipe(
-    Argument.withDescription("what to check; without any, the whole standard suite"),
+    Argument.withDescription("what to check (default: all built-in suites)"),
     Argument.variadic(),
   ),
   set: Flag.KeyValuePair("set").pipe(
-    Flag.withDescription("sets a constant, like rms=6; may be repeated"),
+    Flag.withDescription("sets a constant, such as rms=6; repeatable"),
     Flag.withDefault({}),
   ),
-  all: toggle("all", "also checks the configurations that take long; without it, only those of them that you name"),
+  all: toggle("all", "includes long-running configurations, which otherwise run only if named"),
   search: Flag.Literals("search", ["bfs", "dfs", "dfid", "walk"]).pipe(
     Flag.withDescription(
-      "breadth-first (shortest counterexamples), depth-first, depth-first iterative deepening, or guided walks, which prove nothing",
+      "search strategy: breadth-first (default; shortest counterexamples), depth-first, depth-first iterative deepening, or guided random walks (fuzzing, which never proves a property)",
     ),
     Flag.withDefault("bfs" as const),
   ),
   walks: natural("walks").pipe(
-    Flag.withDescription("with --search walk: how many walks to make; 10,000 if not given"),
+    Flag.withDescription("with --search walk: number of walks (default: 10,000)"),
     Flag.optional,
   ),
   depth: natural("depth").pipe(
-    Flag.withDescription("with --search walk: how many steps a walk may have; 100 if not given"),
+    Flag.withDescription("with --search walk: maximum steps per walk (default: 100)"),
     Flag.optional,
   ),
   replay: Flag.String("replay").pipe(
     Flag.filterMap(
       (text) => /^\d+(,\d+)*$/.test(text) ? Option.some(text.split(",").map(Number)) : Option.none(),
-      (text) => `the numbers of a walk, like 0,3,1, not ${text}`,
+      (text) => `a comma-separated list of numbers such as 0,3,1, not ${text}`,
     ),
     Flag.withMetavar("numbers"),
-    Flag.withDescription("with --search walk: repeats one walk, by the numbers that its report gives"),
+    Flag.withDescription("with --search walk: replays one walk from the numbers in its report"),
     Flag.optional,
   ),
   maxDepth: natural("max-depth").pipe(
-    Flag.withDescription("how many levels to explore; the initial states are level 1"),
+    Flag.withDescription("maximum search depth; the initial states are level 1"),
     Flag.optional,
   ),
-  maxStates: natural("max-states").pipe(Flag.withDescription("how many distinct states to explore"), Flag.optional),
+  maxStates: natural("max-states").pipe(Flag.withDescription("maximum number of distinct states"), Flag.optional),
   ...limitFlags({
-    seconds: "how many seconds the exploration of each configuration may take",
-    memory: "how much memory the process may use, like 512M or 2G; nine tenths of what is free if not given",
+    seconds: "time limit per configuration, in seconds",
+    memory: "memory limit of the process, such as 512M or 2G (default: 90% of free memory)",
   }),
   threads: natural("threads").pipe(
     Flag.filter((value) => value <= MOST_THREADS, (value) => `at most ${MOST_THREADS}, not ${value}`),
     Flag.withDescription(
-      "how many threads search a large state space together; unless given, one for each core up to 8; one with --search other than bfs, with --exact, and for what must happen in the end",
+      "number of threads for large state spaces (default: one per core, up to 8); liveness checking, --exact and searches other than bfs use one thread",
     ),
     Flag.optional,
   ),
   checkpoint: Flag.String("checkpoint").pipe(
     Flag.withMetavar("folder"),
     Flag.withDescription(
-      "keeps the search of one configuration in a folder, from which `touchstone resume` goes on when it was ended",
+      "writes checkpoints of one configuration to a folder, for `touchstone resume`",
     ),
     Flag.optional,
   ),
   exact: toggle("exact", "stores whole states instead of fingerprints: no collisions, but more memory"),
   symmetry: Flag.Boolean("symmetry").pipe(
     Flag.withDescription(
-      "takes states for one that differ only in which process is which, of those that are alike: fewer states; --no-symmetry tells all apart",
+      "also applies symmetry reduction to interchangeable processes, which gives fewer states; --no-symmetry turns all symmetry reduction off",
     ),
     Flag.optional,
   ),
   seed: Flag.Int("seed").pipe(
-    Flag.withDescription("the seed of the fingerprints, or of the walks"),
+    Flag.withDescription("seed for fingerprints and random walks (default: 0)"),
     Flag.withDefault(0),
   ),
-  keepGoing: toggle("keep-going", "goes on after a violation, until every property is decided"),
-  typecheck: toggle("typecheck", "first checks the types of your files, with the TypeScript of your project"),
-  watch: toggle("watch", "checks again whenever your files change, or what they import, and says what is different"),
-  verbose: toggle("verbose", "shows each configuration in full, with its traces, even if there are several"),
-  full: toggle("full", "shows the lines of traces in full, however long they are"),
+  keepGoing: toggle("keep-going", "continues after a violation until every property is decided"),
+  typecheck: toggle("typecheck", "type-checks your files first, with your project's TypeScript"),
+  watch: toggle("watch", "reruns when your files or their imports change, and reports the differences"),
+  verbose: toggle("verbose", "prints the full report of every configuration, including traces"),
+  full: toggle("full", "does not truncate long lines in traces"),
   reporter: Flag.Literals("reporter", ["junit", "github"]).pipe(
-    Flag.withDescription("junit: JUnit XML instead of text; github: text, and annotations for GitHub below it"),
+    Flag.withDescription("junit: JUnit XML instead of text; github: text followed by GitHub Actions annotations"),
     Flag.optional,
   ),
-  json: toggle("json", "prints one JSON object per configuration, and nothing else"),
-  html: writtenFile("html", "writes a page with the verdicts, the coverage, and each trace to step through"),
+  json: toggle("json", "prints only JSON, one object per configuration"),
+  html: writtenFile("html", "writes an HTML report with verdicts, coverage and interactive traces"),
   show: Flag.String("show").pipe(
     Flag.withMetavar("names"),
     Flag.withDescription(
-      "shows values beside each step of a trace: variables, parts of them, or what the suite defines, like 'votes,rmState.rm1'",
+      "prints variables, fields or suite-defined expressions at each step of a trace, such as 'votes,rmState.rm1'",
     ),
     Flag.withDefault(""),
   ),
@@ -130,7 +130,7 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
   mermaid: writtenFile("mermaid", "writes the state graph of a small model as Mermaid"),
   sequence: writtenFile(
     "sequence",
-    "writes the counterexample, or the path to a reachable state, as a picture where the file ends in .svg, else as a Mermaid sequence diagram",
+    "writes the counterexample or witness as a sequence diagram: SVG if the file ends in .svg, otherwise Mermaid",
   ),
 })
 

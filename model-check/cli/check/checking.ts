@@ -38,8 +38,9 @@ const THREAD_MODEL = new URL(
 )
 
 /** Said where a memory limit was reached that nobody gave. */
-const GUESSED_MEMORY = "touchstone: the memory limit was a guess, nine tenths of what was free; --memory 8G sets it. " +
-  "The heap of JavaScript has a limit of its own: NODE_OPTIONS=--max-old-space-size=8000 sets that, in MiB"
+const GUESSED_MEMORY =
+  "touchstone: the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G. " +
+  "The JavaScript heap has its own limit, in MiB: NODE_OPTIONS=--max-old-space-size=8000"
 
 /** The flags that are only for walks, and those that are for none. */
 const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay" } as const
@@ -124,7 +125,7 @@ const tellOfOwnModels = Effect.flatMap(ownModels, ([file, ...others]) => {
   if (file === undefined) return Effect.void
   const more = others.length === 0 ? "" : `, and ${others.length} more`
   return Console.error(
-    `touchstone: these are the suites that come with Touchstone; your own models (${file}${more}) are checked by: touchstone check .`,
+    `touchstone: checking the built-in suites; to check your own models (${file}${more}), run: touchstone check .`,
   )
 })
 
@@ -145,10 +146,10 @@ const reproducibly = Effect.fnUntraced(function*<A, E>(load: Effect.Effect<A, E>
   if (noticed === undefined || loaded._tag === "Failure") return yield* loaded
   if (by === "runners") {
     return yield* new Refused(
-      `loading the model ${noticed}, so each runner could get another model; use a constant instead`,
+      `loading the model ${noticed}, so runners could load different models; use a constant instead`,
     )
   }
-  yield* Console.error(`touchstone: loading the model ${noticed}, so a resumed search could get another model`)
+  yield* Console.error(`touchstone: loading the model ${noticed}, so a resumed search could load a different model`)
   return yield* loaded
 })
 
@@ -161,10 +162,10 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   const { exact, full, json, keepGoing, search, seed, verbose, watch } = flags
   if (json && Option.isSome(flags.reporter)) {
     const { value } = flags.reporter
-    return yield* new Refused(`--json and --reporter ${value} both write on standard output; give one of them`)
+    return yield* new Refused(`--json and --reporter ${value} both write to standard output; choose one`)
   }
   if (json && Option.isSome(flags.html)) {
-    return yield* new Refused("--html and --json cannot be used together; give one of them")
+    return yield* new Refused("--html and --json cannot be used together; choose one")
   }
   // Whether it can be written is known now, and not when all is over.
   if (Option.isSome(flags.html)) yield* write(flags.html.value, "")
@@ -186,7 +187,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   if (other !== undefined) {
     return yield* new Refused(
       search === "walk"
-        ? `--${other[1]} has no meaning with --search walk, whose limits are --walks, --depth and --max-seconds`
+        ? `--${other[1]} does not apply to --search walk, whose limits are --walks, --depth and --max-seconds`
         : `--${other[1]} works only with --search walk, not with --search ${search}`,
     )
   }
@@ -208,18 +209,18 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     yield* (yield* drawings).refuseUndrawable(selected, flags)
   }
   if ((cluster !== undefined || Option.isSome(flags.checkpoint)) && selected.length > 1) {
-    const one = cluster === undefined ? "--checkpoint keeps the search of" : "a cluster searches"
+    const one = cluster === undefined ? "--checkpoint" : "a cluster"
     return yield* new Refused(
-      `${one} one configuration, and ${selected.length} are chosen; name one as suite/configuration`,
+      `${one} requires a single configuration, but ${selected.length} are selected; name one as suite/configuration`,
     )
   }
   if (watch && Option.isSome(flags.checkpoint)) {
     return yield* new Refused(
-      "--checkpoint keeps a search of files as they are, and --watch waits until they are different",
+      "--checkpoint and --watch cannot be used together: a checkpoint is valid only for unchanged files",
     )
   }
   if (watch && loadedFiles.size === 0) {
-    return yield* new Refused("--watch waits until a file of your own changes; name one")
+    return yield* new Refused("--watch requires a model file to watch; name one")
   }
   publish({ _tag: "Chosen", count: selected.length, leftOut, whole, files: [...loadedFiles] })
   const how: CheckOptions = {

@@ -28,7 +28,7 @@ const LARGEST_MERMAID = 50_000
 const writeMermaid = (file: string, what: string, instead: string, text: string): Effect.Effect<void, Refused> =>
   text.length > LARGEST_MERMAID
     ? new Refused(
-      `Mermaid draws texts of at most ${LARGEST_MERMAID} characters, and this ${what} has ${text.length}; ${instead}`,
+      `Mermaid renders at most ${LARGEST_MERMAID} characters, but this ${what} has ${text.length}; ${instead}`,
     )
     : write(file, text)
 
@@ -42,7 +42,7 @@ export const refuseUndrawable = (
   const [only] = selected
   if (only === undefined || selected.length > 1) {
     return new Refused(
-      `--dot, --mermaid and --sequence draw one configuration, and ${selected.length} are chosen; name one as suite/configuration`,
+      `--dot, --mermaid and --sequence require a single configuration, but ${selected.length} are selected; name one as suite/configuration`,
     )
   }
   const { name, processes } = only.model
@@ -69,7 +69,7 @@ export const drawGraph = Effect.fnUntraced(
       if (Option.isSome(drawn.dot)) yield* write(drawn.dot.value, dot(only.model, found))
       if (Option.isSome(drawn.mermaid)) {
         const text = mermaid(only.model, found)
-        yield* writeMermaid(drawn.mermaid.value, "state graph", "write it with --dot, for Graphviz", text)
+        yield* writeMermaid(drawn.mermaid.value, "state graph", "use --dot and Graphviz instead", text)
       }
     })
     const { maxSeconds = Infinity } = how
@@ -90,10 +90,10 @@ export const drawSequence = Effect.fnUntraced(function*(outcome: Outcome, file: 
   const { trace } = traced.find(({ verdict }) => verdict === "violated") ?? traced[0] ?? {}
   if (trace === undefined) {
     return yield* new Refused(
-      `${suite}/${configuration} has neither a counterexample nor a path to a reachable state, so there is no sequence to draw`,
+      `${suite}/${configuration} has no counterexample or witness trace, so there is no sequence diagram to write`,
     )
   }
   yield* isPicture(file)
     ? write(file, traceSvg(legibleData(spaceTimeOf(model, trace))))
-    : writeMermaid(file, "sequence diagram", "a file that ends in .svg is drawn at once", sequenceDiagram(model, trace))
+    : writeMermaid(file, "sequence diagram", "write an .svg file instead", sequenceDiagram(model, trace))
 })

@@ -120,7 +120,7 @@ class Supervisor {
         this.#live?.clear()
         this.#write("stderr", "touchstone: writing a checkpoint; press Ctrl-C again to quit without it\n")
       }
-      this.#expire(GRACE, "interrupted", "it was interrupted before there was anything to check")
+      this.#expire(GRACE, "interrupted", "interrupted before the check started")
     }
     process.on("SIGINT", interrupt).on("SIGTERM", interrupt)
     let status = 0
@@ -150,14 +150,14 @@ class Supervisor {
     if (this.#leftOut.length > 0) {
       this.#write(
         "stderr",
-        `left out, since they take long; --all checks them too: ${legible(this.#leftOut.join(", "))}\n`,
+        `skipped long-running configurations (--all includes them): ${legible(this.#leftOut.join(", "))}\n`,
       )
     }
     for (const said of left) this.#write("stderr", `touchstone: ${said}\n`)
     for (const { reports, suite } of whole) {
       const open = suite.isPart ? undefined : unreachableText(suite, reports)
       if (open !== undefined) {
-        this.#write("stderr", `${suite.name}: if that is by design, say why in the suite:\n${open}\n`)
+        this.#write("stderr", `${suite.name}: if this is intended, give the reasons in the suite:\n${open}\n`)
       }
     }
     if (left.length > 0) status = Math.max(status, ExitStatus.notAsExpected)
@@ -198,7 +198,7 @@ class Supervisor {
         })
         .on("error", (error) => resolve(stoppedBy(error)))
         .on("exit", () => {
-          resolve({ _tag: "Stopped", why: "error", said: "the process was ended before everything was checked" })
+          resolve({ _tag: "Stopped", why: "error", said: "the process exited before the check finished" })
         })
     })
     this.#worker = undefined
@@ -245,7 +245,7 @@ class Supervisor {
         this.#shown = publication
         this.#maxSeconds = publication.maxSeconds
         this.#hasCheckpoints = publication.hasCheckpoints
-        this.#limit(LOADING, "the time limit was reached before there was anything to check")
+        this.#limit(LOADING, "the time limit was reached before the check started")
         break
       case "Chosen":
         this.#count = publication.count
@@ -314,7 +314,7 @@ class Supervisor {
     const called = this.#isHanging ? this.#names.get(Atomics.load(this.#called, 0)) : undefined
     const hung = called === undefined
       ? ""
-      : `\n  the function that was called last: ${legible(called, true)}`
+      : `\n  last function called: ${legible(called, true)}`
     const text = `${renderedErrorText(outcome as OutcomeInWords)}${hung}`
     this.#show(outcome, text)
   }
@@ -411,14 +411,14 @@ function* chunks(pieces: Iterable<string>): Generator<string> {
  */
 export const stoppedBy = async (error: unknown): Promise<Ending> => {
   if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
-    return { _tag: "Stopped", why: "memory", said: "the memory was used up before there was anything to check" }
+    return { _tag: "Stopped", why: "memory", said: "out of memory before the check started" }
   }
   // It brings Effect, which takes longer to load than all the rest, and is needed only here.
   const { placeOf } = await import("../../../src/model/user-code.ts")
   const place = placeOf(error)
   const thrown = place === undefined ? "" : `\n  thrown in ${showPlace(place)}`
   const said = error instanceof Error ? error.message : inspect(error)
-  return { _tag: "Stopped", why: "error", said: `something was thrown that nothing catches: ${said}${thrown}` }
+  return { _tag: "Stopped", why: "error", said: `uncaught exception: ${said}${thrown}` }
 }
 
 /** Runs the command line in a worker, and shows the result; with `--watch` again whenever a file changes. */
@@ -432,7 +432,7 @@ export const supervise = async (): Promise<number> => {
     const isKnown = supervisor.outcomes.length > 0
     if (before !== undefined && isKnown) {
       const different = becameDifferent(before.outcomes, supervisor.outcomes)
-      process.stderr.write(`${different.length === 0 ? "nothing is different" : different.join("\n")}\n`)
+      process.stderr.write(`${different.length === 0 ? "results are unchanged" : different.join("\n")}\n`)
     }
     const { watched } = supervisor
     if (watched === undefined) return status

@@ -30,6 +30,6 @@ export const load = ({ all, position, set, targets, texts }: Position): Promise<
     const found = yield* withFiles(suites, targets)
     const { selected } = yield* select(suites, found.targets, set, all, found.unnamed)
     const [changed] = [...texts].find(([path, text]) => (loadedTexts.get(path) ?? text) !== text) ?? []
-    if (changed !== undefined) return yield* new Refused(`${changed} has changed since the check began`)
+    if (changed !== undefined) return yield* new Refused(`${changed} has changed since the check started`)
     return selected[position]?.model
   }))

@@ -18,30 +18,32 @@ const file = (name: string, description: string) =>
   Flag.String(name).pipe(Flag.withMetavar("file"), Flag.withDescription(description), Flag.optional)
 
 export const clusterFlags = {
-  target: Argument.String("suite/configuration | file").pipe(Argument.withDescription("the one model to check")),
+  target: Argument.String("suite/configuration | file").pipe(Argument.withDescription("the model to check")),
   runners: Flag.String("runners").pipe(
     Flag.withMetavar("addresses"),
-    Flag.withDescription("where all runners listen, this one too, like a:7700,b:7700; the same list for all"),
+    Flag.withDescription(
+      "addresses of all runners, including this one, such as a:7700,b:7700; identical on every runner",
+    ),
     Flag.map((text) => text.split(",").map((address) => address.trim())),
   ),
   as: Flag.String("as").pipe(
     Flag.withMetavar("address"),
-    Flag.withDescription("which of them this process is; it listens there, unless --listen is given"),
+    Flag.withDescription("this runner's address in --runners; also the default for --listen"),
   ),
   listen: Flag.String("listen").pipe(
     Flag.withMetavar("address"),
-    Flag.withDescription("where to listen instead: a host, like 0.0.0.0, or a host and a port"),
+    Flag.withDescription("address to listen on: a host such as 0.0.0.0, or host:port"),
     Flag.optional,
   ),
   secretFile: file(
     "secret-file",
-    "holds the secret that authenticates and encrypts connections; TOUCHSTONE_SECRET or TOUCHSTONE_SECRET_FILE if not given",
+    "file with the shared secret that authenticates and encrypts connections (default: TOUCHSTONE_SECRET or TOUCHSTONE_SECRET_FILE)",
   ),
-  tlsCert: file("tls-cert", "this runner's certificate (PEM), for mutual TLS in place of a secret"),
+  tlsCert: file("tls-cert", "this runner's certificate (PEM), for mutual TLS instead of a shared secret"),
   tlsKey: file("tls-key", "the private key of that certificate"),
-  tlsCa: file("tls-ca", "the authority that signed the certificates of all runners"),
+  tlsCa: file("tls-ca", "the certificate authority that signed the certificates of all runners"),
   checkpoint: checkpoint.pipe(
-    Flag.withDescription("keeps the part of this runner in a folder of its own, from which the same command goes on"),
+    Flag.withDescription("writes this runner's checkpoints to its own folder; rerun the same command to resume"),
   ),
   ...{ set, maxDepth, maxStates, maxSeconds, memory, symmetry, seed, keepGoing },
   ...{ full, reporter, json, html, show, sequence },

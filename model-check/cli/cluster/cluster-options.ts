@@ -11,7 +11,7 @@ import type { ClusterFlags } from "./cluster-flags.ts"
 
 const read = (flag: string, file: Option.Option<string>): Effect.Effect<string, Refused> =>
   Option.isNone(file)
-    ? new Refused(`--${flag} is missing; certificates need --tls-cert, --tls-key and --tls-ca`)
+    ? new Refused(`--${flag} is missing; mutual TLS requires --tls-cert, --tls-key and --tls-ca`)
     : Effect.try({
       try: () => readFileSync(file.value, "utf8"),
       catch: (cause) => new Refused(`--${flag} cannot be read: ${(cause as Error).message}`),
@@ -22,7 +22,7 @@ export const clusterOptions = Effect.fnUntraced(function*(flags: ClusterFlags) {
   const { as, listen, runners, secretFile, tlsCa, tlsCert, tlsKey } = flags
   const hasCertificates = [tlsCert, tlsKey, tlsCa].some(Option.isSome)
   if (hasCertificates && Option.isSome(secretFile)) {
-    return yield* new Refused("--secret-file and certificates exclude each other; give one of them")
+    return yield* new Refused("--secret-file and certificates cannot be used together; choose one")
   }
   const options: ClusterOptions = {
     runners,

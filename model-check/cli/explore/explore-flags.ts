@@ -10,21 +10,21 @@ import { toggle } from "../check/check-flags.ts"
 export const exploreFlags = (target: Argument.Argument<string>) => ({
   target: target.pipe(Argument.withDescription("the model to step through")),
   set: Flag.KeyValuePair("set").pipe(
-    Flag.withDescription("sets a constant, like rms=6; may be repeated"),
+    Flag.withDescription("sets a constant, such as rms=6; repeatable"),
     Flag.withDefault({}),
   ),
   way: Flag.String("way").pipe(
-    Flag.withDescription("where to start: a path from \"Share this path\" on the page"),
+    Flag.withDescription("starts at the end of a path copied with \"Share this path\" on the page"),
     Flag.withDefault(""),
   ),
-  watch: toggle("watch", "takes up your file again whenever it changes, or what it imports, and goes the same way"),
+  watch: toggle("watch", "reloads the model when your file or its imports change, and replays the current path"),
   open: Flag.Boolean("open").pipe(
-    Flag.withDescription("opens the page in your browser, if a terminal is there; --no-open only prints its address"),
+    Flag.withDescription("opens the page in your browser when run in a terminal; --no-open only prints the URL"),
     Flag.withDefault(true),
   ),
   port: Flag.Int("port").pipe(
     Flag.filter((port) => port >= 0 && port < 2 ** 16, (port) => `a port from 0 to 65535, not ${port}`),
-    Flag.withDescription("where the page is served, on this machine alone; any free port if not given"),
+    Flag.withDescription("port to serve on, for this machine only (default: any free port)"),
     Flag.withDefault(0),
   ),
 })

@@ -14,9 +14,12 @@ export const exploreCommand = (target: Argument.Argument<string>) =>
     exploreFlags(target),
     (flags) => Effect.promise(() => import("./exploring.ts")).pipe(Effect.flatMap(({ explore }) => explore(flags))),
   ).pipe(
-    Command.withDescription("Steps through a model by hand: opens a page that says what may happen next"),
+    Command.withDescription("Steps through a model interactively in the browser"),
     Command.withExamples([
-      { command: "touchstone explore ./my-protocol.ts", description: "a model that a file of your own exports" },
-      { command: "touchstone explore commit/two-phase-commit/blocked-2", description: "a configuration of a suite" },
+      { command: "touchstone explore ./my-protocol.ts", description: "explore the model that a file exports" },
+      {
+        command: "touchstone explore commit/two-phase-commit/blocked-2",
+        description: "explore a built-in configuration",
+      },
     ]),
   )

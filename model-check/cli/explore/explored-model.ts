@@ -61,8 +61,8 @@ const chosen = Effect.fnUntraced(function*({ set, target }: Wanted) {
   const more = selected.length > FEW ? `, and ${selected.length - FEW} more` : ""
   return yield* new Refused(
     selected.length === 0
-      ? `${target}: there is no model`
-      : `${target} has ${selected.length} configurations, and one can be explored; name it: ${names.join(", ")}${more}`,
+      ? `${target}: no model found`
+      : `${target} has ${selected.length} configurations; name the one to explore: ${names.join(", ")}${more}`,
   )
 })
 

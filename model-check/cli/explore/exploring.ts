@@ -86,20 +86,20 @@ export const explore = Effect.fnUntraced(function*({ open, port, set, target, wa
   const { begins = { way: [] }, name = target } = loaded
   const files = new Set(loaded.files)
   const refused = loaded.refused ??
-    (watch && files.size === 0 ? "--watch waits until a file of your own changes; name one" : undefined)
+    (watch && files.size === 0 ? "--watch requires a model file to watch; name one" : undefined)
   const server = refused !== undefined ? new Refused(refused) : Effect.tryPromise({
     try: () =>
       serve(name, port, browserScript(), way === "" ? begins : { way: wayIn(way) }, (question) => model.ask(question)),
     catch: (error) =>
       new Refused(
         error instanceof Error && "code" in error && error.code === "EADDRINUSE"
-          ? `another program uses the port ${port}; give another one, or none`
-          : `the port ${port} cannot be used: ${reasonOf(error)}`,
+          ? `port ${port} is already in use; choose another, or omit --port`
+          : `cannot listen on port ${port}: ${reasonOf(error)}`,
       ),
   })
   const { address, close, tellOfChange, ticket } = yield* Effect.tapError(server, () => Effect.sync(() => model.end()))
   yield* Console.log(
-    `${name}: open ${address}\nKeep this address to yourself: it allows running code as you. Press Ctrl-C to stop.`,
+    `${name}: open ${address}\nDo not share this URL: it allows running code as you. Press Ctrl-C to stop.`,
   )
   if (open && process.stdout.isTTY) openBrowser(ticket)
   while (yield* Effect.promise(() => changed(watch ? [...files] : [], began))) {

@@ -59,26 +59,26 @@ import { names, record, variables } from "touchstone"
 const workers = names("w", 2)
 
 const { action, always, model, reachable } = variables({
-  /** Who has the lease, according to the service. */
+  /** The lease holder, according to the lock service. */
   lease: Schema.Literals([...workers, "nobody"]),
-  /** Who is at work. */
+  /** Whether each worker is in its critical section. */
   working: record(workers, Schema.Boolean),
 })
 
-/** Whoever wants to work needs the lease, and gives it back at the end. */
+/** A worker acquires the lease before it starts, and releases it when it finishes. */
 export const lease = model({
   name: "A lease",
   initial: { lease: "nobody", working: () => false },
   actions: {
     acquire: action({ w: workers }, (s, { w }) => s.lease === "nobody" && { lease: w, working: { [w]: true } }),
     finish: action({ w: workers }, (s, { w }) => s.working[w] && { lease: "nobody", working: { [w]: false } }),
-    // What if the service takes the lease back, since the worker may have died? Try it:
+    // Uncomment this action to let the lease expire while its holder is still working, and check again:
     // expire: action((s) => s.lease !== "nobody" && { lease: "nobody" }),
   },
   properties: {
-    /** No two work at the same time. */
+    /** Mutual exclusion (an invariant): the two workers never work at the same time. */
     alone: always((s) => !workers.every((w) => s.working[w])),
-    /** The second worker gets its turn. */
+    /** A sanity check: some reachable state has the second worker working. */
     turn: reachable((s) => s.working.w2),
   },
 })
@@ -87,7 +87,7 @@ export const lease = model({
 import "touchstone/vitest"
 import { lease } from "./lease.ts"
 
-test("whoever has the lease works alone", async () => {
+test("the lease guarantees mutual exclusion", async () => {
   await expect(lease).toHold()
 })
 `,
@@ -124,7 +124,7 @@ export const beginProject = Effect.fnUntraced(function*(folder: string) {
   const path = names.map((name) => join(folder, name)).find((path) => existsSync(path))
   if (path !== undefined) {
     return yield* new Refused(
-      `${path} exists already, so nothing was written; name another folder, like touchstone init my-protocol`,
+      `${path} already exists, so nothing was written; choose another folder, for example: touchstone init my-protocol`,
     )
   }
   // Where there can be no folder no file can be written either, which is said then.
@@ -142,8 +142,8 @@ export const beginProject = Effect.fnUntraced(function*(folder: string) {
     "npm test",
   ]
   yield* Console.log([
-    `A first model is in ${join(folder, "lease.ts")}, and its test beside it. You need Node ${engines.node}, which`,
-    "node --version shows. To check the model:",
+    `Created an example model, ${join(folder, "lease.ts")}, and its test. It requires Node ${engines.node}`,
+    "(see node --version). To check the model:",
     ...steps.map((step) => `  ${step}`),
   ].join("\n"))
 })

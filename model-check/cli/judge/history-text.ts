@@ -50,7 +50,7 @@ export const readHistoryText = Effect.fnUntraced(function*<R extends Reader<unkn
         .find((other) => other !== format && understands(readerFor(other), beginning))
       return better === undefined
         ? refusal
-        : new Refused(`${refusal.message}\nIt looks like Jepsen's: try --format ${better}`)
+        : new Refused(`${refusal.message}\nThis looks like a Jepsen history: try --format ${better}`)
     }),
   )
   return { reader, recorded: recorded as ReturnType<R["end"]> }

@@ -16,80 +16,88 @@ export const names = Object.keys(recordableObjects) as ReadonlyArray<RecordableN
 /** The flags, and the files. */
 export const judgeFlags = {
   files: Argument.String("file").pipe(
-    Argument.withDescription("histories, or traces; - is standard input"),
+    Argument.withDescription("history or trace files; - reads standard input"),
     Argument.variadic({ min: 1 }),
   ),
   as: Flag.String("as").pipe(
     Flag.withMetavar("object | suite/configuration | file"),
     Flag.withDescription(
-      `the object that the history is compared with (${
+      `the specification: an object type for a history (${
         names.join(", ")
-      }), transactions, or the model that the traces are compared with`,
+      }), transactions for a database history, or a model for traces`,
     ),
   ),
   format: Flag.Literals("format", ["json-lines", "jepsen", "jepsen-log", "itf"]).pipe(
     Flag.withDescription(
-      "the format of the file: JSON, with an event on each line; for a history, Jepsen's EDN or its log; for a trace, the ITF of Apalache and Quint. If not given, jepsen for .edn, itf for .itf.json, and json-lines for all others",
+      "input format: JSON Lines with one event per line; Jepsen's EDN or log, for histories; or the ITF of Apalache and Quint, for traces (default: jepsen for .edn, itf for .itf.json, otherwise json-lines)",
     ),
     Flag.optional,
   ),
   consistency: Flag.Literals("consistency", [...CONSISTENCIES, ...levels]).pipe(
     Flag.withDescription(
-      "which consistency the history is checked for, linearizable if not given; of transactions, which isolation level, serializable if not given",
+      "consistency model (default: linearizable) or, for transactions, isolation level (default: serializable)",
     ),
     Flag.optional,
   ),
   staleVersions: natural("stale-versions").pipe(
-    Flag.withDescription("from how many of the latest states an answer may come; 1 allows only the newest"),
+    Flag.withDescription(
+      "bounded staleness: a result may come from any of the latest N states (default: 1, only the newest)",
+    ),
     Flag.withDefault(1),
   ),
   staleTime: Flag.Finite("stale-time").pipe(
-    Flag.filter((value) => value >= 0, (value) => `a number that is not negative, not ${value}`),
-    Flag.withDescription("how old an answer may be, in the unit of the history's times"),
+    Flag.filter((value) => value >= 0, (value) => `a non-negative number, not ${value}`),
+    Flag.withDescription("bounded staleness: the maximum age of a result, in the history's time unit"),
     Flag.withDefault(0),
   ),
   set: Flag.KeyValuePair("set").pipe(
-    Flag.withDescription("a setting of the object, like initial=0, or a constant of the model; may be repeated"),
+    Flag.withDescription("sets an option of the object, such as initial=0, or a constant of the model; repeatable"),
     Flag.withDefault({}),
   ),
   readNil: Flag.Literals("read-nil", ["absent", "unknown"]).pipe(
     Flag.withDescription(
-      "for Jepsen: whether a read of nil means that nothing was there, or that the answer is unknown",
+      "for Jepsen: whether a read of nil means that the value is absent (default) or that the result is unknown",
     ),
     Flag.withDefault("absent" as const),
   ),
   independent: toggle(
     "independent",
-    "for Jepsen: each value is a pair of a key and a value, and there is an object for each key",
+    "for Jepsen: each value is a [key value] pair, and each key is an independent object",
   ),
   failedCas: Flag.Literals("failed-cas", ["nothing", "different"]).pipe(
     Flag.withDescription(
-      "for Jepsen: whether a failed compare-and-set means nothing, or that the value was different",
+      "for Jepsen: whether a failed compare-and-set implies nothing (default) or that the value was different",
     ),
     Flag.withDefault("nothing" as const),
   ),
   ...limitFlags({
-    seconds: "how many seconds judging a file may take",
-    memory: "how much memory the search may use; 1G if not given",
+    seconds: "time limit per file, in seconds",
+    memory: "memory limit of the search (default: 1G)",
   }),
   unlogged: Flag.Int("unlogged").pipe(
     Flag.filter((value) => value >= 0, (value) => `a natural number, not ${value}`),
     Flag.withDescription(
-      "for traces: how many steps before each event may be missing from the log; 0 if not given, or 1 with --format itf",
+      "for traces: maximum number of unlogged steps before each event (default: 0, or 1 with --format itf)",
     ),
     Flag.optional,
   ),
   unloggedActions: Flag.String("unlogged-actions").pipe(
     Flag.withMetavar("names"),
     Flag.withDescription(
-      "for traces: which actions may be missing from the log, like deliver,timeout; all if not given",
+      "for traces: the actions that may be unlogged, such as deliver,timeout (default: all)",
     ),
     Flag.optional,
   ),
-  merge: toggle("merge", "for traces: the files are the logs of several machines in one run, each in its own order"),
-  allowEmpty: toggle("allow-empty", "for histories: accepts one without an answer, which shows nothing"),
-  json: toggle("json", "prints the verdict as a JSON object, and nothing else"),
-  html: writtenFile("html", "draws the history as a time line, on a page that a browser opens"),
+  merge: toggle(
+    "merge",
+    "for traces: treats the files as per-machine logs of one run, and searches for a valid interleaving",
+  ),
+  allowEmpty: toggle(
+    "allow-empty",
+    "for histories: accepts a history with no completed operation, which passes vacuously",
+  ),
+  json: toggle("json", "prints only the verdict, as a JSON object"),
+  html: writtenFile("html", "writes the history as an HTML timeline"),
 }
 
 /** What was given on the command line. */

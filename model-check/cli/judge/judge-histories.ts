@@ -7,7 +7,7 @@
 import { Console, Effect, Option, Result } from "effect"
 import { emptiness, type Evidence } from "../../oracle/histories/evidence.ts"
 import { ExitStatus } from "../../report/exit-status.ts"
-import { count } from "../../report/text.ts"
+import { count, counted } from "../../report/text.ts"
 import { Refused } from "../refusal.ts"
 import { write } from "../written-file.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
@@ -38,7 +38,7 @@ export interface HistoryJudge {
 /** How many operations of how many processes there are, in words. */
 export const sizeOf = (what: string, recorded: ReadonlyArray<{ readonly process: string }>): string => {
   const processes = new Set(recorded.map(({ process }) => process)).size
-  return `${count(recorded.length)} ${what} of ${count(processes)} ${processes === 1 ? "process" : "processes"}`
+  return `${counted(recorded.length, what)} by ${counted(processes, "process", "processes")}`
 }
 
 /** No operation of the history was answered. */
@@ -54,7 +54,7 @@ export const withEvidence = (
   const empty = allowEmpty ? undefined : emptiness(evidence, recorded)
   return empty === undefined
     ? Effect.void
-    : new Unanswered(`${file}: ${empty}; if that may be, give --allow-empty`)
+    : new Unanswered(`${file}: ${empty}; pass --allow-empty to accept it`)
 }
 
 const statuses = {
@@ -71,7 +71,7 @@ const judgeOne = Effect.fnUntraced(function*(file: string, { asked, judge }: His
   yield* Console.log(
     json ? printed(judged.result()) : [
       `${file} ${found[judged.verdict]} ${asked}`,
-      `${judged.size}, judged in ${judged.seconds.toFixed(2)} s`,
+      `${judged.size}, checked in ${judged.seconds.toFixed(2)} s`,
       ...(judged.verdict === "consistent" ? [] : ["", judged.reason()]),
     ].join("\n"),
   )
@@ -109,12 +109,12 @@ const judgeMany = Effect.fnUntraced(function*(
       [
         `${count(files.length)} histories: ${count(consistent)} ${consistent === 1 ? "is" : "are"} ${asked}`,
         ...(inconsistent === 0 ? [] : [`${count(inconsistent)} not`]),
-        ...(unknown === 0 ? [] : [`${count(unknown)} may or may not be`]),
-        ...(unanswered === 0 ? [] : [`${count(unanswered)} without an answer`]),
-        ...(unreadable === 0 ? [] : [`${count(unreadable)} cannot be read`]),
+        ...(unknown === 0 ? [] : [`${count(unknown)} undecided`]),
+        ...(unanswered === 0 ? [] : [`${count(unanswered)} with no completed operation`]),
+        ...(unreadable === 0 ? [] : [`${count(unreadable)} unreadable`]),
       ].join(", "),
-      `judged in ${seconds.toFixed(2)} s`,
-      ...(inconsistent === 0 ? [] : ["To see why a history is refused, judge it alone."]),
+      `checked in ${seconds.toFixed(2)} s`,
+      ...(inconsistent === 0 ? [] : ["To see why a history is rejected, run the command on that file alone."]),
     ].join("\n"),
   )
   process.exitCode = unknown + unanswered + unreadable > 0
@@ -132,6 +132,8 @@ export const judgeHistories = Effect.fnUntraced(function*(
 ) {
   const [file = "", ...others] = files
   if (others.length === 0) return yield* judgeOne(file, judge, flags)
-  if (Option.isSome(flags.html)) return yield* new Refused(`--html draws one history, and ${files.length} are given`)
+  if (Option.isSome(flags.html)) {
+    return yield* new Refused(`--html requires a single history, but ${files.length} were given`)
+  }
   yield* judgeMany(files, judge, flags.json)
 })

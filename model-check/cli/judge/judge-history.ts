@@ -40,9 +40,9 @@ const asked: { readonly [consistency in Consistency]: string } = {
   linearizable: "linearizable",
   sequential: "sequentially consistent",
   causal: "causally consistent",
-  "monotonic-reads": "consistent in its monotonic reads",
-  "read-your-writes": "consistent in reading one's writes",
-  "monotonic-writes": "consistent in its monotonic writes",
+  "monotonic-reads": "consistent with monotonic reads",
+  "read-your-writes": "consistent with read-your-writes",
+  "monotonic-writes": "consistent with monotonic writes",
   convergent: "convergent",
 }
 
@@ -94,9 +94,9 @@ export const objectJudge = Effect.fnUntraced(function*(
     const explained = verdict.verdict === "unknown" ? verdict.explained : undefined
     return {
       verdict: verdict.verdict,
-      size: `${sizeOf("operations", operations)}${torn === undefined ? "" : `, without line ${torn}, which is torn`}`,
+      size: `${sizeOf("operation", operations)}${torn === undefined ? "" : `, ignoring the truncated line ${torn}`}`,
       seconds,
-      progress: explained === undefined ? undefined : `the first ${count(explained)} operations are`,
+      progress: explained === undefined ? undefined : `the first ${count(explained)} operations are consistent`,
       reason: () => explain(verdict, (recorded) => `   (line ${lineOf(recorded)})`),
       result: () =>
         judgeResult(

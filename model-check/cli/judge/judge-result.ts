@@ -11,7 +11,7 @@ const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 const Line = Schema.Int.check(Schema.isGreaterThanOrEqualTo(1)).annotate({
   description: "the line of the file on which the operation was invoked",
 })
-const File = Schema.String.annotate({ description: "the file that the history is in" })
+const File = Schema.String.annotate({ description: "the history file" })
 const Seconds = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 const Recorded = Schema.Struct({
   line: Line,
@@ -23,43 +23,47 @@ const Recorded = Schema.Struct({
 /** The verdict on a history, as `touchstone judge --json` prints it. */
 const JudgeResult = Schema.Struct({
   file: File,
-  as: Schema.String.annotate({ description: "the object that the history is one of, or transactions" }),
-  consistency: Schema.String.annotate({ description: "what was asked of it" }),
+  as: Schema.String.annotate({ description: "the object type that the history was checked against, or transactions" }),
+  consistency: Schema.String.annotate({ description: "the consistency model or isolation level that was checked" }),
   verdict: Schema.Literals(["consistent", "inconsistent", "unknown"]),
   operations: Count,
   torn: Schema.optionalKey(Line).annotate({
-    description: "the last line, if only its beginning is there: its process was killed, and it says nothing",
+    description: "the number of the last line, if it was truncated because its writer was killed; that line is ignored",
   }),
-  answered: Schema.optionalKey(Count).annotate({ description: "how many of the operations were answered" }),
+  answered: Schema.optionalKey(Count).annotate({ description: "the number of operations that received a response" }),
   seconds: Seconds,
   reached: Schema.optionalKey(Schema.Literals(["time", "memory", "end"])).annotate({
-    description: "the limit for which the verdict is unknown",
+    description: "the limit that made the verdict unknown",
   }),
   explained: Schema.optionalKey(Count).annotate({
-    description: "so many operations, those that were answered first, are consistent, whatever the others are",
+    description:
+      "the number of operations, in order of response, that are known to be consistent regardless of the rest",
   }),
   anomalies: Schema.optionalKey(Schema.Array(Schema.Struct({
     name: Schema.String,
     phenomenon: Schema.optionalKey(Schema.String),
     explanation: Schema.String,
     lines: Schema.Array(Line),
-  }))).annotate({ description: "of transactions: what no database does that keeps its promise" }),
+  }))).annotate({ description: "for transactions: the anomalies that the isolation level forbids" }),
   part: Schema.optionalKey(Schema.String).annotate({
-    description: "the part of the object that is wrong, such as a key",
+    description: "the inconsistent part of the object, such as a key",
   }),
   core: Schema.optionalKey(Schema.Array(Recorded)).annotate({
-    description: "operations whose answers cannot all be right, whatever the others were",
+    description: "operations whose results cannot all be correct, regardless of the other results",
   }),
   coreIsMinimal: Schema.optionalKey(Schema.Boolean).annotate({
-    description: "whether none of the core can be left out; if not, the answers that cannot all be right are among it",
+    description:
+      "whether no operation can be removed from the core; if false, the core is a superset of the conflicting operations",
   }),
   longest: Schema.optionalKey(Schema.Array(Line)).annotate({
     description:
-      "an order that explains as many answers as any that was tried; empty where the mistake was found without one",
+      "the longest valid order of operations that was found; empty if the violation was found without a search",
   }),
   stuck: Schema.optionalKey(
     Schema.Array(Schema.Struct({ ...Recorded.fields, expected: Schema.optionalKey(Schema.Unknown) })),
-  ).annotate({ description: "those of which none can come next, and what they would have been answered" }),
+  ).annotate({
+    description: "the operations that cannot extend that order, with the results that the object would have returned",
+  }),
 }).annotate({ title: "touchstone judge --json", description: "the verdict on a recorded history" })
 
 /** The type of {@link JudgeResult}. */
@@ -71,7 +75,9 @@ const JudgeSummary = Schema.Struct({
   consistent: Count,
   inconsistent: Count,
   unknown: Count,
-  unanswered: Schema.optionalKey(Count).annotate({ description: "histories without an answer, which show nothing" }),
+  unanswered: Schema.optionalKey(Count).annotate({
+    description: "the number of histories with no completed operation",
+  }),
   unreadable: Count,
   seconds: Seconds,
 }).annotate({
@@ -86,9 +92,9 @@ export type JudgeSummary = typeof JudgeSummary.Type
 const UnjudgedResult = Schema.Struct({
   file: File,
   unreadable: Schema.optionalKey(Schema.String).annotate({
-    description: "the line and the column, and what is wrong there",
+    description: "the line, column and description of the error",
   }),
-  unanswered: Schema.optionalKey(Schema.String).annotate({ description: "why the history shows nothing" }),
+  unanswered: Schema.optionalKey(Schema.String).annotate({ description: "why the history is vacuous" }),
 })
 
 /** The type of {@link UnjudgedResult}. */
@@ -102,7 +108,7 @@ export const judgeResultsJsonSchema = (): object =>
   jsonSchemaOf(
     Schema.Union([JudgeResult, UnjudgedResult, JudgeSummary]).annotate({
       title: "touchstone judge --json, for several histories",
-      description: "a line: the verdict on a file, or why there is none; the last one counts them",
+      description: "one output line: the verdict on a file, the reason why it has none, or the final summary",
     }),
   )
 

@@ -15,7 +15,7 @@ import { type TraceFormat, TraceReader } from "../../oracle/traces/trace-reader.
 import { traceResult } from "../../oracle/traces/trace-result.ts"
 import type { OracleOptions, TraceVerdict } from "../../oracle/traces/trace-verdict.ts"
 import { ExitStatus } from "../../report/exit-status.ts"
-import { count, grouped } from "../../report/text.ts"
+import { counted, grouped } from "../../report/text.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { select, UnknownName } from "../load/selection.ts"
@@ -50,12 +50,12 @@ const modelNamed = Effect.fnUntraced(function*({ as, settings }: Judging, object
   const [one, ...others] = selected
   if (one !== undefined && others.length === 0) return one.model
   const names = selected.map(({ configuration, suite }) => `${suite}/${configuration}`)
-  return yield* new Refused(`--as ${as} names ${names.length} models; name one: ${names.join(", ")}`)
+  return yield* new Refused(`--as ${as} matches ${names.length} models; name one: ${names.join(", ")}`)
 })
 
 const unseenText = ({ actions, milestones }: Unseen): ReadonlyArray<string> => [
   ...(actions.length === 0 ? [] : [`Never seen: ${actions.join(", ")}`]),
-  ...(milestones.length === 0 ? [] : [`Never: ${grouped(milestones).join("; ")}`]),
+  ...(milestones.length === 0 ? [] : [`Never happened: ${grouped(milestones).join("; ")}`]),
 ]
 
 /**
@@ -122,7 +122,7 @@ export const judgeTraces = Effect.fnUntraced(
         `   (${files.length === 1 ? "" : `${files[log]}, `}line ${lineOf(log, index)})`
       return Console.log([
         `${files.join(" and ")} ${found} a behaviour of ${as}`,
-        `${count(events)} events, judged in ${seconds.toFixed(2)} s`,
+        `${counted(events, "event")}, checked in ${seconds.toFixed(2)} s`,
         ...(verdict.verdict === "consistent" && verdict.unlogged === 0
           ? []
           : ["", explainTrace(model, verdict, where)]),

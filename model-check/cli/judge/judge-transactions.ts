@@ -46,7 +46,7 @@ export const transactionJudge = (
     const seconds = (performance.now() - began) / 1_000
     if (verdict.verdict === "consistent" && !reader.hasInvocations && level.startsWith("strict")) {
       return yield* new Refused(
-        `${file} has no invocations, so its real-time order is unknown; record them, or give --consistency serializable`,
+        `${file} has no invocations, so its real-time order is unknown; record them, or use --consistency serializable`,
       )
     }
     yield* withEvidence(file, verdict, transactions.length, flags)
@@ -63,11 +63,11 @@ export const transactionJudge = (
       ].join("\n")
     const reason = () =>
       verdict.verdict === "unknown"
-        ? "There is no verdict: the limit of time was reached before an order was found, or all were tried."
+        ? "No verdict: the time limit was reached before a valid order was found or ruled out."
         : anomalies.map(told).join("\n\n")
     return {
       verdict: verdict.verdict,
-      size: sizeOf("transactions", transactions),
+      size: sizeOf("transaction", transactions),
       seconds,
       progress: undefined,
       reason,

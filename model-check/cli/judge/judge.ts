@@ -28,12 +28,12 @@ export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
       ? "transactions"
       : "trace"
     if (files.filter((file) => file === STANDARD_INPUT).length > 1) {
-      return yield* new Refused("standard input can be read only once; give - once")
+      return yield* new Refused("standard input can be read only once; pass - only once")
     }
     const flag = misplaced(flags, kind)
     if (flag !== undefined) {
       const judged = kind === "transactions" ? "history of transactions" : kind
-      return yield* new Refused(`--${flag} is not for --as ${as}, which judges a ${judged}`)
+      return yield* new Refused(`--${flag} does not apply to --as ${as}, which checks a ${judged}`)
     }
     if (kind !== "trace") {
       const { judgeHistories } = yield* Effect.promise(() => import("./judge-histories.ts"))
@@ -61,21 +61,21 @@ export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
     }, [...names, "transactions"])
   })).pipe(
     Command.withDescription(
-      "Judges what a real system did: whether an object could have given these answers, or a model could have behaved like this",
+      "Checks a recorded history for linearizability, consistency or isolation, or validates a trace against a model",
     ),
     Command.withExamples([
-      { command: "touchstone judge history.jsonl --as register", description: "whether it is linearizable" },
+      { command: "touchstone judge history.jsonl --as register", description: "check linearizability" },
       {
         command: "touchstone judge history.edn --as key-value-store --html history.html",
-        description: "a history of Jepsen's, drawn as a time line",
+        description: "check a Jepsen history and write its timeline",
       },
       {
         command: "touchstone judge histories/*.edn --as transactions",
-        description: "whether histories of a database are serializable",
+        description: "check database histories for serializability",
       },
       {
         command: "touchstone judge trace.jsonl --as ./my-protocol.ts",
-        description: "whether a model behaves like this",
+        description: "validate a trace against a model",
       },
     ]),
   )

@@ -36,7 +36,7 @@ const linesBefore = (bytes: Uint8Array): number => {
 /** The text of a file, piece by piece. It is UTF-8, or UTF-16 as some programs on Windows write it. Its lines end with a line feed, whatever they end with. */
 async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> {
   const found = path === STANDARD_INPUT ? undefined : await stat(path)
-  const tooLarge = () => new Refused(`${path}: it has more than ${LARGEST / 2 ** 30} GiB; give a part of it`)
+  const tooLarge = () => new Refused(`${path}: the file is larger than ${LARGEST / 2 ** 30} GiB; check a part of it`)
   if (found?.isFile() === true && found.size > LARGEST) throw tooLarge()
   let decoder: InstanceType<typeof TextDecoder> | undefined
   let [line, read] = [1, 0]
@@ -51,7 +51,7 @@ async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> 
     try {
       piece = decoder.decode(bytes, { stream: true })
     } catch {
-      const reason = `this is no ${decoder.encoding.toUpperCase()}; save the file in that encoding`
+      const reason = `invalid ${decoder.encoding.toUpperCase()}; save the file in that encoding`
       throw new Refused(`${path}:${line + linesBefore(bytes)}:1: ${reason}`)
     }
     piece = last + piece
@@ -84,5 +84,5 @@ export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): E
     }
     const { code, errno, message } = error as NodeJS.ErrnoException
     if (errno === undefined) return Effect.die(error)
-    return new Refused(`${path}: ${code === "ENOENT" ? "there is no such file" : message}`)
+    return new Refused(`${path}: ${code === "ENOENT" ? "no such file" : message}`)
   }))

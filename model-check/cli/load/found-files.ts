@@ -16,7 +16,7 @@ import { suiteNamed } from "./selection.ts"
 
 /** A folder or a pattern names nothing that could be checked. */
 export const nothingIn = (place: string): Refused =>
-  new Refused(`${place}: no file there imports Touchstone and exports a model or a suite; tests are passed over`)
+  new Refused(`${place}: found no file that imports Touchstone and exports a model or suite (test files are skipped)`)
 
 /** A folder with more files and folders than this is no project. */
 const MOST = 100_000

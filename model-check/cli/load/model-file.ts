@@ -19,7 +19,7 @@ import { loadModule } from "./module-loader.ts"
 /** A file exports nothing that could be checked. */
 export class NoModels extends Data.TaggedError("NoModels")<{ readonly path: string }> {
   override get message(): string {
-    return `${this.path}: it exports neither a model nor a suite`
+    return `${this.path}: the file exports neither a model nor a suite`
   }
 }
 
@@ -39,7 +39,7 @@ export const reasonOf = (error: unknown): string => {
     const said = error.message.split("\n").filter((line) => !/^\s+at /.test(line)).slice(0, 6).join("\n").trim()
     return place === undefined || said.includes(place) ? said : `${said}\n  thrown in ${showPlace(place)}`
   } catch {
-    return "something was thrown that cannot even be looked at"
+    return "a value was thrown that cannot be inspected"
   }
 }
 
@@ -51,7 +51,7 @@ const collect = (module: object): ModelFile => {
       : [[name, value] as const]
   )
   const promise = exported.find(([, value]) => isPromise(value))
-  if (promise !== undefined) throw new Error(`its export ${promise[0]} is a promise; export its result, with await`)
+  if (promise !== undefined) throw new Error(`the export ${promise[0]} is a promise; await it and export the result`)
   const names = new Map<Model<any>, string>()
   for (const [name, value] of exported) {
     if (isModel(value) && !names.has(value)) names.set(value, name === "default" ? value.name : name)
@@ -67,16 +67,16 @@ const collect = (module: object): ModelFile => {
  *
  * @param path - relative to the working directory.
  * @returns what it exports; fails with {@link Refused} when the file does not exist, does not compile or throws, and with
- *   {@link NoModels} when it exports neither a model nor a suite with configurations.
+ *   {@link NoModels} when the file exports neither a model nor a suite with configurations.
  */
 export const loadFile = Effect.fn("loadFile")(function*(path: string) {
   const absolute = resolve(path)
   const unusable = (reason: string) => new Refused(`${path}: ${reason}`)
-  const found = yield* Effect.try({ try: () => statSync(absolute), catch: () => unusable("there is no such file") })
-  if (!found.isFile()) return yield* unusable("it is not a file")
+  const found = yield* Effect.try({ try: () => statSync(absolute), catch: () => unusable("no such file") })
+  if (!found.isFile()) return yield* unusable("not a file")
   const module = yield* Effect.tryPromise({
     try: () => loadModule(pathToFileURL(absolute)),
-    catch: (error) => unusable(`it cannot be loaded: ${reasonOf(error)}`),
+    catch: (error) => unusable(`failed to load: ${reasonOf(error)}`),
   })
   const exported = yield* Effect.try({ try: () => collect(module), catch: (error) => unusable(reasonOf(error)) })
   return exported.models.length + exported.suites.length === 0 ? yield* new NoModels({ path }) : exported

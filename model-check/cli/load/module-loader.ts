@@ -116,8 +116,8 @@ export const compiled = (path: string, text: string): string => {
       if (!(cause instanceof Error && "code" in cause && cause.code === "ERR_INVALID_ARG_VALUE")) {
         throw syntaxError(path, cause)
       }
-      error.message += `; Node ${process.versions.node} only takes types away: write an enum as an object, ` +
-        "and the like as JavaScript has it, or use Node 24"
+      error.message += `; Node ${process.versions.node} only strips types: replace enums and similar syntax ` +
+        "with plain JavaScript, or use Node 24"
       throw syntaxError(path, error)
     }
   } finally {

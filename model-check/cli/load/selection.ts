@@ -40,11 +40,13 @@ export class UnknownName extends Data.TaggedError("UnknownName")<{
     const instead = slips.length > 0
       ? `did you mean ${slips.join(" or ")}?`
       : known.length === 0
-      ? "there are none"
+      ? "none is defined"
       : known.length <= FEW
-      ? `there ${known.length === 1 ? "is" : "are"}: ${known.join(", ")}`
-      : `the nearest are: ${nearest(name, known).join(", ")}${listedBy === undefined ? "" : `; ${listedBy} shows all`}`
-    return `there is no ${kind} ${within}${name}; ${instead}`
+      ? `available: ${known.join(", ")}`
+      : `closest matches: ${nearest(name, known).join(", ")}${
+        listedBy === undefined ? "" : `; ${listedBy} lists them all`
+      }`
+    return `unknown ${kind} ${within}${name}; ${instead}`
   }
 }
 
@@ -146,7 +148,7 @@ const suitesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed)
     model: () => model,
     expected: { verdict: "holds" },
   }))
-  const description = "the models that this file exports"
+  const description = "the models exported by this file"
   return models.length === 0
     ? suites
     : [...suites, suite({ name: path, description, source: "", constants: {}, configurations })]
@@ -288,7 +290,7 @@ export const select = Effect.fn("select")(function*(
           model: configuration.model(constants),
           show,
         }),
-        catch: (cause) => new Refused(`${suite}/${configuration.name}: its model cannot be built: ${reasonOf(cause)}`),
+        catch: (cause) => new Refused(`${suite}/${configuration.name}: failed to build the model: ${reasonOf(cause)}`),
       }),
   )
   const unchanged = new Set(resolved.flatMap(({ changed, configuration }) => changed ? [] : [configuration]))

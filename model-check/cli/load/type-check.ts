@@ -48,7 +48,7 @@ const said = (compiler: string, project: string): Effect.Effect<string> =>
 export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<string>) {
   const files = targets.flatMap((target) => fileIn(target).path ?? [])
   if (files.length === 0) {
-    return yield* new Refused("--typecheck: it checks the types of your own files; name one")
+    return yield* new Refused("--typecheck requires a model file to type-check; name one")
   }
   // With --watch, whoever repairs them need not start again.
   for (const file of files) loadedFiles.add(resolve(file))
@@ -57,13 +57,13 @@ export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<stri
     const compiler = compilerOf(resolve(file))
     if (compiler === undefined) {
       return yield* new Refused(
-        `--typecheck: there is no TypeScript for ${file}; install it with npm install --save-dev typescript`,
+        `--typecheck: TypeScript is not installed for ${file}; run npm install --save-dev typescript`,
       )
     }
     const settings = settingsOf(resolve(file))
     if (settings === undefined) {
       return yield* new Refused(
-        `--typecheck: no tsconfig.json has ${file} among its files; add it there, or let npx tsc --init write one`,
+        `--typecheck: no tsconfig.json includes ${file}; add it to one, or create one with npx tsc --init`,
       )
     }
     projects.set(settings.path, compiler)
@@ -73,7 +73,7 @@ export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<stri
     if (wrong === "") continue
     yield* Console.error(atTheName(wrong, (file) => readFileSync(file, "utf8")))
     return yield* new Refused(
-      `nothing was checked, because TypeScript finds errors, with the settings of ${relative("", project)}`,
+      `nothing was checked, because TypeScript reported errors with ${relative("", project)}`,
     )
   }
 })

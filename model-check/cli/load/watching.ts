@@ -70,6 +70,6 @@ export const becameDifferent = (
         ? []
         : [`${name}: ${count(former.distinct)} → ${count(report.distinct)} distinct states`]
     }),
-    ...[...known.keys()].filter((name) => !names.has(name)).map((name) => `${name}: gone`),
+    ...[...known.keys()].filter((name) => !names.has(name)).map((name) => `${name}: removed`),
   ]
 }

@@ -93,8 +93,8 @@ const located = (folder: string, search: Searched, configuration: string): Effec
     candidates.find((file) => [resolve(path), resolve(started, path)].includes(file))
   if (found === undefined) {
     return new Refused(
-      `the checkpoint in ${folder} is of ${path}, which is neither here nor in ${started}; ` +
-        `resume in its project, or give its path: touchstone check … --checkpoint ${folder}`,
+      `the checkpoint in ${folder} belongs to ${path}, which was found neither here nor in ${started}; ` +
+        `resume from its project folder, or pass its path: touchstone check … --checkpoint ${folder}`,
     )
   }
   return Effect.succeed(found === resolve(path) ? argument : `${found}/${wanted}`)
@@ -109,11 +109,13 @@ export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: Res
   const configuration = search?.[CONFIGURATION]
   if (search === undefined || configuration === undefined) {
     return yield* new Refused(
-      `there is no checkpoint of a command in ${folder}; touchstone check … --checkpoint ${folder} keeps a search there`,
+      `${folder} has no checkpoint written by the CLI; create one with touchstone check … --checkpoint ${folder}`,
     )
   }
   if (RUNNER in search) {
-    return yield* new Refused(`${folder} has the part of one runner; give touchstone cluster again, on each machine`)
+    return yield* new Refused(
+      `${folder} holds the checkpoint of one cluster runner; rerun touchstone cluster on each machine`,
+    )
   }
   const set = Object.entries(search).filter(([name]) => name.startsWith(SET)).map((
     [name, value],

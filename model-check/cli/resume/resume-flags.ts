@@ -10,7 +10,7 @@ const { full, html, json, maxDepth, maxSeconds, maxStates, memory, reporter, seq
   checkFlags(Argument.String("target"))
 
 export const resumeFlags = {
-  folder: Argument.String("folder").pipe(Argument.withDescription("the folder that was given as --checkpoint")),
+  folder: Argument.String("folder").pipe(Argument.withDescription("the folder that was passed to --checkpoint")),
   ...{ maxDepth, maxStates, maxSeconds, memory, threads },
   ...{ verbose, full, reporter, json, html, show, sequence },
 }

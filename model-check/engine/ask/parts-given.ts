@@ -9,7 +9,7 @@
 import { type View, viewOf } from "./views.ts"
 
 const refuse = (): never => {
-  throw new Error("this part of the state was not looked into before")
+  throw new Error("this part of the state was not read in the previous call")
 }
 
 /** What is given in place of lists, and of all else. */

@@ -311,7 +311,8 @@ export class Questions {
     if (cause instanceof ComparedWhole) {
       const { kind, variable } = cause
       const members = kind === "set" ? `new Set(s.${variable})` : `[...s.${variable}]`
-      const reason = `as a whole, and a ${kind} of the state is equal to nothing else; compare its members: ${members}`
+      const reason =
+        `as a whole, but a ${kind} in the state never equals another value; compare its members: ${members}`
       return new NeverEqual({ asked, variable, reason, ...at, trace: this.trace() })
     }
     if (cause instanceof TypeError && MUTATION.test(cause.message)) {
@@ -387,8 +388,8 @@ export class Questions {
         const third = second !== undefined && replaced.size === 0 ? second : this.#run(question)
         if (!isLike(first, third)) throw this.#impure(question, first.answer, third.answer)
       }
-      const reason = "by ===, which is false of any two parts of the state, whatever they hold; " +
-        "compare what they hold, as isDeepStrictEqual of node:util does"
+      const reason = "with ===, which is always false for two objects in the state; " +
+        "compare their contents, for example with isDeepStrictEqual from node:util"
       throw new NeverEqual({ asked: question.asked, variable: partsOf(replaced), reason, trace: this.trace() })
     } finally {
       this.recorder.given = undefined
@@ -450,7 +451,7 @@ export class Questions {
     const parameter = Object.keys(asked.parameters).find((name) => !isUnchanged(asked.parameters[name]))
     const name = changed ?? (parameter === undefined ? undefined : `its parameter ${parameter}`)
     if (name === undefined) return
-    const reason = `an instance of a class in ${name} is no longer what it was`
+    const reason = `a class instance in ${name} was modified`
     throw new InputMutated({ asked, reason, trace: this.trace() })
   }
 
@@ -458,7 +459,7 @@ export class Questions {
     return new ImpureFunction({
       asked: question.asked,
       first: question.show(first),
-      second: first === second ? "the same after other reads" : question.show(second),
+      second: first === second ? "the same after different reads" : question.show(second),
       trace: this.trace(),
     })
   }

@@ -147,16 +147,16 @@ export class Checks {
     if (this.predicates.tested.has(name)) {
       const blind = this.#questions.blind(name)
       return this.predicates.premises.get(name) === false
-        ? "its left side was never true"
+        ? "its premise was never true"
         : blind === undefined
         ? undefined
-        : `it takes ${blind}, and never looks into it; === is false of any two parts of the state`
+        : `it accesses ${blind} but never reads its contents; === is always false for two objects in the state`
     }
-    if (property.about === "ends") return "there is no state in which a behaviour ends"
-    if (property.about === "states") return "it never had arguments"
+    if (property.about === "ends") return "no behaviour terminates"
+    if (property.about === "states") return "its parameters never had a value"
     return Object.keys(property.parameters).length === 0
-      ? "no step changes anything"
-      : "no step came with arguments for it"
+      ? "no step changes the state"
+      : "its parameters had no value in any step"
   }
 
   /** Calls of the functions of more abstract models. */
@@ -241,7 +241,7 @@ export class Checks {
   }
 
   /**
-   * Checks the state of a record of the current page, which may be the last of a behaviour: no step changes anything there, unless
+   * Checks the state of a record of the current page, which may be the last of a behaviour: no step changes the state there, unless
    * something goes wrong.
    *
    * @param kinds - the kinds of the steps that can be taken there all the same.

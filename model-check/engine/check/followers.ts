@@ -79,7 +79,7 @@ export class Followers implements Observer, Labeller {
       if (!Number.isInteger(state) || state < 0 || state >= this.#labelled) {
         const reason = `the property ${name} is violated in ${
           show(state)
-        }, which is no state that its follower was told of`
+        }, which is not a state that its follower received`
         throw new InvalidDefinition({ reason })
       }
       violated.push([name, state])

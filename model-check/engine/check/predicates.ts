@@ -163,7 +163,7 @@ export class Predicates implements KnownByOutcome {
           // Whatever is not judged would be said to hold. A model of another version of Touchstone can have such a property.
           throw new InvalidDefinition({
             reason:
-              `this version of Touchstone cannot judge the property ${name} of the model ${model.name}; make it, and check it, by the same version of Touchstone`,
+              `this version of Touchstone cannot check the property ${name} of the model ${model.name}; build and check the model with the same version of Touchstone`,
           })
       }
     }

@@ -366,7 +366,7 @@ export class Refinement implements KnownByOutcome {
     } catch (cause) {
       if (!(cause instanceof Inconsistent)) throw cause
       const asked: Asked = { kind: "mapping", name: this.property, parameters: {} }
-      const [first, second] = ["a step of the abstract model", "the same after other reads"]
+      const [first, second] = ["a step of the abstract model", "the same after different reads"]
       throw new ImpureFunction({ asked, first, second, trace: this.#questions.trace() })
     }
     if (this.#trees.paths(tree) !== TABULATED_PATHS) return

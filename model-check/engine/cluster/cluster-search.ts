@@ -52,10 +52,10 @@ const LAST_CHECKPOINT = 10_000
 export const RUNNER = "the runner"
 
 const BETWEEN_RUNNERS: Wording = {
-  added: "is only here",
-  removed: "is only there",
-  changed: "is not the same",
-  both: (there, here) => `is ${there} there, and ${here} here`,
+  added: "exists only on this runner",
+  removed: "exists only on that runner",
+  changed: "differs",
+  both: (there, here) => `is ${there} there but ${here} here`,
 }
 
 /** Nobody waits for the search any more. */
@@ -95,7 +95,7 @@ export class ClusterSearch implements Search {
       const other = all.findIndex((one) => one.number !== number)
       if (other < 0) return all.map(({ message }) => message)
       throw new ClusterFailed(
-        `${runners.names[other]} is in another check; after one that was broken off, join the cluster anew`,
+        `${runners.names[other]} is running a different check; after an aborted check, join the cluster again`,
       )
     }
     this.#cluster = { checkpoint, runners: { ...runners, exchange }, sizes }
@@ -194,9 +194,9 @@ export class ClusterSearch implements Search {
     const { maxDepth = Infinity, maxStates = Infinity } = this.#options
     const identity = identityOf(this.#model, this.#options, {
       ...given,
-      "the limit of depth": String(maxDepth),
-      "the limit of states": String(maxStates),
-      "a folder for checkpoints": checkpoint === undefined ? "not given" : "given",
+      "the depth limit": String(maxDepth),
+      "the state limit": String(maxStates),
+      "the checkpoint folder": checkpoint === undefined ? "not given" : "given",
     })
     const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }
     const isDamaged = checkpoint !== undefined && parts.length === 0 && hadAnyCheckpoint(checkpoint.folder)
@@ -205,11 +205,15 @@ export class ClusterSearch implements Search {
     const all = await exchange(names.map(() => own))
     for (const [runner, other] of all.entries()) {
       const different = difference(other.searched, searched, BETWEEN_RUNNERS)
-      if (different !== undefined) throw new ClusterFailed(`${names[runner]} does another search: ${different}`)
+      if (different !== undefined) {
+        throw new ClusterFailed(`${names[runner]} is running a different search: ${different}`)
+      }
     }
     const damaged = names.filter((_, runner) => all[runner]?.isDamaged)
     if (damaged.length > 0) {
-      throw new ClusterFailed(`the checkpoints of ${damaged.join(", ")} are damaged; delete all folders to begin anew`)
+      throw new ClusterFailed(
+        `the checkpoints of ${damaged.join(", ")} are damaged; delete all checkpoint folders to start over`,
+      )
     }
     const positions = inCommon(all.map(({ checkpoints }) => checkpoints), names)
     return { name: all[0]?.name as string, part: parts[positions?.[self] ?? -1] }
@@ -254,7 +258,7 @@ export class ClusterSearch implements Search {
     }
     if (failure !== undefined) throw failure.error
     const failed = all.findIndex(({ reason }) => reason !== undefined)
-    if (failed >= 0) throw new ClusterFailed(`${names[failed]} cannot go on: ${all[failed]?.reason}`)
+    if (failed >= 0) throw new ClusterFailed(`${names[failed]} cannot continue: ${all[failed]?.reason}`)
   }
 
   /** Ends the search, after a last checkpoint if it has a folder. Where memory is the reason, all end; else the others wait until this runner is back. */

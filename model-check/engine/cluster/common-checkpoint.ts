@@ -44,6 +44,6 @@ export const inCommon = (
   throw new ClusterFailed(
     `${
       lacking.join(", ") || "a runner"
-    } lacks the checkpoints that the others have; give each runner the folder that it had, or delete all folders to begin anew`,
+    } lacks the checkpoints that the others have; give each runner its previous folder, or delete all checkpoint folders to start over`,
   )
 }

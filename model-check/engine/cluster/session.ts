@@ -81,7 +81,7 @@ export class Session {
       if (cause instanceof LimitReached) return undefined
       const error = cause instanceof NotPortable
         ? new ClusterFailed(
-          "runners cannot send instances of classes that no Schema of the model's variables describes",
+          "runners cannot send class instances that are not described by a Schema of the model's variables",
         )
         : cause
       this.failure ??= { error, subject: exploration.questions.subject }
@@ -247,7 +247,7 @@ export class Session {
     for (const [key, areSets] of this.told.flatMap(({ areSets = [] }) => [...areSets])) {
       if (known?.get(key) === !areSets) {
         throw new ClusterFailed(
-          `one runner takes the lists of names in ${key} for sets, and another does not; search without symmetry`,
+          `runners disagree on whether the lists of names in ${key} are sets; turn symmetry reduction off`,
         )
       }
       known?.set(key, areSets)

@@ -103,7 +103,7 @@ export class Findings {
       const bound = isOutside || boundOf === undefined
         ? "the constraint"
         : evaluator(this.#model)(steps.at(-1)?.state ?? {}, property, (s) => hiddenBy?.(s) ?? boundOf(s))
-      return `${property} is left open: ${bound} ends a behaviour in which it may yet come true`
+      return `${property} is undecided: ${bound} cuts off a behaviour that could still satisfy it`
     })
     const { remarks = [], ...assumed } = remarksOn(this.#model, milestones)
     const all = [...open, ...this.#alike.remarks, ...remarks]

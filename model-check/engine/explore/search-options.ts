@@ -46,14 +46,13 @@ export const validate = (options: SearchOptions): void => {
   const { search = "bfs" } = options
   if (search !== "bfs" && search !== "dfs") {
     throw new InvalidDefinition({
-      reason: `the search order is ${show(search)}; let it be "bfs", "dfs", "dfid" or "walk"`,
+      reason: `search must be "bfs", "dfs", "dfid" or "walk", got ${show(search)}`,
     })
   }
   for (const name of ["maxDepth", "maxStates", "maxSeconds", "memory", "expectedStates"] as const) {
     const value: unknown = options[name] ?? 0
     if (typeof value !== "number" || !(value >= 0)) {
-      const what = name === "expectedStates" ? name : `the limit ${name}`
-      throw new InvalidDefinition({ reason: `${what} is ${show(value)}; give a number from 0` })
+      throw new InvalidDefinition({ reason: `${name} must be a non-negative number, got ${show(value)}` })
     }
   }
 }

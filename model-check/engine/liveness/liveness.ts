@@ -175,9 +175,9 @@ export class LivenessChecker implements Observer, Labeller {
   /** Why a property says nothing, if it does: `p` of a `leadsTo(p, q)` was never true. */
   vacuity(name: string): string | undefined {
     const of = this.#promised.filter((promised) => promised.name === name)
-    if (of.length === 0) return "it never had arguments"
+    if (of.length === 0) return "its parameters never had a value"
     if (of.some(({ after, kind }) => kind !== "leadsTo" || this.#isEver(after))) return undefined
-    return "its left side was never true"
+    return "its premise was never true"
   }
 
   /** Decides all properties, in turns. A search that explored everything has told what is needed. */
@@ -242,7 +242,7 @@ export class LivenessChecker implements Observer, Labeller {
     bind(layout, `property ${name}`, parameters, (args, members) => {
       if (members.length > 0) {
         const reason =
-          `a parameter of the property ${name} ranges over the members of a set, which come and go; give a list of all values`
+          `a parameter of the property ${name} ranges over the members of a set, which change over time; use a fixed list of all values`
         throw new InvalidDefinition({ reason })
       }
       this.#promised.push({

@@ -140,7 +140,7 @@ export class Equivariance implements Prover, Shown {
       do {
         if (++tried > this.names.budget.most) {
           if (!this.names.budget.isExhaustive) return
-          throw new TooManyPermutations(this.#details("there are too many orders of them that it can tell apart", []))
+          throw new TooManyPermutations(this.#details("it distinguishes too many permutations of them", []))
         }
         this.#checkOne(question, answer)
       } while (this.#backtracking.next())
@@ -149,7 +149,7 @@ export class Equivariance implements Prover, Shown {
       if (first === name || first === UNASSIGNED) return
       const permutation = this.#transposition(first, name)
       if (!this.#mapsTo(question, answer, question, answer, permutation)) {
-        throw this.#asymmetry("it prefers one of them", [first, name])
+        throw this.#asymmetry("it singles out one of them", [first, name])
       }
     })
   }
@@ -162,7 +162,7 @@ export class Equivariance implements Prover, Shown {
     this.#searched.length = 0
     this.#chooseImages(this.#namesOf(question), false)
     const other = this.#permutedQuestion(question)
-    if (other === undefined) throw this.#asymmetry("it is not there for all of them")
+    if (other === undefined) throw this.#asymmetry("it is not defined for all of them")
     this.#recorder.begin()
     this.#failure = undefined
     let otherAnswer = 0
@@ -175,7 +175,7 @@ export class Equivariance implements Prover, Shown {
     const unassigned = this.#complete()
     if (otherAnswer === question.example) throw new PermutedWitness([...this.#permutation], other.asked.parameters)
     if (!this.#mapsTo(question, answer, other, otherAnswer, this.#permutation)) {
-      throw this.#asymmetry(`once they are exchanged, it comes to something else: ${other.show(otherAnswer)}`)
+      throw this.#asymmetry(`after permuting them, its result is different: ${other.show(otherAnswer)}`)
     }
     // The answer must not depend on how the permutation was completed.
     unassigned.forEach((name, index) => {
@@ -184,7 +184,7 @@ export class Equivariance implements Prover, Shown {
       const pair = this.names.names.length * name + next
       if (this.#fixing.has(pair)) return
       if (!this.#mapsTo(question, answer, question, answer, this.#transposition(name, next))) {
-        throw this.#asymmetry("it prefers one of them", [name, next])
+        throw this.#asymmetry("it singles out one of them", [name, next])
       }
       this.#fixing.add(pair)
     })
@@ -502,6 +502,6 @@ export class Equivariance implements Prover, Shown {
   #asAsymmetry(cause: unknown): unknown {
     if (cause instanceof NotSymmetric) return cause
     const isAsymmetry = cause instanceof OutsideDomain || cause instanceof OrderMatters || isModelError(cause)
-    return isAsymmetry ? this.#asymmetry(`once they are exchanged, ${cause.message}`) : cause
+    return isAsymmetry ? this.#asymmetry(`after permuting them, ${cause.message}`) : cause
   }
 }

@@ -136,7 +136,7 @@ export class InstanceClosure {
         })
       } catch (cause) {
         if (!(cause instanceof OrderMatters || isModelError(cause))) throw cause
-        difference = `once they are exchanged, ${cause.message}`
+        difference = `after permuting them, ${cause.message}`
       }
       if (difference !== undefined) throw this.#asymmetry(binding, pair, difference)
     }
@@ -144,12 +144,12 @@ export class InstanceClosure {
 
   /** Describes a domain that the transposition does not map onto its counterpart. */
   #difference(name: string, domains: Domains, images: Domains, transposition: Permutation): string | undefined {
-    if (domains.size !== images.size) return "once they are exchanged, it has other parameters"
+    if (domains.size !== images.size) return "after permuting them, its parameters are different"
     for (const [parameter, domain] of domains) {
       const permuted = this.#permuted(name, parameter, domain, transposition)
       const image = images.get(parameter) ?? []
       if (this.#encoded(permuted) === this.#encoded(image)) continue
-      return `once they are exchanged, ${parameter} should range over ${showDomain(permuted)}, not ${showDomain(image)}`
+      return `after permuting them, ${parameter} should range over ${showDomain(permuted)}, not ${showDomain(image)}`
     }
     return undefined
   }

@@ -33,7 +33,7 @@ export const permutedTrace = (
     const action = names.permuted(step.action, permutation, "") as string
     const parameters = names.permutedArguments(step.action as string, step.parameters, permutation)
     const state = compiled.step(taken.at(-1)?.state ?? start, action, parameters)
-    if (state === undefined) throw new Error(`a mistake of Touchstone: ${action} is not enabled for other names`)
+    if (state === undefined) throw new Error(`internal error: ${action} is not enabled after permuting the names`)
     taken.push({ action, parameters, state })
   }
   return compiled.trace(start, taken)

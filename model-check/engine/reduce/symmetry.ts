@@ -28,11 +28,11 @@ const obstacleTo = ({ numbers, properties }: Model<any>, { isByState }: Lookup):
     (property.about === "behaviours" && property.liveness === true)
   )
   return temporal !== undefined
-    ? `${temporal[0]} is about the whole state graph`
+    ? `${temporal[0]} needs the whole state graph`
     : numbers !== undefined
     ? "the model has a view"
     : isByState
-    ? "the search needs the states themselves"
+    ? "the search needs concrete states"
     : undefined
 }
 
@@ -48,7 +48,7 @@ export const symmetricNamesOf = (
   const reason = obstacleTo(model, lookup)
   return reason === undefined
     ? { names: new SymmetricNames(groups, undefined, model.nameEncoding), remarks: [] }
-    : { remarks: [`states that differ only in who is who were told apart: ${reason}`] }
+    : { remarks: [`symmetry reduction is off: ${reason}`] }
 }
 
 /** A visited set that stores one state per orbit. */
@@ -128,7 +128,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
       throw asymmetry(
         index,
         pair,
-        `once they are exchanged, it has another ${variable}, and no initial state is like that`,
+        `after permuting them, ${variable} is different and the result is not an initial state`,
       )
     })
   }

@@ -159,7 +159,7 @@ class ViewAudit {
     for (const [one, other] of [[found, expected], [expected, found]] as const) {
       for (const [observation, asked] of one.observations) {
         if (other.observations.has(observation)) continue
-        const what = asked.kind === "action" ? "has other successors" : "has another result"
+        const what = asked.kind === "action" ? "has different successors" : "has a different result"
         throw this.#toldApart(node, asked, `it ${what} than in its representative`)
       }
     }

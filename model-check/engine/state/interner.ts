@@ -120,7 +120,7 @@ export class LocalInterner implements Interner {
       throw new UnencodableValue({
         variable: slot.name,
         value: show(value),
-        reason: "is not the same whenever it is read",
+        reason: "changes between reads",
       })
     }
     const { length } = encode(kept)

@@ -288,7 +288,7 @@ export class Layout {
     const at = base + (this.word[field] as number)
     const shift = this.shift[field] as number
     const mask = this.mask[field] as number
-    if ((number & ~mask) !== 0) throw new Error(`a mistake of Touchstone: no room for ${number} in field ${field}`)
+    if ((number & ~mask) !== 0) throw new Error(`internal error: no room for ${number} in field ${field}`)
     words[at] = ((words[at] as number) & ~(mask << shift)) | (number << shift)
   }
 
@@ -443,7 +443,7 @@ export class Layout {
   #widen(field: number, number: number): void {
     const before = this.room(field)
     if (number < before) return
-    if (this.sparse[field] === 0) throw new Error(`a mistake of Touchstone: the dense field ${field} widens`)
+    if (this.sparse[field] === 0) throw new Error(`internal error: the dense field ${field} widens`)
     const keys = this.keyBase[field] as number
     while (number >= this.room(field)) (this.#bits[field] as number) += INTERNED_BITS
     this.#makeKeys(field)

@@ -16,7 +16,7 @@ import { isLasting, lasts } from "../../../src/model/lasting.ts"
 
 /** Refuses to change what belongs to a state. */
 export const refuseChange = (): never => {
-  throw new TypeError("Cannot add to, delete from or set what belongs to a state")
+  throw new TypeError("Cannot add to, delete from or set a value of the state")
 }
 
 const forbid = (value: object, methods: ReadonlyArray<string>): void => {

@@ -29,9 +29,7 @@ export const BIPARTITION = "\u0000bipartition"
 export class OrderMatters extends Error {
   constructor(list: ReadonlyArray<unknown>) {
     super(
-      `in some states the names in a list are in their order, as if it stood for a set, and in others not: ${
-        list.join(", ")
-      }`,
+      `a list of names is sorted in some states, as if it represented a set, but not in others: ${list.join(", ")}`,
     )
   }
 }

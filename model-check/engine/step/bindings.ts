@@ -83,7 +83,9 @@ const combinations = (
     }
     const wrong = layout.slots[slot]?.patternObjection?.(parameter.pattern)
     if (wrong !== undefined) {
-      const reason = `parameter ${name} of ${of} looks in ${path.join(".")} for what can never be there: ${wrong}`
+      const reason = `parameter ${name} of ${of} searches ${
+        path.join(".")
+      } with a pattern that can never match: ${wrong}`
       throw new InvalidDefinition({ reason })
     }
     const matches = matcher(parameter.pattern, (value) => layout.encode(slot, value))
@@ -113,8 +115,10 @@ const guarded = (what: string, others: Bound): Bound =>
       if (typeof name === "symbol" || Object.hasOwn(target, name)) return Reflect.get(target, name) as unknown
       const known = Object.keys(target)
       throw new InvalidDefinition({
-        reason: `${what} depends on ${name}, which has no domain of its own; ${
-          known.length === 0 ? "no other parameter has" : `those that have are: ${known.join(", ")}`
+        reason: `${what} depends on ${name}, which is not an independent parameter; ${
+          known.length === 0
+            ? "there are no independent parameters"
+            : `the independent parameters are: ${known.join(", ")}`
         }`,
       })
     },
@@ -129,7 +133,7 @@ const ask = (what: string, domainOf: (others: Bound) => unknown, others: Bound):
     const place = placeOf(cause)
     const at = place === undefined ? "" : ` at ${place}`
     throw new InvalidDefinition({
-      reason: `${what} has no domain where the others are ${show(others)}: ${
+      reason: `${what} has no domain when the other parameters are ${show(others)}: ${
         cause instanceof Error ? cause.message : show(cause)
       }${at}`,
     })
@@ -147,7 +151,7 @@ export const domainOf = (
   const [once, again] = [0, 1].map(() => {
     const domain = ask(what, dependent, others)
     if (!isParameter(domain)) {
-      const reason = `${what} is ${show(domain)} where the others are ${
+      const reason = `${what} is ${show(domain)} when the other parameters are ${
         show(others)
       }; return a list of values, a finite Schema, or each(…)`
       throw new InvalidDefinition({ reason })
@@ -155,7 +159,9 @@ export const domainOf = (
     return isEach(domain) ? domain : enumerate(domain as ReadonlyArray<unknown>, `parameter ${name} of ${of}`)
   }) as [ReadonlyArray<unknown> | Each<unknown>, ReadonlyArray<unknown> | Each<unknown>]
   if (encode(once) !== encode(again)) {
-    const reason = `${what} has two domains for the same others, ${show(others)}; let it be a function of these alone`
+    const reason = `${what} returned two different domains for ${
+      show(others)
+    }; it must be a pure function of the other parameters`
     throw new InvalidDefinition({ reason })
   }
   return once
@@ -218,7 +224,7 @@ export const bind = (
   isFirst = false
   const [never] = empty
   if (isAsked && never !== undefined && !independent.some((name) => isEach(parameters[name]))) {
-    const reason = `the parameter ${never} of ${of} has no value, whatever the others are`
+    const reason = `the parameter ${never} of ${of} has an empty domain for all values of the other parameters`
     throw new InvalidDefinition({ reason })
   }
 }

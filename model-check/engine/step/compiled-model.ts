@@ -155,7 +155,7 @@ export class CompiledModel {
     parameters: CompiledStep["parameters"] = {},
   ): CompiledState | undefined {
     if (!this.transitions.actions.includes(action)) {
-      const reason = `the model ${this.model.name} has no action ${action}; there are: ${
+      const reason = `the model ${this.model.name} has no action ${action}; available: ${
         this.transitions.actions.join(", ")
       }`
       throw new InvalidDefinition({ reason })

@@ -29,7 +29,7 @@ export class LookUpTable<Cells extends Numbers = Int32Array<ArrayBuffer>> {
   constructor(layout: Layout, fields: ReadonlySet<number>, make: (size: number) => Cells) {
     const bits = denseBits(layout, fields)
     if (bits === Infinity) {
-      throw new Error("a mistake of Touchstone: a table of fields that may move, or have no place yet")
+      throw new Error("internal error: a look-up table refers to fields that may move or are not placed yet")
     }
     this.runs = runsOf(layout, fields)
     this.fields = fields

@@ -198,5 +198,5 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
   }
   const [changed] = decided.symmetricDifference(new Set(samples.flatMap(({ decided }) => decided)))
-  if (changed !== undefined) throw differs(`the property ${changed} has another result in a stored state`)
+  if (changed !== undefined) throw differs(`the property ${changed} has a different result in a stored state`)
 }

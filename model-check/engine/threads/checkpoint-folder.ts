@@ -55,9 +55,9 @@ const descriptionIn = (folder: string): { readonly format: number; readonly sear
     const isIdentity = isRecord(search) && Object.values(search).every((text) => typeof text === "string")
     if (isKnown && isIdentity) return { format, search: search as Searched }
     const reason = format === undefined || isKnown
-      ? "has another search.json"
-      : `is of format ${String(format)}, and this version reads ${OLDEST_FORMAT} and ${FORMAT}`
-    throw new CheckpointFailed(folder, `${reason}; name another folder`)
+      ? "has an unrecognised search.json"
+      : `has format ${String(format)}, but this version reads ${OLDEST_FORMAT} and ${FORMAT}`
+    throw new CheckpointFailed(folder, `${reason}; use a different folder`)
   })
 
 const parsed = (text: string): { readonly [name: string]: unknown } => {
@@ -84,7 +84,7 @@ const lock = (folder: string): void => {
   if (host === own.host && typeof pid === "number" && pid > 0 && pid !== own.pid && isRunning(pid)) {
     throw new CheckpointFailed(
       folder,
-      `is in use by process ${pid}; end that first, or delete ${path} if it is no search`,
+      `is in use by process ${pid}; stop it first, or delete ${path} if that process is not a search`,
     )
   }
   fs.writeFileSync(path, JSON.stringify(own), { mode: PRIVATE_FILE })
@@ -121,7 +121,7 @@ export const takeFolder = (folder: string, search: Searched): () => void => {
   if (different !== undefined) {
     throw new CheckpointFailed(
       folder,
-      `is of another search: ${different}; name another folder, or delete this one to begin anew`,
+      `belongs to a different search: ${different}; use a different folder, or delete this one to start over`,
     )
   }
   working({ folder }, () => {
@@ -133,7 +133,10 @@ export const takeFolder = (folder: string, search: Searched): () => void => {
     }
     if (stored === undefined) {
       if (!fs.readdirSync(folder).every((name) => HARMLESS.has(name))) {
-        throw new CheckpointFailed(folder, "needs a folder of its own, and there are other files; name another one")
+        throw new CheckpointFailed(
+          folder,
+          "needs its own folder, but this one contains other files; use a different folder",
+        )
       }
       writeDescription(folder, search)
     }

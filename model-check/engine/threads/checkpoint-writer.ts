@@ -21,7 +21,7 @@ import { pack, type StateTransfer } from "./state-transfer.ts"
 const [MANY, PAGES] = [2 ** 14, 2 ** 7]
 
 /** Said where a class cannot be written: nothing but itself says how to make its instances. */
-const WITHOUT_SCHEMA = "cannot hold instances of classes that no Schema of the model's variables describes"
+const WITHOUT_SCHEMA = "cannot store class instances that are not described by a Schema of the model's variables"
 
 /** The search whose checkpoints are written. */
 export interface CheckpointedSearch {

@@ -32,11 +32,11 @@ export class CheckpointFailed extends Error {
 
 /** The error for a checkpoint whose model turns out to differ. */
 export const ofAnotherSearch = (folder: string, reason: string): CheckpointFailed =>
-  new CheckpointFailed(folder, `is of another search: ${reason}; delete it to begin anew`)
+  new CheckpointFailed(folder, `belongs to a different search: ${reason}; delete it to start over`)
 
 /** The error for files that are not as they were written. */
 export const damaged = (folder: string): CheckpointFailed =>
-  new CheckpointFailed(folder, "is damaged; delete it to begin anew")
+  new CheckpointFailed(folder, "is damaged; delete it to start over")
 
 /** What a thread knows at the end of a level, besides its states and its frontier. The field names are stored. */
 export interface PartHeader {
@@ -89,7 +89,7 @@ export const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A 
   } catch (error) {
     const { code, errno, message } = error as NodeJS.ErrnoException
     if (code === undefined || errno === undefined) throw error
-    throw new CheckpointFailed(folder, `cannot be kept: ${node().reasonOf(errno) || message}`)
+    throw new CheckpointFailed(folder, `cannot be accessed: ${node().reasonOf(errno) || message}`)
   }
 }
 

@@ -40,7 +40,8 @@ export class FirstCounterexamples {
   /** The report of the threads, with these counterexamples in the place of theirs. */
   enteredIn(report: Report): Report {
     if (!this.#isDone) {
-      const remark = "several threads have found the counterexample, so another one as short may be shown next time"
+      const remark =
+        "the counterexample was found by a parallel search, so the next run may show a different one of the same length"
       return { ...report, remarks: [...report.remarks ?? [], remark] }
     }
     const { properties } = (this.#search as ExplicitSearch).report()

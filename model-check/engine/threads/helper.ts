@@ -24,7 +24,7 @@ const loaded = async ({ given, model, module }: ModelSource): Promise<Model<any>
     ? await load(given)
     : Object.values(exported).find((value) => isModel(value) && value.name === model)
   if (isModel(found) && found.name === model) return found
-  throw new Error(`${module} exports neither the model ${model} nor a function load that makes it`)
+  throw new Error(`${module} exports neither the model ${model} nor a load function that builds it`)
 }
 
 /** How a load was nondeterministic. Modules are cached, so this holds for every later search too. */
@@ -53,7 +53,7 @@ port.on("message", async (request: Request) => {
       nondeterminism ??= noticed
     })
     if (nondeterminism !== undefined) {
-      throw new Error(`loading the model ${nondeterminism}, so each thread could get another model`)
+      throw new Error(`loading the model ${nondeterminism}, so threads could load different models`)
     }
     const other = difference(identity, { ...identityOf(model, options), ...probe(model, {}, shared.sizes.probe) })
     if (other !== undefined) throw new Error(`when the model is loaded again, ${other}`)

@@ -29,9 +29,9 @@ export interface Wording {
 
 const IN_TIME: Wording = {
   added: "is new",
-  removed: "is no longer there",
-  changed: "is not what it was",
-  both: (before, after) => `is ${after}, and was ${before}`,
+  removed: "was removed",
+  changed: "has changed",
+  both: (before, after) => `changed from ${before} to ${after}`,
 }
 
 /** What is different, in words; nothing if nothing is. */

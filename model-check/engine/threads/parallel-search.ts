@@ -31,14 +31,14 @@ export const onlyAlone = (
   model: Model<any>,
   { exact = false, search = "bfs" }: { readonly exact?: boolean; readonly search?: string },
 ): string | undefined => {
-  if (exact) return "the option exact stores whole states"
-  if (search !== "bfs") return `search is "${search}", and not "bfs"`
+  if (exact) return "the exact option stores whole states"
+  if (search !== "bfs") return `search is "${search}", not "bfs"`
   const [endless] =
     Object.entries(model.properties).find(([, property]) =>
       property.about === "graph" || property.about === "cycles" ||
       (property.about === "behaviours" && property.liveness === true)
     ) ?? []
-  return endless === undefined ? undefined : `${endless} is about the whole state graph`
+  return endless === undefined ? undefined : `${endless} needs the whole state graph`
 }
 
 /** Who helps a search, and where it is kept. */
@@ -325,7 +325,7 @@ export class ParallelSearch implements Search {
     if (!this.#isOver) return { ...interim(search, traces), ...this.progress() }
     const report = this.#first?.enteredIn(search.report()) ?? search.report()
     const { stopped } = this
-    const remarks = this.#refusal === undefined ? [] : [`one thread has searched alone: ${this.#refusal}`]
+    const remarks = this.#refusal === undefined ? [] : [`the search ran on a single thread: ${this.#refusal}`]
     return {
       ...report,
       ...this.progress(),

@@ -57,7 +57,7 @@ export const retrace = (
     }
     const instance = numbers.get(step)
     if (instance === undefined) {
-      throw new NoSuchStep("a mistake of Touchstone: a thread has taken a step that there is not")
+      throw new NoSuchStep("internal error: a thread took a step that does not exist")
     }
     taken.push(instance)
     leadsTo(exploration, initial, taken)

@@ -109,7 +109,7 @@ class Resumption {
     const numbers = new Map(exploration.transitions.instances.map((_, number) => [nameOf(exploration, number), number]))
     return Int32Array.from(
       header.instances,
-      ([name, action]) => numbers.get(name) ?? this.#refuse(`the action ${action} has other arguments than it had`),
+      ([name, action]) => numbers.get(name) ?? this.#refuse(`the action ${action} has different arguments`),
     )
   }
 
@@ -133,7 +133,7 @@ class Resumption {
           const parent = records[from + RECORD * index + Stored.parent] as number
           const isInitial = state < initial
           if ((batch.found[index] === FRESH) === isInitial || parent < 0 !== isInitial) {
-            this.#refuse("the initial states are not what they were")
+            this.#refuse("the initial states have changed")
           }
           if (isInitial) continue
           const instance = instances[records[from + RECORD * index + Stored.instance] as number] as number

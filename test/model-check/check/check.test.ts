@@ -282,7 +282,7 @@ describe("a limit", () => {
   it("on the memory is refused when it leaves no room", async () => {
     const { reason: error, report } = await failure(counter, { memory: 10 * 2 ** 20 })
     expect(error).toBeInstanceOf(MemoryTooSmall)
-    expect(error.message).toMatch(/^a memory limit of 10 MiB is too small: give at least \d+ MiB$/)
+    expect(error.message).toMatch(/^a memory limit of 10 MiB is too small: allow at least \d+ MiB$/)
     expect(report).toMatchObject({ verdict: "incomplete", distinct: 0 })
   })
 
@@ -293,7 +293,7 @@ describe("a limit", () => {
     ]
     const { reason: error } = await failure(counter).finally(() => mocks.forEach((mock) => mock.mockRestore()))
     expect(error.message).toMatch(
-      /^there is too little free memory: the process could use \d+ MiB, and needs at least \d+ MiB; .* --memory/,
+      /^not enough free memory: the process can use \d+ MiB but needs at least \d+ MiB; .* --memory/,
     )
   })
 })
@@ -377,7 +377,9 @@ describe("a check that is cancelled", () => {
     expect(report.distinct).toBeGreaterThan(1)
     expect(report.seconds).toBeGreaterThan(0.19)
     expect(await run(counter, { maxSeconds: 60 })).toMatchObject({ verdict: "holds" })
-    expect((await failure(counter, { maxSeconds: -1 })).message).toMatch(/the limit maxSeconds is -1/)
+    expect((await failure(counter, { maxSeconds: -1 })).message).toMatch(
+      /maxSeconds must be a non-negative number, got -1/,
+    )
   })
 
   it("by a callback that throws keeps what it has found", async () => {
@@ -599,7 +601,7 @@ describe("a state graph", () => {
     const memory = process.memoryUsage.rss() + 2 ** 24
     expect(await Effect.runPromise(Effect.flip(graph(endless, 10 ** 9, { memory })))).toMatchObject({
       reached: "memory",
-      message: "the state graph does not fit into memory; choose smaller constants",
+      message: "the state graph does not fit in memory; choose smaller constants",
     })
   })
 })

@@ -178,8 +178,8 @@ describe.concurrent("touchstone check", () => {
     const { status, stderr, stdout } = await touchstone("check", "two-phase/3-rms", "--search", "walk", "--walks", "20")
     expect([status, stderr]).toEqual([0, ""])
     expect(stdout).toMatch(/incomplete consistent/)
-    expect(stdout).toMatch(/20 walks, [\d,]+ steps in all, the longest of \d+,/)
-    expect(stdout).toContain("all walks were made, and something that none of them met may still happen")
+    expect(stdout).toMatch(/20 walks, [\d,]+ steps in total, longest \d+,/)
+    expect(stdout).toContain("all walks finished, but random simulation cannot rule out a violation")
     expect(stdout).not.toMatch(/holds +consistent/)
     const missed = await touchstone("check", "two-phase/sabotage-one-missing-3-rms", "--search", "walk", "--depth", "1")
     expect(missed.status).toBe(2)
@@ -283,20 +283,20 @@ describe.concurrent("bad input", () => {
     [
       "a memory limit too small",
       ["two-phase/3-rms", "--memory", "1M"],
-      /a memory limit of 1 MiB is too small: give at least/,
+      /a memory limit of 1 MiB is too small: allow at least/,
     ],
     [
       "a file that does not compile",
       [fixture("broken/syntax.ts")],
-      /broken\/syntax.ts: it cannot be loaded: .*broken\/syntax.ts:1:22: Expression expected/,
+      /broken\/syntax.ts: failed to load: .*broken\/syntax.ts:1:22: Expression expected/,
     ],
     [
       "a file that imports a type as a value",
       [fixture("broken/type-import.ts")],
       /does not provide an export named 'Report'; if it is a type, write `import type`/,
     ],
-    ["a file that ends the process", [fixture("broken/exits.ts")], /ended before everything was checked/],
-    ["a file that never finishes loading", [fixture("broken/waits.ts")], /ended before everything was checked/],
+    ["a file that ends the process", [fixture("broken/exits.ts")], /exited before the check finished/],
+    ["a file that never finishes loading", [fixture("broken/waits.ts")], /exited before the check finished/],
     ["a graph of a model at fault", [fixture("throws.ts"), "--dot", "graph.dot"], /two is too many[^]*n: 1 → 2/],
   ]
 
@@ -369,13 +369,17 @@ describe.concurrent("bad input", () => {
     [
       "rejects a promise later",
       "rejects",
-      /^touchstone: .* threw an error: later\n {2}thrown in .*broken\/rejects.ts:2:\d+\n/,
+      /^touchstone: uncaught error outside the check: later\n {2}thrown in .*broken\/rejects.ts:2:\d+\n/,
     ],
-    ["rejects one with what has no prototype", "rejects-without-prototype", /^touchstone: .* threw an error: \{\}\n/],
+    [
+      "rejects one with what has no prototype",
+      "rejects-without-prototype",
+      /^touchstone: uncaught error outside the check: \{\}\n/,
+    ],
     [
       "has a timer that throws",
       "timer",
-      /^touchstone: .* threw an error: tick\n {2}thrown in .*broken\/timer.ts:3:\d+\n/,
+      /^touchstone: uncaught error outside the check: tick\n {2}thrown in .*broken\/timer.ts:3:\d+\n/,
     ],
   ])("keeps what was found of a file that %s", async (_, name, message) => {
     const { status, stderr, stdout } = await touchstone("check", fixture(`broken/${name}.ts`), "--json")

@@ -28,7 +28,7 @@ describe("touchstone list", () => {
     expect(stdout.match(/^\S+ {2}/gm)).toEqual(["tla/voting  ", "tla/consensus  "])
     const unknown = await run("list", "votin")
     expect(unknown).toMatchObject({ status: 2, stdout: "" })
-    expect(unknown.stderr).toBe("touchstone: there is no suite votin; did you mean voting?\n")
+    expect(unknown.stderr).toBe("touchstone: unknown suite votin; did you mean voting?\n")
   })
 })
 
@@ -47,7 +47,7 @@ describe("touchstone", () => {
     expect(await run("--wizard")).toEqual({
       status: 2,
       stdout: "",
-      stderr: "touchstone: there is no flag --wizard\nSee touchstone --help\n",
+      stderr: "touchstone: unknown flag --wizard\nSee touchstone --help\n",
     })
   })
 
@@ -55,10 +55,10 @@ describe("touchstone", () => {
     const { status, stderr, stdout } = await run("check", "--json", "--nonsense")
     expect([status, stdout]).toEqual([2, ""])
     expect(stderr).toBe(
-      "touchstone: there is no flag --nonsense\nSee touchstone check --help\n",
+      "touchstone: unknown flag --nonsense\nSee touchstone check --help\n",
     )
     expect((await run("chek")).stderr).toBe(
-      "touchstone: there is no command chek; did you mean check?\nSee touchstone --help\n",
+      "touchstone: unknown command chek; did you mean check?\nSee touchstone --help\n",
     )
   })
 })
@@ -70,19 +70,23 @@ describe("touchstone check refuses", () => {
     [
       "an unknown suite",
       ["nonsense"],
-      /no suite nonsense; the nearest are: tla\/consensus, .*; touchstone list shows all\n$/,
+      /unknown suite nonsense; closest matches: tla\/consensus, .*; touchstone list lists them all\n$/,
     ],
     [
       "an unknown configuration",
       ["two-phase/9"],
-      /two-phase\/9; the nearest are: 3-rms, 5-rms, .*; touchstone list two-phase shows all\n$/,
+      /two-phase\/9; closest matches: 3-rms, 5-rms, .*; touchstone list two-phase lists them all\n$/,
     ],
-    ["a suite that is nearly one", ["two-phse"], /no suite two-phse; did you mean two-phase\?\n$/],
-    ["a flag that is nearly one", ["--exac"], /^touchstone: there is no flag --exac; did you mean --exact\?\n/],
+    ["a suite that is nearly one", ["two-phse"], /unknown suite two-phse; did you mean two-phase\?\n$/],
+    ["a flag that is nearly one", ["--exac"], /^touchstone: unknown flag --exac; did you mean --exact\?\n/],
     ["a configuration that is nearly one", ["two-phase/3-rm"], /two-phase\/3-rm; did you mean two-phase\/3-rms\?\n$/],
-    ["a constant that is nearly one", ["two-phase", "--set", "rm=3"], /no constant rm; did you mean rms\?\n$/],
-    ["a file that looks like flags", ["-dash.ts"], /there is no flag -dash.ts; a file of that name is .\/-dash.ts\n/],
-    ["an unknown constant", ["two-phase", "--set", "acceptors=3"], /no constant acceptors; there is: rms/],
+    ["a constant that is nearly one", ["two-phase", "--set", "rm=3"], /unknown constant rm; did you mean rms\?\n$/],
+    [
+      "a file that looks like flags",
+      ["-dash.ts"],
+      /unknown flag -dash.ts; for a file of that name, write .\/-dash.ts\n/,
+    ],
+    ["an unknown constant", ["two-phase", "--set", "acceptors=3"], /unknown constant acceptors; available: rms/],
     ["a constant that is no number", ["two-phase", "--set", "rms=many"], /rms=many: an integer from 1 is expected/],
     ["a constant that is too small", ["two-phase", "--set", "rms=0"], /rms=0: an integer from 1 is expected/],
     ["a constant that is no boolean", ["two-phase-backup", "--set", "tmMayFail=1"], /true or false is expected/],
@@ -90,17 +94,17 @@ describe("touchstone check refuses", () => {
     ["an unknown flag", ["--nonsense"], /nonsense/],
     ["a number that is none", ["two-phase/3-rms", "--max-depth", "deep"], /max-depth/],
     ["a depth of 0", ["two-phase/3-rms", "--max-depth", "0"], /positive integer/],
-    ["a size that is none", ["two-phase/3-rms", "--memory", "much"], /a size like 512M/],
-    ["a file that does not exist", ["nowhere.ts"], /nowhere.ts: there is no such file/],
-    ["a graph of several configurations", ["peterson", "--dot", "graph.dot"], /3 are chosen/],
-    ["a sequence of several configurations", ["peterson", "--sequence", "sequence.mmd"], /3 are chosen/],
+    ["a size that is none", ["two-phase/3-rms", "--memory", "much"], /a size such as 512M/],
+    ["a file that does not exist", ["nowhere.ts"], /nowhere.ts: no such file/],
+    ["a graph of several configurations", ["peterson", "--dot", "graph.dot"], /3 are selected/],
+    ["a sequence of several configurations", ["peterson", "--sequence", "sequence.mmd"], /3 are selected/],
     ["a sequence without processes", ["peterson/2-processes", "--sequence", "s.mmd"], /Peterson.* has no processes/],
     [
       "an expression that there is not",
       ["paxos/2-ballots", "--show", "votes,maxBals"],
-      /^touchstone: there is no expression maxBals; did you mean maxBal\?\n$/,
+      /^touchstone: unknown expression maxBals; did you mean maxBal\?\n$/,
     ],
-    ["a folder", ["./docs"], /\.\/docs: no file there imports Touchstone/],
+    ["a folder", ["./docs"], /\.\/docs: found no file that imports Touchstone/],
     [
       "a graph that cannot be written",
       ["consensus/3-values", "--dot", "nowhere/at/all.dot"],
@@ -119,24 +123,24 @@ describe("touchstone check refuses", () => {
     [
       "a graph that Mermaid would not draw",
       ["two-phase/3-rms", "--mermaid", "graph.mmd"],
-      /^touchstone: Mermaid draws texts of at most 50000 characters, and this state graph has 1\d+; write it with --dot/,
+      /^touchstone: Mermaid renders at most 50000 characters, but this state graph has 1\d+; use --dot/,
     ],
     [
       "a sequence that Mermaid would not draw",
       ["test/model-check/fixtures/verbose.ts", "--sequence", "sequence.mmd"],
-      /^touchstone: Mermaid draws texts of at most 50000 characters, and this sequence diagram has 5\d+; a file that ends in \.svg is drawn at once/,
+      /^touchstone: Mermaid renders at most 50000 characters, but this sequence diagram has 5\d+; write an \.svg file instead/,
     ],
-    ["a file that throws", [fixture("broken/throws.ts")], /broken\/throws.ts: it cannot be loaded: not today/],
-    ["a file that exports a promise", [fixture("broken/promise.ts")], /its export default is a promise; .*await\n/],
+    ["a file that throws", [fixture("broken/throws.ts")], /broken\/throws.ts: failed to load: not today/],
+    ["a file that exports a promise", [fixture("broken/promise.ts")], /the export default is a promise; await it/],
     [
       "a file that throws what has no prototype",
       [fixture("broken/without-prototype.ts")],
-      /^touchstone: .*without-prototype.ts: it cannot be loaded: \{\}\n$/,
+      /^touchstone: .*without-prototype.ts: failed to load: \{\}\n$/,
     ],
     [
       "a file that throws what cannot be looked at",
       [fixture("broken/hostile-error.ts")],
-      /^touchstone: .*it cannot be loaded: something was thrown that cannot even be looked at\n$/,
+      /^touchstone: .*failed to load: a value was thrown that cannot be inspected\n$/,
     ],
     [
       "a file that exports a hostile proxy",
@@ -152,9 +156,9 @@ describe("touchstone check refuses", () => {
     [
       "a sequence of nothing",
       [`${fixture("hello.ts")}/plainHello`, "--sequence", "s.mmd"],
-      /hello.ts\/plainHello has neither a counterexample nor a path/,
+      /hello.ts\/plainHello has no counterexample or witness/,
     ],
-    ["an unknown model of a file", [`${fixture("small.ts")}/tiny`], /no configuration .*tiny; there is: .*small/],
+    ["an unknown model of a file", [`${fixture("small.ts")}/tiny`], /unknown configuration .*tiny; available: .*small/],
     ["a graph that is too large", ["two-phase/5-rms", "--dot", "graph.dot"], /more than 2000 states/],
   ]
 
@@ -170,11 +174,11 @@ describe("touchstone check refuses", () => {
     [["--walks", "3"], "--walks works only with --search walk, not with --search bfs"],
     [["--search", "dfs", "--depth", "3"], "--depth works only with --search walk, not with --search dfs"],
     [["--replay", "0,1"], "--replay works only with --search walk"],
-    [["--search", "walk", "--exact"], "--exact has no meaning with --search walk, whose limits are --walks, --depth"],
-    [["--search", "walk", "--max-states", "9"], "--max-states has no meaning with --search walk"],
+    [["--search", "walk", "--exact"], "--exact does not apply to --search walk, whose limits are --walks, --depth"],
+    [["--search", "walk", "--max-states", "9"], "--max-states does not apply to --search walk"],
     [["--search", "walk", "--walks", "0"], "a positive integer, not 0"],
     [["--search", "walk", "--depth", "NaN"], "--depth"],
-    [["--search", "walk", "--replay", "1,x"], "the numbers of a walk, like 0,3,1, not 1,x"],
+    [["--search", "walk", "--replay", "1,x"], "a comma-separated list of numbers such as 0,3,1, not 1,x"],
     [["--search", "random"], "--search"],
   ])("refuses %j", async (flags, message) => {
     const { status, stderr, stdout } = await run("check", "two-phase", ...flags)

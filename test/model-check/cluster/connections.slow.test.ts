@@ -89,9 +89,9 @@ describe("authentication", () => {
   it.each([
     [["--tls-cert", join(folder, "ours.pem")], "--tls-key is missing"],
     [["--tls-cert", join(folder, "none")], "--tls-cert cannot be read: ENOENT"],
-    [["--tls-ca", "a", "--secret-file", "b"], "--secret-file and certificates exclude each other"],
+    [["--tls-ca", "a", "--secret-file", "b"], "--secret-file and certificates cannot be used together"],
     [["--secret-file", join(folder, "none")], "the secret file cannot be read: ENOENT"],
-    [["--listen", "a b"], "\"a b\" is no address to listen on"],
+    [["--listen", "a b"], "\"a b\" is not a valid listen address"],
   ])("rejects the flags %j", async (flags, message) => {
     const [self] = await addresses(1)
     const { status, stderr } = await run("cluster", "two-phase/3-rms", "--runners", self!, "--as", self!, ...flags)
@@ -103,7 +103,7 @@ describe("the listen address", () => {
   it("may differ from the runner's address", async () => {
     const [self, listen] = await addresses(2) as [string, string]
     expect((await joined({ runners: [self], self, listen })).notices).toEqual([])
-    expect(await (await fetch(`http://${listen}/`)).text()).toBe("a runner of touchstone listens here\n")
+    expect(await (await fetch(`http://${listen}/`)).text()).toBe("this is a Touchstone cluster runner\n")
   })
 
   it("is warned of beyond loopback, unless there is a secret", async () => {
@@ -118,7 +118,7 @@ describe("the listen address", () => {
 
   it("is asked for where the machine's name resolves to loopback", () => {
     const transport = (host: string) => ({ listen: { name: `${host}:1`, host, port: 1 }, tls: undefined })
-    expect(addressWarnings(transport("a"), "127.0.1.1")).toEqual([expect.stringContaining("give a listen address")])
+    expect(addressWarnings(transport("a"), "127.0.1.1")).toEqual([expect.stringContaining("set a listen address")])
     expect(addressWarnings(transport("localhost"), "127.0.0.1")).toEqual([])
   })
 })
@@ -130,7 +130,7 @@ it("gives up a connection on which a peer says nothing, and opens another", asyn
   const [self] = await addresses(1) as [string]
   const runner = await joined({ runners: [self, `127.0.0.1:${(mute.address() as AddressInfo).port}`], self, secret })
   void runner.exchange([0, 0]).catch(() => {})
-  await notices(runner, "which does not answer")
+  await notices(runner, "which is not responding")
   await expect.poll(() => closed, { timeout: 120_000 }).toBeGreaterThan(0)
   await once(mute, "connection")
   mute.close()

@@ -35,27 +35,29 @@ it("tells each what is for him, and lets all begin again when one is replaced", 
   const early = tell(3, 2)
   expect(await Promise.all(inVain)).toEqual([new Regrouped(), new Regrouped()])
   expect(await Promise.all([tell(3, 0), tell(3, 1), early])).toEqual(told(3))
-  expect(notices).toContain("a runner was replaced; all go back to their last checkpoint, or to the beginning")
+  expect(notices).toContain(
+    "a runner was replaced; all runners restart from their last checkpoint, or from the beginning",
+  )
 })
 
 it("goes on after somebody has sent what is no message", async () => {
   const runners = await addresses(2)
   const all = await Promise.all(runners.map((self) => joined({ runners, self })))
   const url = `http://${runners[0]}/`
-  expect(await (await fetch(url)).text()).toBe("a runner of touchstone listens here\n")
+  expect(await (await fetch(url)).text()).toBe("this is a Touchstone cluster runner\n")
   await (await fetch(url, { method: "POST", body: "nonsense" })).arrayBuffer()
   expect(await Promise.all(all.map(({ exchange, self }) => exchange([self, self])))).toEqual([[0, 1], [0, 1]])
 })
 
 describe("refuses", () => {
   it.each([
-    [{ runners: ["a"], self: "a" }, "\"a\" is no address of a runner; give a host and a port, like 10.0.0.1:7700"],
-    [{ runners: ["a:70000"], self: "a:70000" }, "\"a:70000\" is no address of a runner"],
-    [{ runners: "a:1,b:1", self: "a:1" }, "the runners of a cluster are a list"],
-    [{ runners: ["a:1", "a:1"], self: "a:1" }, "a:1 is among the runners twice; give each a port of its own"],
-    [{ runners: ["a:1"], self: "b:1" }, "this runner, b:1, is none of a:1; write it as it stands there"],
+    [{ runners: ["a"], self: "a" }, "\"a\" is not a valid runner address; use host:port, such as 10.0.0.1:7700"],
+    [{ runners: ["a:70000"], self: "a:70000" }, "\"a:70000\" is not a valid runner address"],
+    [{ runners: "a:1,b:1", self: "a:1" }, "runners must be a list"],
+    [{ runners: ["a:1", "a:1"], self: "a:1" }, "a:1 is listed twice in the runners; each runner needs its own port"],
+    [{ runners: ["a:1"], self: "b:1" }, "this runner, b:1, is not one of a:1; spell it exactly as in that list"],
     [{ runners: ["a:1"], self: "a:1", as: "a:1" }, "as"],
-    [{ runners: ["127.0.0.1:10080"], self: "127.0.0.1:10080" }, "cannot listen at 127.0.0.1:10080: bad port"],
+    [{ runners: ["127.0.0.1:10080"], self: "127.0.0.1:10080" }, "cannot listen on 127.0.0.1:10080: bad port"],
   ])("%j", async (options, message) => {
     await expect(joined(options as ClusterOptions)).rejects.toMatchObject({
       _tag: "ClusterFailed",
@@ -73,17 +75,17 @@ describe("refuses", () => {
     const runners = await addresses(2)
     const first = await joined({ runners, self: runners[0]! })
     await joined({ runners: runners.toReversed(), self: runners[1]! })
-    await expect(first.exchange([0, 0])).rejects.toThrow("give all the same list, in the same order")
+    await expect(first.exchange([0, 0])).rejects.toThrow("all runners need the same list, in the same order")
   })
 
   it.each([
-    [{ search: "dfs" as const }, "search is \"dfs\", and not \"bfs\""],
-    [{ threads: { count: 2, module: "" } }, "each runner has one thread; start one for each core"],
+    [{ search: "dfs" as const }, "search is \"dfs\", not \"bfs\""],
+    [{ threads: { count: 2, module: "" } }, "a runner is single-threaded; start one runner per core"],
   ])("a check with %j", async (options, reason) => {
     const runners = await addresses(1)
     const cluster = await joined({ runners, self: runners[0]! })
     await expect(Effect.runPromise(check(TwoPhase({ rms: 2 }), { ...options, cluster }))).rejects.toThrow(
-      `a cluster cannot do this search: ${reason}`,
+      `this search cannot run on a cluster: ${reason}`,
     )
   })
 })

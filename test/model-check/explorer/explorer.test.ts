@@ -121,7 +121,7 @@ describe("the explorer", () => {
       const { next } = new Explorer(system.model()).look([])
       const isFault = next.map((step) => step.isFault)
       expect(isFault).toEqual([...isFault].toSorted((one, other) => Number(one) - Number(other)))
-      expect(next[0]?.says).toBe("p1 gets Prepare from coordinator")
+      expect(next[0]?.says).toBe("p1 receives Prepare from coordinator")
       expect(next.map(({ says }) => says)).toContain("Prepare from coordinator to p1 is lost")
     }
   })
@@ -170,7 +170,10 @@ describe("the shortest way", () => {
       .toEqual({ way: ["acquire(w2)", "expire", "acquire(w1)"] })
     expect(await find([], { property: "used" })).toEqual({ way: ["acquire(w2)"] })
     // What must happen in the end is judged from the beginning.
-    expect(await find(broken, { property: "fair" })).toEqual({ way: [], forever: "then nothing happens any more" })
+    expect(await find(broken, { property: "fair" })).toEqual({
+      way: [],
+      forever: "then the behaviour stutters forever",
+    })
   })
 
   it("goes on from a state outside of the constraint", async () => {

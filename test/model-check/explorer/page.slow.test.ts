@@ -104,20 +104,20 @@ ${error}`,
   it("says in one sentence why there is nothing to explore", async () => {
     const said = async (...args: ReadonlyArray<string>) => (await run("explore", ...args)).stderr
     expect(await said("two-phase-commit/blokked-2")).toBe(
-      "touchstone: there is no configuration two-phase-commit/blokked-2; did you mean two-phase-commit/blocked-2 or two-phase-commit/blocked-3?\n",
+      "touchstone: unknown configuration two-phase-commit/blokked-2; did you mean two-phase-commit/blocked-2 or two-phase-commit/blocked-3?\n",
     )
     expect(await said(join(root, "test/model-check/fixtures/no-model.ts")))
-      .toMatch(/^touchstone: \S+no-model\.ts: it exports neither a model nor a suite\n$/)
+      .toMatch(/^touchstone: \S+no-model\.ts: the file exports neither a model nor a suite\n$/)
     expect(await said("tla/consensus")).toMatch(
-      /^touchstone: tla\/consensus has \d configurations, and one can be explored; name it: .*\n$/,
+      /^touchstone: tla\/consensus has \d configurations; name the one to explore: .*\n$/,
     )
     expect(await said("tla/consensus/3-values", "--watch"))
-      .toBe("touchstone: --watch waits until a file of your own changes; name one\n")
+      .toBe("touchstone: --watch requires a model file to watch; name one\n")
     const server = createServer().listen(0, "127.0.0.1")
     await once(server, "listening")
     const { port } = server.address() as AddressInfo
     expect(await said("tla/consensus/3-values", "--port", `${port}`))
-      .toBe(`touchstone: another program uses the port ${port}; give another one, or none\n`)
+      .toBe(`touchstone: port ${port} is already in use; choose another, or omit --port\n`)
     server.close()
   })
 })

@@ -73,9 +73,9 @@ describe("annotations", () => {
     const many = (count: number) =>
       Array.from({ length: count }, (_, name) => ({ ...one, outcome: { ...one.outcome, configuration: `${name}` } }))
     expect(commands(annotations(many(10), []))).toHaveLength(10)
-    const shown = commands(annotations(many(40), ["suite: dim is put to the test in no configuration that holds"]))
+    const shown = commands(annotations(many(40), ["suite: dim is not exercised by any configuration that holds"]))
     expect(shown).toHaveLength(10)
-    expect(shown[9]).toMatchObject({ title: "32 more are not as expected%3A the log shows them" })
+    expect(shown[9]).toMatchObject({ title: "32 more unexpected results%3A see the log" })
     expect(shown[9]?.["message"]).toMatch(/^suite\/9%0Asuite\/10%0A.*%0Asuite\/28%0A…$/)
   })
 })

@@ -26,7 +26,7 @@ const growth = (model: Model<any>, options: CheckOptions = { maxStates: 1_000 })
   const report = Effect.runSync(check(model, options))
   const about = { suite: "", configuration: model.name, constants: {}, expected: { verdict: "holds" } as const }
   return outcomeText({ ...about, model, report }, plain).split("\n").flatMap((line) =>
-    line.includes("at each depth") ? [line.trim()] : []
+    line.includes("with depth") ? [line.trim()] : []
   )
 }
 
@@ -65,27 +65,27 @@ it("what must happen in the end is not known where numbers grow, and the report 
   const report = Effect.runSync(check(promising, { maxStates: 1_000 }))
   const about = { suite: "", configuration: "", constants: {}, expected: { verdict: "holds" } as const }
   expect(outcomeText({ ...about, model: promising, report }, plain)).toContain(
-    "no state comes back, so there is no verdict on ends; say by a view what matters of such numbers, or bound them\n",
+    "no state repeats, so there is no verdict on ends; abstract these numbers with a view, or bound them\n",
   )
 })
 
 describe("what grows, where a limit ended the search", () => {
   it.each<[string, Run, string]>([
-    ["a number", (s) => ({ count: { b: s.count.b + 1 } }), "count.b is higher at each depth"],
-    ["a number below 0", (s) => ({ debt: s.debt - 3n }), "debt is lower at each depth"],
+    ["a number", (s) => ({ count: { b: s.count.b + 1 } }), "count.b increases with depth"],
+    ["a number below 0", (s) => ({ debt: s.debt - 3n }), "debt decreases with depth"],
     [
       "a list",
       (s) => ({ log: [...s.log, { _tag: s.log.length % 4 === 0 ? "Put" : "Get", at: 0 }] }),
-      "log holds more at each depth, most of them Get",
+      "log gains elements with depth, mostly Get",
     ],
-    ["a set", (s) => ({ seen: { add: [s.seen.size] } }), "seen holds more at each depth"],
-    ["a bag", () => ({ jobs: { add: ["y"] } }), "jobs holds more at each depth, most of them y"],
+    ["a set", (s) => ({ seen: { add: [s.seen.size] } }), "seen gains elements with depth"],
+    ["a bag", () => ({ jobs: { add: ["y"] } }), "jobs gains elements with depth, mostly y"],
     [
       "a part of a value",
       (s) => ({ local: { ...s.local, round: s.local.round + 1 } }),
-      "local.round is higher at each depth",
+      "local.round increases with depth",
     ],
-    ["a text", (s) => ({ local: { ...s.local, name: `${s.local.name}.` } }), "local.name is longer at each depth"],
+    ["a text", (s) => ({ local: { ...s.local, name: `${s.local.name}.` } }), "local.name gets longer with depth"],
   ])("is named: %s", (_, step, said) => {
     expect(growth(endless(step))).toEqual([said])
     expect(growth(endless(step), { search: "dfs", maxStates: 1_000 })).toEqual([said])
@@ -113,9 +113,9 @@ describe("what grows, where a limit ended the search", () => {
     }).model({})
 
   it.each([
-    ["unordered", unordered(), "network holds more at each depth, most of them client → server: Ask"],
-    ["fifo", fifo(), "channels.client → server holds more at each depth, most of them Ask"],
-    ["connections", connections(), "channels.client → server holds more at each depth, most of them Ask"],
+    ["unordered", unordered(), "network gains elements with depth, mostly client → server: Ask"],
+    ["fifo", fifo(), "channels.client → server gains elements with depth, mostly Ask"],
+    ["connections", connections(), "channels.client → server gains elements with depth, mostly Ask"],
   ])("is a network that is filled: %s", (_, network, said) => {
     expect(growth(polling(network as Network<any, any>))).toEqual([said])
   })

@@ -20,5 +20,5 @@ it("names the bound that leaves a property open in a complete search", () => {
   const model = retries.model({ succeeds: retries.eventually((s) => s.state.client.n > 1) })
   const report = Effect.runSync(check(model))
   const about = { suite: "retries", configuration: "one", constants: {}, expected: { verdict: "holds" } as const }
-  expect(errorText({ ...about, model, report })).toContain("incomplete: succeeds is left open: the budget of client")
+  expect(errorText({ ...about, model, report })).toContain("incomplete: succeeds is undecided: the budget of client")
 })

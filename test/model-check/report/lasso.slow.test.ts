@@ -25,14 +25,14 @@ const found = (model: Model<any>) => {
 const { report, result } = found(retrying)
 
 const FOREVER = [
-  "then steps 1 to 3 happen again and again, and that is fair:",
+  "then steps 1 to 3 repeat forever, which satisfies the fairness assumptions:",
   "  deliver(client → server: Ask) is taken in step 1",
   "  deliver(server → client: Busy) is taken in step 2",
   "  timeout(client.retry) is taken in step 3",
 ]
 
 it("text says what happens again and again, and why that is fair, a line for each fair action", async () => {
-  expect(traceLines(retrying, result.trace).at(-1)).toBe("then steps 1 to 3 happen again and again")
+  expect(traceLines(retrying, result.trace).at(-1)).toBe("then steps 1 to 3 repeat forever")
   await expect(expect(retrying).toHold()).rejects.toThrow(FOREVER.map((line) => `    ${line}`).join("\n"))
   await expect(retrying).toViolate("served", { steps: 3 })
 })
@@ -48,7 +48,7 @@ it("JSON has the loop, and why it is fair; what was kept is replayed with its cy
 it("a sequence diagram has a frame around what happens again and again", () => {
   expect(sequenceDiagram(retrying, result.trace).split("\n").slice(4).map((line) => line.trim())).toEqual([
     "p0-)network: (1) to server: Ask",
-    "loop again and again",
+    "loop forever",
     "network->>p1: (1) from client: Ask",
     "p1->>p0: Busy",
     "Note over p0: timeout retry",
@@ -57,7 +57,7 @@ it("a sequence diagram has a frame around what happens again and again", () => {
     "",
   ])
   const stopped = { steps: result.trace.steps.slice(0, 1), loop: 0 }
-  expect(sequenceDiagram(retrying, stopped)).toContain("Note over p0,p1: nothing happens any more")
+  expect(sequenceDiagram(retrying, stopped)).toContain("Note over p0,p1: stutters forever")
 })
 
 it("a page marks it too, and goes around the cycle step by step", () => {

@@ -43,6 +43,6 @@ describe.concurrent("results for continuous integration", () => {
   it("come in one way at a time", async () => {
     const { status, stderr, stdout } = await touchstone("check", "consensus", "--json", "--reporter", "junit")
     expect([status, stdout]).toEqual([2, ""])
-    expect(stderr).toBe("touchstone: --json and --reporter junit both write on standard output; give one of them\n")
+    expect(stderr).toBe("touchstone: --json and --reporter junit both write to standard output; choose one\n")
   })
 })

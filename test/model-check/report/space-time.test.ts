@@ -71,9 +71,9 @@ describe("a space-time diagram", () => {
     ])
     expect(drawn.rows.map(({ isFault, lanes, says }) => [says, lanes, isFault])).toEqual([
       ["The initial state", [1], false],
-      ["b gets Call from a", [0], false],
+      ["b receives Call from a", [0], false],
       ["Call from b to a is lost", [], false],
-      ["c stops for ever", [2], true],
+      ["c crashes permanently", [2], true],
     ])
     expect(drawn.rows.map(({ looks }) => looks[2])).toEqual(["free", "free", "free", "down"])
   })
@@ -137,7 +137,7 @@ describe("a space-time diagram", () => {
       ]
     ) {
       expect(document.querySelectorAll("img, script")).toHaveLength(0)
-      expect(document.documentElement.textContent).toContain(`${hostile[1]} gets Call from ${hostile[0]}`)
+      expect(document.documentElement.textContent).toContain(`${hostile[1]} receives Call from ${hostile[0]}`)
       expect([...document.querySelectorAll("title")].map(({ textContent }) => textContent)).toEqual(
         expect.arrayContaining(hostile),
       )
@@ -172,7 +172,7 @@ describe("a player", () => {
     }
     expect(press("ArrowLeft")).toBe("Call from b to a is lost")
     expect(state()).toEqual(["up"])
-    expect(press("ArrowLeft")).toBe("b gets Call from a")
+    expect(press("ArrowLeft")).toBe("b receives Call from a")
     expect([...document.querySelectorAll(".trace li")].map(({ className }) => className)).toEqual([
       "",
       "now",

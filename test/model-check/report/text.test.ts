@@ -36,7 +36,7 @@ describe("a report as text", () => {
     expect(outcomeText(outcome({ model: lamp, constants: { lamps: 1 } }), plain)).toBe(`lamp.ts/lamp with lamps=1
   holds      boolean (always)
   holds      lit (reachable, 1 step)
-  2 distinct states, 3 generated, depth 2, 0.25 s, 1 MiB, 7 calls of the model's functions
+  2 distinct states, 3 generated, depth 2, 0.25 s, 1 MiB, 7 calls to model functions
   probability that a fingerprint collision hid a state: at most 5.4e-20
   warning: never enabled: never
 `)
@@ -50,7 +50,7 @@ describe("a report as text", () => {
         on = false
     1 switch
         on: false → true
-  2 distinct states, 3 generated, depth 2, 0.25 s, 1 MiB, 7 calls of the model's functions
+  2 distinct states, 3 generated, depth 2, 0.25 s, 1 MiB, 7 calls to model functions
   probability that a fingerprint collision hid a state: at most 5.4e-20
   warning: never enabled: never
 
@@ -74,7 +74,7 @@ describe("a report as text", () => {
     1 light
         on: false → true
     no action is enabled in the last state
-  2 distinct states, 2 generated, depth 2, 0.25 s, 1 MiB, 7 calls of the model's functions
+  2 distinct states, 2 generated, depth 2, 0.25 s, 1 MiB, 7 calls to model functions
   probability that a fingerprint collision hid a state: at most 5.4e-20
   as expected
 `)
@@ -94,7 +94,7 @@ describe("a report as text", () => {
       plain,
     )
     expect(text).toContain(
-      "    seen through the mapping, the last step is no step of the abstract model: on: false → true\n",
+      "    under the refinement mapping, the last step is not a step of the abstract model: on: false → true\n",
     )
     expect(text).toContain("  NOT AS EXPECTED: verdict violated (dark), expected holds\n")
   })
@@ -103,10 +103,10 @@ describe("a report as text", () => {
     const report = steady(Effect.runSync(check(lamp, { maxDepth: 1 })))
     const text = outcomeText(outcome({ model: lamp, report }), plain)
     expect(text).toContain("  incomplete boolean (always)\n")
-    expect(text).toContain("  stopped: the limit of levels was reached\n")
+    expect(text).toContain("  stopped: the depth limit was reached\n")
     expect(text).not.toContain("warning")
     expect(errorText(outcome({ model: lamp, report }))).toBe(
-      "lamp.ts/lamp: incomplete: the limit of levels was reached; what was found so far is reported",
+      "lamp.ts/lamp: incomplete: the depth limit was reached; the results are partial",
     )
   })
 
@@ -116,19 +116,19 @@ describe("a report as text", () => {
       ...steady(Effect.runSync(check(lamp))),
       stuttering: 2,
       vacuous: [
-        { kind: "property", name: "lit", reason: "its left side was never true" },
+        { kind: "property", name: "lit", reason: "its premise was never true" },
         ...about.map((name) => ({ kind: "milestone", name, reason: "" } as const)),
       ],
     }
     const text = outcomeText(outcome({ model: lamp, report }), plain)
     expect(text).toContain(`
-  2 states in which every enabled step changes nothing
-  warning: lit says nothing: its left side was never true
-  warning: never: rm1, rm2 receives Abort; tm: timer retry; Abort is sent; dawn
+  2 states in which every enabled action only stutters
+  warning: lit is vacuous: its premise was never true
+  warning: never happens: rm1, rm2 receives Abort; tm: timer retry; Abort is sent; dawn
 `)
     const lenient = { ...lamp, properties: { on: deadlockFree(() => false, { stutters: "allowed" }) } }
     expect(outcomeText(outcome({ model: lenient, report: { ...report, stuttering: 1 } }), plain)).toContain(
-      "  warning: 1 state in which every enabled step changes nothing; on allows them\n",
+      "  warning: 1 state in which every enabled action only stutters; on allows them\n",
     )
   })
 
@@ -180,12 +180,12 @@ lamp.ts
     const slow = of("other", { configuration: "slow", report: { ...other.report, seconds: 9 } })
     const many = [...Array<Outcome>(40).fill(one), ...Array<Outcome>(10).fill(other), slow]
     expect(summaryText(many)).toBe(
-      `suite   checked  distinct  generated  seconds
-one          40        80        120    10.00
-other        11        22         33    11.50
-in all       51       102        153    21.50
+      `suite  checked  distinct  generated  seconds
+one         40        80        120    10.00
+other       11        22         33    11.50
+total       51       102        153    21.50
 
-the longest was other/slow, 9.00 s
+slowest: other/slow, 9.00 s
 
 51 configurations: 51 as expected, 0 not`,
     )

@@ -70,8 +70,8 @@ describe("a history", () => {
 
   it("has a line for each client, with its operations in their order", () => {
     expect(stateLines(everything, { ...initial, local: givenUp }).filter((line) => line.startsWith("local"))).toEqual([
-      "local.c1 = Write{value: 1} answered WriteOk, Read (after 1 of c2) given up, Read (after 1 of c2) pending",
-      "local.c2 = Read (after 1 of c1) answered ReadOk{value: 1}",
+      "local.c1 = Write{value: 1} returned WriteOk, Read (after 1 of c2) abandoned, Read (after 1 of c2) pending",
+      "local.c2 = Read (after 1 of c1) returned ReadOk{value: 1}",
     ])
     expect(stateLines(everything, { ...initial, local: emptyHistory })).toContain("local = {}")
   })
@@ -81,12 +81,12 @@ describe("a history", () => {
       changes(everything, { ...initial, local: before }, { ...initial, local: after })
     expect(changedTo(emptyHistory, begun)).toEqual(["local.c1: Write{value: 1} pending"])
     expect(changedTo(begun, waiting)).toEqual([
-      "local.c1: Write{value: 1} answered WriteOk",
+      "local.c1: Write{value: 1} returned WriteOk",
       "local.c2: Read (after 1 of c1) pending",
     ])
     expect(changedTo(waiting, givenUp)).toEqual([
-      "local.c1: Read (after 1 of c2) given up, Read (after 1 of c2) pending",
-      "local.c2: Read (after 1 of c1) answered ReadOk{value: 1}",
+      "local.c1: Read (after 1 of c2) abandoned, Read (after 1 of c2) pending",
+      "local.c2: Read (after 1 of c1) returned ReadOk{value: 1}",
     ])
     expect(changedTo(givenUp, givenUp)).toEqual([])
   })

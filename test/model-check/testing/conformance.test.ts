@@ -139,7 +139,7 @@ describe("a system that does something else", () => {
       "  2 release(c: c2)",
       "      nothing changes",
       "  holder is nobody, expected c1",
-      "  as a picture: node_modules/.cache/touchstone/lock-8fd1a54f.html",
+      "  diagram: node_modules/.cache/touchstone/lock-8fd1a54f.html",
       "  again: { replay: [0, 8, 3] }",
     ].join("\n"))
   })

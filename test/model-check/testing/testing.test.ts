@@ -32,7 +32,7 @@ const TRACE = [
 ].join("\n")
 
 /** The last line, and the file that it names. */
-const PICTURE = /\n {2}as a picture: (.+\.html)$/
+const PICTURE = /\n {2}diagram: (.+\.html)$/
 
 const refusal = (effect: Effect.Effect<unknown, { readonly message: string }>): string =>
   Effect.runSync(Effect.flip(effect)).message
@@ -63,7 +63,7 @@ describe("holds", () => {
     [
       counter({ natural, high: always(implies(({ n }) => n > 3, () => false)) }),
       {},
-      "high was never put to the test: its left side was never true",
+      "high was never put to the test: its premise was never true",
     ],
     [counter({ natural }), { unreachable: { reset: "it wraps" } }, "reset is said to be unreachable, which it is not"],
   ])("fails where `holds` would be wrong, or say nothing: %#", (of, options, said) => {
@@ -77,7 +77,7 @@ describe("holds", () => {
 
   it("fails with what is wrong with a model, and the path that led there", () => {
     expect(refusal(holds(counter({ natural }, 9)))).toMatch(
-      /^a counter: action increment gives n the value 6, which is outside its domain: .*\n {2}the path that led there:\n/,
+      /^a counter: action increment gives n the value 6, which is outside its domain: .*\n {2}trace to the error:\n/,
     )
   })
 })
@@ -149,7 +149,7 @@ describe("checkSuite", () => {
   it("fails with what no configuration puts to the test", () => {
     const all = counters(3)
     expect(refusal(checkSuite({ ...all, configurations: all.configurations.slice(0, 2) }))).toBe([
-      "counters: reset is put to the test in no configuration that holds: it was never enabled",
+      "counters: reset is not exercised by any configuration that holds: it was never enabled",
       `counters: if that is by design, say why in the suite:\nunreachable: {\n  "reset": "", // it was never enabled\n},`,
     ].join("\n\n"))
   })

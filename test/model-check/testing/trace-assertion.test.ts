@@ -48,7 +48,7 @@ it("the message says what was false for the event that cannot be", () => {
 })
 
 it("the message names a page that draws what came before, and says what cannot be", () => {
-  expect(() => assertRefines(model, wrong)).toThrow(/\n {2}as a picture: .+\.html$/)
+  expect(() => assertRefines(model, wrong)).toThrow(/\n {2}diagram: .+\.html$/)
   const page = globSync("node_modules/.cache/touchstone/TwoPhase-*.html").map((file) => readFileSync(file, "utf8"))
     .find((page) => page.includes("Then this cannot be: tmCommit</p>"))
   expect(page?.match(/<span class="says">/g)).toHaveLength(3)

@@ -63,7 +63,7 @@ describe("what must happen in the end", () => {
   it("is said to be untested where what it comes after never happens", () => {
     const { vacuous, verdict } = checked({ finish }, { never: leadsTo((s) => s.box.size > 1, () => false) })
     expect(verdict).toBe("holds")
-    expect(vacuous).toContainEqual({ kind: "property", name: "never", reason: "its left side was never true" })
+    expect(vacuous).toContainEqual({ kind: "property", name: "never", reason: "its premise was never true" })
   })
 
   it("is left open where the constraint cuts off behaviours that have not done it", () => {

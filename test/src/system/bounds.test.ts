@@ -40,7 +40,7 @@ const found = (model: Model<any>) => {
 }
 const leftOpen = (bound: string) => [
   "incomplete",
-  `answered is left open: ${bound} ends a behaviour in which it may yet come true`,
+  `answered is undecided: ${bound} cuts off a behaviour that could still satisfy it`,
 ]
 
 describe("a behaviour that only a bound of the model ends leaves open what it has not done, and the bound is named", () => {

@@ -106,7 +106,7 @@ describe("where nobody goes on unless something goes wrong", () => {
 
   it("nobody is stuck where faults are ways out", () => {
     const crashing = isAnswered("none", 2, unordered(), { crashRecovery: ofServer }, { faults: "allowed" })
-    expect(said(crashing)).toEqual({ ...holds, untested: ["there is no state in which a behaviour ends"] })
+    expect(said(crashing)).toEqual({ ...holds, untested: ["no behaviour terminates"] })
     const { deadlockFree } = variables({})
     expect(() => deadlockFree(() => true, { faults: "none" as "stuck" })).toThrow(`faults are "none"; let them be`)
   })
@@ -261,7 +261,7 @@ describe("at the horizon of a clock", () => {
 
   it("nobody is stuck who waits for a later time", () => {
     expect(said(sleeping(2, { horizon: 3 }))).toEqual(holds)
-    const untested = ["there is no state in which a behaviour ends"]
+    const untested = ["no behaviour terminates"]
     expect(said(sleeping(5, { horizon: 3 }))).toEqual({ ...holds, untested })
     expect(said(sleeping(4, { horizon: 3, skew: 1 })).verdict).toBe("holds")
   })

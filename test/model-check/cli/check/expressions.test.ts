@@ -112,25 +112,25 @@ describe("an expression that is shown along a trace", () => {
 
 describe("a name that does not exist", () => {
   it.each([
-    ["terms", "there is no expression terms; did you mean term?"],
-    ["servers.s3", "there is no expression servers.s3; did you mean servers.s1 or servers.s2?"],
-    ["servers.s1.upp", "there is no expression servers.s1.upp; did you mean servers.s1.up?"],
-    ["vote.too", "there is no expression vote.too; did you mean vote.to?"],
-    ["dotted.name.m", "there is no expression dotted.name.m; did you mean dotted.name.n?"],
-    ["term.x", "there is no expression term.x; there are none"],
-    ["seen.x", "there is no expression seen.x; there are none"],
-    ["leaders", "there is no expression leaders; did you mean leader?"],
-    ["leader.x", "there is no expression leader.x; did you mean leader?"],
-    ["q", "there is no expression q; there are: leader, term, vote, log, seen, dotted.name, servers"],
+    ["terms", "unknown expression terms; did you mean term?"],
+    ["servers.s3", "unknown expression servers.s3; did you mean servers.s1 or servers.s2?"],
+    ["servers.s1.upp", "unknown expression servers.s1.upp; did you mean servers.s1.up?"],
+    ["vote.too", "unknown expression vote.too; did you mean vote.to?"],
+    ["dotted.name.m", "unknown expression dotted.name.m; did you mean dotted.name.n?"],
+    ["term.x", "unknown expression term.x; none is defined"],
+    ["seen.x", "unknown expression seen.x; none is defined"],
+    ["leaders", "unknown expression leaders; did you mean leader?"],
+    ["leader.x", "unknown expression leader.x; did you mean leader?"],
+    ["q", "unknown expression q; available: leader, term, vote, log, seen, dotted.name, servers"],
   ])("%s is refused", (name, message) => {
     expect(refusal(name, selected(servers, { leader: () => "s1" }))).toBe(message)
   })
 
   it("is compared with what processes have", () => {
-    expect(refusal("a.caled", selected(hello))).toBe("there is no expression a.caled; did you mean a.called?")
+    expect(refusal("a.caled", selected(hello))).toBe("unknown expression a.caled; did you mean a.called?")
   })
 
   it("is refused if no configuration has it", () => {
-    expect(refusal("trem", selected(hello), selected(servers))).toContain("there is no expression trem")
+    expect(refusal("trem", selected(hello), selected(servers))).toContain("unknown expression trem")
   })
 })

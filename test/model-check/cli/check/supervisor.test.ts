@@ -6,7 +6,7 @@ it("says what was thrown in a worker, also where it has lost its prototype on th
   const thrown: unknown = Object.assign(Object.create(null), { reason: "odd" })
   expect(await stoppedBy(thrown)).toMatchObject({ why: "error", said: expect.stringContaining("reason: 'odd'") })
   expect(await stoppedBy(new Error("no"))).toMatchObject({
-    said: expect.stringMatching(/^something was thrown .*: no/),
+    said: expect.stringMatching(/^uncaught exception: no/),
   })
 })
 

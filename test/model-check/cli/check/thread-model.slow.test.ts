@@ -39,5 +39,5 @@ it("does not help with a file that has changed since the check began", () => {
   expect(name).toBe("counter")
   expect(loaded(texts).name).toBe("counter")
   write(4)
-  expect(loaded(texts)).toEqual({ reason: `${file} has changed since the check began` })
+  expect(loaded(texts)).toEqual({ reason: `${file} has changed since the check started` })
 })

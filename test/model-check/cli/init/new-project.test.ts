@@ -13,7 +13,7 @@ describe("touchstone init", () => {
   it("overwrites nothing", async () => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
     writeFileSync(join(folder, "tsconfig.json"), "{}")
-    expect(await refusal(folder)).toMatch(/tsconfig\.json exists already, so nothing was written/)
+    expect(await refusal(folder)).toMatch(/tsconfig\.json already exists, so nothing was written/)
     expect(readdirSync(folder)).toEqual(["tsconfig.json"])
   })
 

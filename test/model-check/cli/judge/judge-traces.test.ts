@@ -26,7 +26,7 @@ describe("touchstone judge, of traces", () => {
     ]
     const { status, stderr, stdout } = await judge(one, other)
     expect([status, stderr]).toEqual([0, ""])
-    expect(stdout).toContain(`${one} is a behaviour of tla/two-phase/3-rms\n1 events`)
+    expect(stdout).toContain(`${one} is a behaviour of tla/two-phase/3-rms\n1 event,`)
     expect(stdout).toContain("\n\nNever seen: tmRcvPrepared, tmCommit, rmChooseToAbort, rmRcvCommit\n")
   })
 
@@ -101,17 +101,17 @@ describe("touchstone judge, of traces", () => {
   })
 
   it.each([
-    [["two-phase"], "--as two-phase names 10 models; name one: tla/two-phase/3-rms"],
-    [["regster"], "there is no object or suite regster; did you mean register?"],
+    [["two-phase"], "--as two-phase matches 10 models; name one: tla/two-phase/3-rms"],
+    [["regster"], "unknown object or suite regster; did you mean register?"],
     [
       ["tla/two-phase/3-rms", "--unlogged-actions", "tmComit"],
       "--unlogged-actions: there is no action tmComit; did you",
     ],
     [
       ["tla/two-phase/3-rms", "--consistency", "causal"],
-      "--consistency is not for --as tla/two-phase/3-rms, which judges a",
+      "--consistency does not apply to --as tla/two-phase/3-rms, which checks a",
     ],
-    [["register", "--merge"], "--merge is not for --as register, which judges a history"],
+    [["register", "--merge"], "--merge does not apply to --as register, which checks a history"],
   ])("says what is wrong with --as %j", async (args, message) => {
     const { status, stderr } = await touchstone("judge", "a.jsonl", "--as", ...args)
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)])

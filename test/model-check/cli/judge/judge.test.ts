@@ -30,7 +30,7 @@ describe("touchstone judge", () => {
     const good = file("good.jsonl", ...write, ...read(1))
     const { status, stderr, stdout } = await touchstone("judge", good, "--as", "register")
     expect([status, stderr]).toEqual([0, ""])
-    expect(stdout).toContain(`${good} is linearizable as a register\n2 operations of 2 processes`)
+    expect(stdout).toContain(`${good} is linearizable as a register\n2 operations by 2 processes`)
   })
 
   it("reads - from standard input, once", async () => {
@@ -62,7 +62,10 @@ describe("touchstone judge", () => {
   ])("takes a number for a process, as %s", async (as, ...lines) => {
     const numbered = file("numbered.jsonl", ...lines.map((line) => JSON.stringify(line)))
     const { status, stdout } = await touchstone("judge", numbered, "--as", as)
-    expect([status, stdout]).toEqual([0, expect.stringContaining("of 1 process,")])
+    expect([status, stdout]).toEqual([
+      0,
+      expect.stringContaining(`\n1 ${as === "transactions" ? "transaction" : "operation"} by 1 process,`),
+    ])
   })
 
   it.each([
@@ -97,7 +100,7 @@ describe("touchstone judge", () => {
     // The name of the file says as much.
     expect((await touchstone(...judged)).stdout).toContain("is linearizable as a register")
     expect((await touchstone(...judged, "--format", "json-lines")).stderr).toContain(
-      "--independent with --format json-lines is not for",
+      "--independent with --format json-lines does not apply to",
     )
   })
 
@@ -161,14 +164,14 @@ describe("touchstone judge", () => {
     const [good = "", wrong = "", broken = ""] = files
     const { status, stdout } = await touchstone("judge", ...files, "--as", "register")
     expect(status).toBe(2)
-    expect(stdout.replace(/judged in .* s/, "judged in 0 s").split("\n")).toEqual([
+    expect(stdout.replace(/checked in .* s/, "checked in 0 s").split("\n")).toEqual([
       `${good} is linearizable as a register`,
       `${wrong} is not linearizable as a register`,
       `${broken}:1:2: Expected property name or '}'`,
       "",
-      "3 histories: 1 is linearizable as a register, 1 not, 1 cannot be read",
-      "judged in 0 s",
-      "To see why a history is refused, judge it alone.",
+      "3 histories: 1 is linearizable as a register, 1 not, 1 unreadable",
+      "checked in 0 s",
+      "To see why a history is rejected, run the command on that file alone.",
       "",
     ])
     const published = join(root, "docs/judge-results.schema.json")
@@ -184,7 +187,7 @@ describe("touchstone judge", () => {
       { files: 3, consistent: 1, inconsistent: 1, unknown: 0, unanswered: 0, unreadable: 1 },
     ])
     expect((await touchstone("judge", ...files, "--as", "register", "--html", "x.html")).stderr)
-      .toContain("--html draws one history, and 3 are given")
+      .toContain("--html requires a single history, but 3 were given")
   })
 
   it("judges transactions, as JSON and as Elle has them", async ({ expect }) => {
@@ -199,13 +202,15 @@ describe("touchstone judge", () => {
     const judged = ["judge", elle, "--as", "transactions", "--format", "jepsen"]
     const { status, stdout } = await touchstone(...judged, "--html", page)
     expect(status).toBe(1)
-    expect(stdout).toContain(`${elle} is not serializable\n2 transactions of 2 processes`)
+    expect(stdout).toContain(`${elle} is not serializable\n2 transactions by 2 processes`)
     expect(stdout).toContain("write skew (G2): T0 read x without 2")
     expect(stdout).toContain("  T1  1  read [] from y, append 2 to x   (line 2)")
     expect(readFileSync(page, "utf8")).toContain("write skew (G2)")
     expect((await touchstone(...judged, "--consistency", "snapshot-isolation")).status).toBe(0)
     expect((await touchstone(...judged, "--consistency", "linearizable")).stderr)
-      .toContain("--consistency linearizable is not for --as transactions, which judges a history of transactions")
+      .toContain(
+        "--consistency linearizable does not apply to --as transactions, which checks a history of transactions",
+      )
 
     const step = (_tag: string, value: unknown) => ({ _tag, key: "x", value })
     const lines = (seen: number) =>
@@ -269,13 +274,13 @@ describe("touchstone judge", () => {
     const { status, stderr } = await touchstone("judge", open, "--as", "register")
     expect([status, stderr]).toEqual([
       2,
-      `touchstone: ${open}: what was recorded was not answered, which shows nothing; if that may be, give --allow-empty\n`,
+      `touchstone: ${open}: what was recorded was not answered, which shows nothing; pass --allow-empty to accept it\n`,
     ])
     // It can be read all the same.
     const both = await touchstone("judge", open, open, "--as", "register")
     expect([both.status, both.stdout]).toEqual([
       2,
-      expect.stringContaining("0 are linearizable as a register, 2 without an answer\n"),
+      expect.stringContaining("0 are linearizable as a register, 2 with no completed operation\n"),
     ])
     const json = await touchstone("judge", open, open, "--as", "register", "--json")
     expect(json.stdout.trim().split("\n").map((line) => JSON.parse(line) as unknown)).toMatchObject([
@@ -303,6 +308,6 @@ describe("touchstone judge", () => {
 
   it("ends with 2 for a file that is not there", async () => {
     const { status, stderr } = await touchstone("judge", "nowhere.jsonl", "--as", "register")
-    expect([status, stderr]).toEqual([2, "touchstone: nowhere.jsonl: there is no such file\n"])
+    expect([status, stderr]).toEqual([2, "touchstone: nowhere.jsonl: no such file\n"])
   })
 })

@@ -13,7 +13,7 @@ describe("a recorded file", () => {
     const path = join(mkdtempSync(join(tmpdir(), "touchstone-")), "recorded")
     writeFileSync(path, "")
     truncateSync(path, 2 ** 31 + 1)
-    await expect(textOf(path)).rejects.toThrow("it has more than 2 GiB; give a part of it")
+    await expect(textOf(path)).rejects.toThrow("the file is larger than 2 GiB; check a part of it")
     for (const format of ["json-lines", "jepsen", "jepsen-log"] as const) {
       const reader = new HistoryReader("register", { format })
       const endless = readText("/dev/zero", { read: (piece) => reader.readText(piece), end: () => reader.end() })

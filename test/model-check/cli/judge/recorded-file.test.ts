@@ -44,7 +44,7 @@ describe("the text of a file", () => {
 
   it("is refused in another encoding, with the line, unless most of it is skipped", async () => {
     const path = file(Buffer.from("{}\n{}\n{\"a\": \"\xE9\"}\n{}", "latin1"))
-    await expect(textOf(path)).rejects.toThrow(`${path}:3:1: this is no UTF-8; save the file in that encoding`)
+    await expect(textOf(path)).rejects.toThrow(`${path}:3:1: invalid UTF-8; save the file in that encoding`)
     expect(await textOf(path, false)).toContain("\uFFFD")
   })
 })

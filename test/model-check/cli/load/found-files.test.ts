@@ -66,7 +66,7 @@ describe("files of models are found", () => {
 
   it("or it is said that there are none", async () => {
     await expect(found("server*")).rejects.toThrow(
-      "server*: no file there imports Touchstone and exports a model or a suite; tests are passed over",
+      "server*: found no file that imports Touchstone and exports a model or suite (test files are skipped)",
     )
   })
 })

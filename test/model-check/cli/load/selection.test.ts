@@ -120,7 +120,7 @@ describe("a request", () => {
     expect(await names(fixture)).toEqual(["counter", "forever", "small"])
     expect(await names(`${fixture}/small`)).toEqual(["small"])
     expect(await refused([`${fixture}/tiny`])).toContain(
-      `there is no configuration ${fixture}/tiny; there are: counter, `,
+      `unknown configuration ${fixture}/tiny; available: counter, `,
     )
   })
 
@@ -128,12 +128,12 @@ describe("a request", () => {
     expect(await refused(["test/model-check/fixtures/small"])).toMatch(
       /; did you mean test\/model-check\/fixtures\/small\.ts\?$/,
     )
-    expect(await refused(["nonsense"])).toBe("there is no suite nonsense; there are: sizes, rates")
+    expect(await refused(["nonsense"])).toBe("unknown suite nonsense; available: sizes, rates")
     expect(await refused(["sizes/huge"])).toBe(
-      "there is no configuration sizes/huge; there are: small, large, sabotage",
+      "unknown configuration sizes/huge; available: small, large, sabotage",
     )
-    expect(await refused(["sizes/none.ts"])).toBe("sizes/none.ts: there is no such file")
-    expect(await refused(["./src"])).toBe("./src: it is not a file")
+    expect(await refused(["sizes/none.ts"])).toBe("sizes/none.ts: no such file")
+    expect(await refused(["./src"])).toBe("./src: not a file")
   })
 })
 
@@ -166,16 +166,16 @@ describe("a constant that is set", () => {
   })
 
   it("is refused when no chosen configuration has it", async () => {
-    expect(await refused(["sizes"], { rate: "1" })).toBe("there is no constant rate; there is: size")
-    expect(await refused([fixture], { rate: "1" })).toBe("there is no constant rate; there are none")
+    expect(await refused(["sizes"], { rate: "1" })).toBe("unknown constant rate; available: size")
+    expect(await refused([fixture], { rate: "1" })).toBe("unknown constant rate; none is defined")
     expect(await refused([], { constructor: "1" })).toBe(
-      "there is no constant constructor; there are: size, rate, fair, mode",
+      "unknown constant constructor; available: size, rate, fair, mode",
     )
   })
 
   it("may make a model that cannot be built", async () => {
     expect(await refused(["sizes/small"], { size: "101" })).toBe(
-      "sizes/small: its model cannot be built: nobody needs more than 100\n" +
+      "sizes/small: failed to build the model: nobody needs more than 100\n" +
         "  thrown in test/model-check/cli/load/selection.test.ts:10:25",
     )
   })

@@ -41,7 +41,7 @@ describe("--typecheck", () => {
     expect(await said(join(wrong, "model.ts"))).toEqual([
       expect.stringMatching(/model\.ts\(1,14\): error TS2322: Type 'string' is not assignable to type 'number'\.$/),
       expect.stringMatching(
-        /^nothing was checked, because TypeScript finds errors, with the settings of .*tsconfig\.json$/,
+        /^nothing was checked, because TypeScript reported errors with .*tsconfig\.json$/,
       ),
     ])
   })
@@ -64,23 +64,23 @@ describe("--typecheck", () => {
     expect(pathsOf("@lib/names", file)).toEqual([join(folder, "names")])
     expect(await said(file)).toEqual([
       expect.stringMatching(/model\.ts\(1,14\): error TS2322/),
-      expect.stringMatching(/with the settings of .*tsconfig\.app\.json$/),
+      expect.stringMatching(/errors with .*tsconfig\.app\.json$/),
     ])
   })
 
   it("says what is missing", async () => {
     const file = { "model.ts": "" }
     expect(await said("two-phase")).toEqual([
-      "--typecheck: it checks the types of your own files; name one",
+      "--typecheck requires a model file to type-check; name one",
     ])
     expect(await said(join(project(file), "model.ts"))).toEqual([
       expect.stringMatching(
-        /there is no TypeScript for .*model\.ts; install it with npm install --save-dev typescript$/,
+        /TypeScript is not installed for .*model\.ts; run npm install --save-dev typescript$/,
       ),
     ])
     expect(await said(join(project(file, "@typescript/native"), "model.ts"))).toEqual([
       expect.stringMatching(
-        /no tsconfig\.json has .*model\.ts among its files; add it there, or let npx tsc --init write one$/,
+        /no tsconfig\.json includes .*model\.ts; add it to one, or create one with npx tsc --init$/,
       ),
     ])
   })

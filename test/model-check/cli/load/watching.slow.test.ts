@@ -53,5 +53,5 @@ it("checks again when a file changes that a model imports, and says what became 
 it("refuses to wait where there is nothing of the user's own", async () => {
   const { status, stderr } = await touchstone("check", "consensus", "--watch")
   expect(status).toBe(2)
-  expect(stderr).toBe("touchstone: --watch waits until a file of your own changes; name one\n")
+  expect(stderr).toBe("touchstone: --watch requires a model file to watch; name one\n")
 })

@@ -88,7 +88,7 @@ describe.each([
   ])("is refused %s, and told to write %s", (variable, instead, one, other) => {
     for (const said of both(one, other)) {
       expect(said).toMatch(/^NeverEqual: property same compares /)
-      expect(said).toContain(`compares ${variable} as a whole, and a ${variable === "sent" ? "bag" : "set"} of the`)
+      expect(said).toContain(`compares ${variable} as a whole, but a ${variable === "sent" ? "bag" : "set"} in the`)
       expect(said.endsWith(`compare its members: ${instead}`)).toBe(true)
     }
   })
@@ -107,13 +107,15 @@ describe("===", () => {
     ["lit", always((s) => new Set([s.lit, s.lit]).size === 2)],
   ])("is refused of %s", (variable, property) => {
     const said = verdict(property)
-    expect(said).toContain(`NeverEqual: property same compares ${variable} by ===, which is false of any two parts`)
+    expect(said).toContain(
+      `NeverEqual: property same compares ${variable} with ===, which is always false for two objects`,
+    )
   })
 
   it("says nothing where it compares a part of the state with something else", () => {
     const all: unknown = new Set(["a"])
     expect(verdict(always((s) => s.votes !== all))).toBe(
-      "holds; it takes votes, and never looks into it; === is false of any two parts of the state",
+      "holds; it accesses votes but never reads its contents; === is always false for two objects in the state",
     )
   })
 

@@ -220,7 +220,7 @@ describe("a question", () => {
     for (const n of range(0, 9)) expect(questions.answer(veering, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
     first = "a"
     expect(() => questions.answer(veering, pack({ a: 0, n: 10, seen: [] }), 0)).toThrow(
-      "then the same after other reads",
+      "then the same after different reads",
     )
 
     let late = false

@@ -56,6 +56,6 @@ it("refuses a property that nobody can judge, as a model from another version ma
   const still = model({ name: "still", initial: { n: 0 }, actions: {} })
   const properties = { odd: { kind: "always", parameters: {}, holds: () => false } as unknown as Property }
   expect(() => new ExplicitSearch({ ...still, properties })).toThrow(
-    "this version of Touchstone cannot judge the property odd",
+    "this version of Touchstone cannot check the property odd",
   )
 })

@@ -208,8 +208,8 @@ describe("refuses", () => {
   it("runners that search something else", async () => {
     const [first, second] = runnersInMemory(2) as [Runners, Runners]
     expect(messages(await Promise.all([searched(model, {}, first), searched(model, { seed: 7 }, second)]))).toEqual([
-      "r2 does another search: the seed is 7 there, and 0 here",
-      "r1 does another search: the seed is 0 there, and 7 here",
+      "r2 is running a different search: the seed is 7 there but 0 here",
+      "r1 is running a different search: the seed is 0 there but 7 here",
     ])
   })
 
@@ -222,7 +222,7 @@ describe("refuses", () => {
     }
     const again = searched(model, {}, leaving).then(() => searched(model, {}, second))
     expect(messages(await Promise.all([searched(model, {}, first), again]))[0]).toBe(
-      "r2 is in another check; after one that was broken off, join the cluster anew",
+      "r2 is running a different check; after an aborted check, join the cluster again",
     )
   })
 
@@ -230,7 +230,7 @@ describe("refuses", () => {
     await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
     fs.renameSync(folderOf({ self: 1 }), folderOf({ self: 2 }))
     expect(messages(await together(model, {}, runnersInMemory(2), true))[0]).toBe(
-      "r2 lacks the checkpoints that the others have; give each runner the folder that it had, or delete all folders to begin anew",
+      "r2 lacks the checkpoints that the others have; give each runner its previous folder, or delete all checkpoint folders to start over",
     )
     fs.rmSync(folderOf({ self: 1 }), { recursive: true })
     fs.renameSync(folderOf({ self: 2 }), folderOf({ self: 1 }))
@@ -241,7 +241,7 @@ describe("refuses", () => {
     await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
     const files = fs.globSync(join(root, "*/run-1/0.[01]"))
     for (const file of files) fs.truncateSync(file, 99)
-    const message = "the checkpoints of r1, r2 are damaged; delete all folders to begin anew"
+    const message = "the checkpoints of r1, r2 are damaged; delete all checkpoint folders to start over"
     expect(messages(await together(model, {}, runnersInMemory(2), true))).toEqual([message, message])
     expect(files.filter((file) => fs.existsSync(file))).toHaveLength(4)
   })
@@ -249,7 +249,7 @@ describe("refuses", () => {
   it("the folder of another runner", async () => {
     await together(model, { maxDepth: 3 }, runnersInMemory(2), true)
     await expect(searched(model, {}, runnersInMemory(2)[0] as Runners, folderOf({ self: 1 }))).rejects.toThrow(
-      "the runner is number 1 of 2, and was number 2 of 2",
+      "the runner changed from number 2 of 2 to number 1 of 2",
     )
   })
 
@@ -269,7 +269,7 @@ describe("refuses", () => {
     })
     const said = messages(await together(model, {}, runnersInMemory(2), true))
     for (const message of said) expect(message).toContain("no space left on device")
-    expect(said.filter((message) => /^r\d cannot go on: /.test(message))).toHaveLength(1)
+    expect(said.filter((message) => /^r\d cannot continue: /.test(message))).toHaveLength(1)
     expect((await together(model, {}, runnersInMemory(2), true))[0]).toMatchObject({ distinct: whole.distinct })
   })
 })

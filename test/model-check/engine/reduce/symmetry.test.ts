@@ -76,7 +76,7 @@ describe("who is special is named", () => {
     [
       "by an initial state",
       model({ ...usual, initial: { ...start, leader: "p1" } }),
-      "the initial state does not treat p1, p2 alike, which are declared symmetric: once they are exchanged, it has another leader, and no initial state is like that",
+      "the initial state does not treat p1, p2 alike, which are declared symmetric: after permuting them, leader is different and the result is not an initial state",
     ],
     [
       "by an action that takes the first",
@@ -92,7 +92,7 @@ describe("who is special is named", () => {
     [
       "by an action that not all can take",
       model({ ...usual, actions: { fail, elect: action({ p: P.slice(1) }, (_, { p }) => ({ leader: p })) } }),
-      "it is not there for all of them",
+      "it is not defined for all of them",
     ],
     [
       "by a property",
@@ -181,7 +181,7 @@ describe("instances over the members of a set", () => {
     [
       "a pattern",
       dropping({ drop: { m: each("sent", { to: "p3" }) } }),
-      "action drop does not treat p2, p3 alike, which are declared symmetric: once they are exchanged, " +
+      "action drop does not treat p2, p3 alike, which are declared symmetric: after permuting them, " +
       `m should range over the members of sent that match {"to":"p2"}, not the members of sent that match {"to":"p3"}`,
     ],
     [
@@ -272,15 +272,15 @@ it("tells states apart where it must, and says why", () => {
   expect(explored(model(usual))).toMatchObject({ symmetric: [P] })
   for (
     const [told, options, reason] of [
-      [ends, {}, "ends is about the whole state graph"],
+      [ends, {}, "ends needs the whole state graph"],
       [view(model(usual), { order: ["term"] }), {}, "the model has a view"],
-      [model(usual), { exact: true }, "the search needs the states themselves"],
-      [model(usual), { search: "dfs", maxDepth: 100 }, "the search needs the states themselves"],
+      [model(usual), { exact: true }, "the search needs concrete states"],
+      [model(usual), { search: "dfs", maxDepth: 100 }, "the search needs concrete states"],
     ] as const
   ) {
     const { distinct, remarks } = explored(told, options)
     expect(distinct).toBe(all.distinct)
-    expect(remarks).toContain(`states that differ only in who is who were told apart: ${reason}`)
+    expect(remarks).toContain(`symmetry reduction is off: ${reason}`)
   }
 })
 

@@ -61,10 +61,10 @@ const batch = ({ bad = -1, end = 20, goal = 2, jump = -1, skipsLog = false } = {
 it.each([
   [{}, { skipsLog: true }, "a stored state has a new successor"],
   [{ skipsLog: true }, {}, "it no longer reaches a stored state"],
-  [{}, { bad: 1 }, "the property good has another result in a stored state"],
-  [{ bad: 1 }, {}, "the property good has another result in a stored state"],
-  [{}, { jump: 2 }, "the property smooth has another result in a stored state"],
-  [{}, { goal: -1 }, "the property reaches has another result in a stored state"],
+  [{}, { bad: 1 }, "the property good has a different result in a stored state"],
+  [{ bad: 1 }, {}, "the property good has a different result in a stored state"],
+  [{}, { jump: 2 }, "the property smooth has a different result in a stored state"],
+  [{}, { goal: -1 }, "the property reaches has a different result in a stored state"],
 ])("rejects a model that went from %j to %j", async (before, after, how) => {
   expect(await resumed(batch(before), batch(after))).toContain(`the model behaves differently now (${how})`)
 })
@@ -103,7 +103,7 @@ it.each<readonly [string, ReadonlyArray<Model<any>>]>([
   ["p.roles.counter.inputs.up", counters.map((counter) => alone(composedProcess({ counter })))],
   ["low.conclusion", [claiming(implies(() => true, (s) => s.n < 30)), claiming(implies(() => true, (s) => s.n < 19))]],
 ])("rejects a model whose function %s was edited", async (name, [before, after]) => {
-  expect(await resumed(before!, after!)).toContain(`the function ${name} is not what it was`)
+  expect(await resumed(before!, after!)).toContain(`the function ${name} has changed`)
 })
 
 it("rejects a model whose variables have changed places", async () => {

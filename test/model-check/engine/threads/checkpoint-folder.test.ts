@@ -35,7 +35,7 @@ it("accepts a fresh volume, and no other files", async () => {
   fs.mkdirSync(join(root, "volume/lost+found"), { recursive: true })
   expect(await checked(join(root, "volume"), Infinity)).toMatchObject({ verdict: "holds" })
   fs.mkdirSync(join(root, "used/photos"), { recursive: true })
-  await expect(checked(join(root, "used"))).rejects.toThrow("needs a folder of its own")
+  await expect(checked(join(root, "used"))).rejects.toThrow("needs its own folder")
 })
 
 it("syncs each file before it is renamed, and its folder afterwards", async () => {
@@ -76,7 +76,7 @@ it.each([
   await checked(folder)
   damage(join(folder, "run-1"))
   const before = below(folder)
-  await expect(checked(folder)).rejects.toThrow(`the checkpoint in ${folder} is damaged; delete it to begin anew`)
+  await expect(checked(folder)).rejects.toThrow(`the checkpoint in ${folder} is damaged; delete it to start over`)
   expect(below(folder)).toEqual(before)
 })
 

@@ -264,23 +264,23 @@ it("goes on within other limits, and again when all is over", async () => {
 })
 
 it.each<{ readonly other: Model<any>; readonly options?: CheckOptions; readonly reason: string }>([
-  { other: counter({ name: "another" }), reason: "the model is another, and was counter" },
-  { other: counter(), options: { seed: 7 }, reason: "the seed is 7, and was 0" },
-  { other: counter(), options: { keepGoing: true }, reason: "the option keepGoing is true, and was false" },
-  { other: counter({}, { low: language.always((s) => s.n <= 99) }), reason: "the property low is not what it was" },
-  { other: counter({}, {}), reason: "the property low is no longer there" },
-  { other: counter({ first: 1 }), reason: "the initial states are not what they were" },
+  { other: counter({ name: "another" }), reason: "the model changed from counter to another" },
+  { other: counter(), options: { seed: 7 }, reason: "the seed changed from 0 to 7" },
+  { other: counter(), options: { keepGoing: true }, reason: "the option keepGoing changed from false to true" },
+  { other: counter({}, { low: language.always((s) => s.n <= 99) }), reason: "the property low has changed" },
+  { other: counter({}, {}), reason: "the property low was removed" },
+  { other: counter({ first: 1 }), reason: "the initial states have changed" },
   { other: counter({ step: 2 }), reason: "the model behaves differently now (it no longer reaches a stored state)" },
 ])("does not go on where $reason", async ({ options, other, reason }) => {
   const checkpoint = keptAt("other")
-  expect(await refusal(other, { ...options, checkpoint })).toContain(`is of another search: ${reason}; `)
+  expect(await refusal(other, { ...options, checkpoint })).toContain(`belongs to a different search: ${reason}; `)
 })
 
 it("does not go on with another constant, or another format", async () => {
   const checkpoint = { ...keptAt("given"), given: { "the region": "eu" } }
-  expect(await refusal(counter(), { checkpoint })).toContain("is of another search: the region is new; ")
+  expect(await refusal(counter(), { checkpoint })).toContain("belongs to a different search: the region is new; ")
   fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 1, "search": {} }`)
-  expect(await refusal(counter(), { checkpoint })).toContain("is of format 1, and this version reads 2 and 3")
+  expect(await refusal(counter(), { checkpoint })).toContain("has format 1, but this version reads 2 and 3")
 })
 
 it("says that states are damaged", async () => {
@@ -290,7 +290,7 @@ it("says that states are damaged", async () => {
   bytes[20] = 1 ^ (bytes[20] as number)
   fs.writeFileSync(path, bytes)
   expect(await refusal(counter(), { checkpoint: { folder } })).toBe(
-    `the checkpoint in ${folder} is damaged; delete it to begin anew`,
+    `the checkpoint in ${folder} is damaged; delete it to start over`,
   )
 })
 
@@ -308,25 +308,25 @@ slow("ends where the disk is full, and keeps what was found", async () => {
   left = 10_000
   const model = counter({ bound: 17_000 }, { low: language.always((s) => s.n !== 7) })
   const { reason, report } = await Effect.runPromise(Effect.flip(check(model, { checkpoint, keepGoing: true })))
-  expect(reason.message).toBe(`the checkpoint in ${checkpoint.folder} cannot be kept: no space left on device`)
+  expect(reason.message).toBe(`the checkpoint in ${checkpoint.folder} cannot be accessed: no space left on device`)
   expect(report).toMatchObject({ verdict: "violated", stopped: "error", properties: [{ verdict: "violated" }] })
   left = Infinity
   expect(await Effect.runPromise(check(model, { checkpoint, keepGoing: true }))).toMatchObject({ distinct: 17_001 })
 })
 
 it.each<{ readonly options: CheckOptions; readonly properties?: Properties; readonly reason: string }>([
-  { options: { exact: true }, reason: "the option exact stores whole states" },
-  { options: { search: "dfs" }, reason: `search is "dfs", and not "bfs"` },
-  { options: { search: "walk" }, reason: `search is "walk", and not "bfs"` },
+  { options: { exact: true }, reason: "the exact option stores whole states" },
+  { options: { search: "dfs" }, reason: `search is "dfs", not "bfs"` },
+  { options: { search: "walk" }, reason: `search is "walk", not "bfs"` },
   {
     options: {},
     properties: { ends: language.eventually((s) => s.n === 9) },
-    reason: "ends is about the whole state graph",
+    reason: "ends needs the whole state graph",
   },
 ])("refuses what cannot be kept: $reason", async ({ options, properties, reason }) => {
   const checkpoint = { folder: join(root, "none") }
   expect(await refusal(counter({}, properties), { ...options, checkpoint })).toBe(
-    `this search cannot be kept in a checkpoint: ${reason}`,
+    `this search does not support checkpoints: ${reason}`,
   )
   expect(fs.existsSync(checkpoint.folder)).toBe(false)
 })
@@ -411,6 +411,6 @@ it("makes instances again by the Schemas of their variables", async () => {
   ended(kept(moving(Point), { maxDepth: 5 }, given))
   expect(said(ended(kept(moving(Point), {}, given)))).toEqual(whole)
   expect(await refusal(moving(Schema.Any), { checkpoint: { folder: join(root, "any") } })).toContain(
-    "cannot hold instances of classes that no Schema of the model's variables describes",
+    "cannot store class instances that are not described by a Schema of the model's variables",
   )
 })

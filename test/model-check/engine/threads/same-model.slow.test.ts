@@ -38,7 +38,7 @@ describe("a thread", () => {
   })
 
   it.each(OTHERS)("does not help where its functions close over %j", async (given, what) => {
-    const remark = `one thread has searched alone: when the model is loaded again, ${what} is not what it was`
+    const remark = `the search ran on a single thread: when the model is loaded again, ${what} has changed`
     expect(await helped("closed-over", given)).toEqual({ verdict: "violated", threads: 1, remarks: [remark] })
   })
 
@@ -55,14 +55,14 @@ describe("a cluster", () => {
   it.each([OTHERS[0], OTHERS[2]])("rejects a runner whose functions close over %j", async (given, what) => {
     const [first, second] = runnersInMemory(2)
     const [error] = await Promise.all([searched(load(), {}, first!), searched(load(given), {}, second!)])
-    expect(String(error)).toContain(`r2 does another search: ${what} is not the same`)
+    expect(String(error)).toContain(`r2 is running a different search: ${what} differs`)
   })
 
   it("rejects a file that draws a random number, before it listens", async () => {
     const runners = ["--runners", "127.0.0.1:1,127.0.0.1:2", "--as", "127.0.0.1:1"]
     expect(await touchstone("cluster", "./test/model-check/fixtures/by-chance.ts", ...runners)).toMatchObject({
       status: 2,
-      stderr: expect.stringContaining("calls crypto.randomInt() in by-chance.ts:9, so each runner could get another"),
+      stderr: expect.stringContaining("calls crypto.randomInt() in by-chance.ts:9, so runners could load different"),
     })
   })
 })

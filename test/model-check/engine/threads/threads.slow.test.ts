@@ -27,7 +27,7 @@ it("does not help where it has loaded another model of the same name", async () 
   }
   threads.help(task)
   const { reason } = await vi.waitUntil(() => threads.result(1), { timeout: 60_000 })
-  expect(reason).toMatch(/^when the model is loaded again, the variable \S+ is not what it was$/)
+  expect(reason).toMatch(/^when the model is loaded again, the variable \S+ has changed$/)
 })
 
 it("searches alone where a helper has not said what it has found", () => {

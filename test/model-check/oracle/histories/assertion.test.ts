@@ -70,7 +70,7 @@ it("what is wrong is explained, unless less is promised", async () => {
   } catch (error) {
     said = error as NotConsistent
   }
-  const [, why, file = ""] = /^([^]*)\n {2}as a picture: (.+)$/.exec(said.message) ?? []
+  const [, why, file = ""] = /^([^]*)\n {2}diagram: (.+)$/.exec(said.message) ?? []
   expect([said.verdict, why]).toEqual(["inconsistent", STALE])
   expect(readFileSync(file, "utf8")).toContain("<g class=\"op ok core stuck\"><title>b: Read → 0\n")
   expect(() => expect(store).toBeLinearizable(register(0))).toThrow(STALE)

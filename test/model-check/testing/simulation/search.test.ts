@@ -174,7 +174,7 @@ describe("assertions", () => {
   it("fail with the schedule, the cause and a diagram", async () => {
     const error = await assertSimulation(counter(2, "racy")).catch((error) => error)
     expect(error.cause).toBeInstanceOf(assert.AssertionError)
-    const [, page = ""] = /as a picture: (.*)/.exec(error.message) ?? []
+    const [, page = ""] = /diagram: (.*)/.exec(error.message) ?? []
     expect(readFileSync(page, "utf8")).toMatch(/message arrives[^]*p1 → db\.set\(1\)/)
   })
 
