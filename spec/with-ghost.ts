@@ -21,11 +21,14 @@ export const withGhost = <const K extends string, S, V extends Schema.Top>(
   processesOf: (system: { readonly definition: { readonly processes: Processes } }) => ReadonlyArray<string>,
   remembered: Omit<Ghost<S, V>, "of">,
 ) =>
-<L extends Processes, N extends AnyNetwork, C extends Clock | undefined, G extends Ghosts>(
-  { definition }: Pick<System<L, N, C, undefined, G>, "definition">,
-): System<L, N, C, undefined, G & { readonly [name in K]: Ghost<S, V> }> => {
-  const own = { [name]: ghost({ ...remembered, of: processesOf({ definition }) }) } as {
-    readonly [name in K]: Ghost<S, V>
-  }
-  return system({ ...definition, ghosts: { ...definition.ghosts as G, ...own } })
-}
+  Object.assign(<L extends Processes, N extends AnyNetwork, C extends Clock | undefined, G extends Ghosts>(
+    { definition }: Pick<System<L, N, C, undefined, G>, "definition">,
+  ): System<L, N, C, undefined, G & { readonly [name in K]: Ghost<S, V> }> => {
+    const own = { [name]: ghost({ ...remembered, of: processesOf({ definition }) }) } as {
+      readonly [name in K]: Ghost<S, V>
+    }
+    return system({ ...definition, ghosts: { ...definition.ghosts as G, ...own } })
+  }, {
+    /** The ghost without its processes, for a proof. */
+    ghost: remembered,
+  })

@@ -6,7 +6,17 @@
 export * from "./atomic-commitment.ts"
 export * from "./fail-stop.ts"
 export * from "./paxos-commit.ts"
-export * from "./presumed-abort.ts"
+export {
+  allForget,
+  commitsAreForgotten,
+  erasing,
+  forgets,
+  forgetting,
+  nobodyGivesUp,
+  type RememberedPresumedAbort,
+  withDecisions,
+  withErasedDecisions,
+} from "./presumed-abort.ts"
 export * from "./said-messages.ts"
 export * from "./three-phase-commit.ts"
 export * from "./timer-discipline.ts"

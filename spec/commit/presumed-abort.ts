@@ -40,31 +40,32 @@ const decided = (decision: Decision, { before, reaction: { state } }: Step): Dec
  * {@link forgetting} want it.
  */
 export const withDecisions = ({ definition }: Pick<ReturnType<typeof presumedAbort>, "definition">) =>
-  system({ ...definition, ghosts: ghostsOf(definition.processes.map(({ name }) => name)) })
+  system({ ...definition, ghosts: decisionGhosts(participantsAmong(definition.processes)) })
 
 /** The same as {@link withDecisions} for processes that erase their records. */
 export const withErasedDecisions = ({ definition }: Pick<ReturnType<typeof forgetfulPresumedAbort>, "definition">) =>
-  system({ ...definition, ghosts: ghostsOf(definition.processes.map(({ name }) => name)) })
+  system({ ...definition, ghosts: decisionGhosts(participantsAmong(definition.processes)) })
 
-const ghostsOf = <N extends string>(processes: ReadonlyArray<N>) => {
-  const of = processes.filter((name): name is Exclude<N, "coordinator"> => name !== "coordinator")
-  return {
-    asked: ghost({
-      of,
-      schema: Schema.Boolean,
-      initial: false,
-      next: (asked, { reaction }: Step) => asked || reaction.state.phase === "asked",
-    }),
-    vote: ghost({
-      of,
-      schema: Schema.Literals(["none", "yes", "no", "readOnly"]),
-      initial: "none",
-      next: (vote, { event }: Step) =>
-        event._tag === "Input" && event.input === "vote" ? event.args["vote"] as typeof vote : vote,
-    }),
-    decision: ghost({ of, schema: Decision, initial: "none", next: decided }),
-  }
-}
+const participantsAmong = <N extends string>(processes: ReadonlyArray<{ readonly name: N }>) =>
+  processes.map(({ name }) => name).filter((name): name is Exclude<N, "coordinator"> => name !== "coordinator")
+
+/** The ghosts that record whether each participant was asked, its vote and its decision. */
+export const decisionGhosts = <N extends string>(of: ReadonlyArray<N>) => ({
+  asked: ghost({
+    of,
+    schema: Schema.Boolean,
+    initial: false,
+    next: (asked, { reaction }: Step) => asked || reaction.state.phase === "asked",
+  }),
+  vote: ghost({
+    of,
+    schema: Schema.Literals(["none", "yes", "no", "readOnly"]),
+    initial: "none",
+    next: (vote, { event }: Step) =>
+      event._tag === "Input" && event.input === "vote" ? event.args["vote"] as typeof vote : vote,
+  }),
+  decision: ghost({ of, schema: Decision, initial: "none", next: decided }),
+})
 
 /** Presumed abort {@link withDecisions}. */
 export type RememberedPresumedAbort = ReturnType<typeof withDecisions>

@@ -6,7 +6,19 @@
 export * from "./decision.ts"
 export * from "./forgetful-presumed-abort.ts"
 export * from "./paxos-commit.ts"
-export * from "./presumed-abort.ts"
-export * from "./three-phase-commit.ts"
+export {
+  presumedAbort,
+  presumedAbortCoordinator,
+  PresumedAbortMessage,
+  presumedAbortParticipant,
+  PresumedAbortPhase,
+  PresumedAbortVote,
+} from "./presumed-abort.ts"
+export {
+  threePhaseCommit,
+  ThreePhaseCommitMessage,
+  threePhaseCoordinator,
+  threePhaseParticipant,
+} from "./three-phase-commit.ts"
 export * from "./tutorial-commit.ts"
-export * from "./two-phase-commit.ts"
+export { twoPhaseCommit, TwoPhaseCommitMessage, twoPhaseCoordinator, twoPhaseParticipant } from "./two-phase-commit.ts"

@@ -88,6 +88,17 @@ export { presumedAbortCoordinator } from "./presumed-abort/coordinator.ts"
 export { PresumedAbortMessage } from "./presumed-abort/message.ts"
 export { presumedAbortParticipant, PresumedAbortPhase, PresumedAbortVote } from "./presumed-abort/participant.ts"
 
+/** The processes of `presumedAbort`. Its proof uses the same function, with an unknown number of names. */
+export const presumedAbortProcesses = <N extends string>(
+  participants: ReadonlyArray<N>,
+  maxDecisionRequests: Budget,
+  maxAnnouncements: Budget,
+) =>
+  [
+    named("coordinator", presumedAbortCoordinator(participants, maxAnnouncements)),
+    ...participants.map((name) => named(name, presumedAbortParticipant("coordinator", maxDecisionRequests))),
+  ] as const
+
 /**
  * A system that runs presumed abort once: a `coordinator`, and participants `p1`, `p2`, ….
  *
@@ -121,10 +132,7 @@ export const presumedAbort = (
   const all = names("p", participants)
   return system({
     name: "presumed abort",
-    processes: [
-      named("coordinator", presumedAbortCoordinator(all, maxAnnouncements)),
-      ...all.map((name) => named(name, presumedAbortParticipant("coordinator", maxDecisionRequests))),
-    ],
+    processes: presumedAbortProcesses(all, maxDecisionRequests, maxAnnouncements),
     network,
     faults,
     alike: [all],

@@ -75,6 +75,18 @@ export { threePhaseCoordinator } from "./three-phase-commit/coordinator.ts"
 export { ThreePhaseCommitMessage } from "./three-phase-commit/message.ts"
 export { threePhaseParticipant } from "./three-phase-commit/participant.ts"
 
+/** The processes of `threePhaseCommit`. Its proof uses the same function, with an unknown number of names. */
+export const threePhaseCommitProcesses = <N extends string>(
+  participants: ReadonlyArray<N>,
+  maxDecisionRequests: Budget | undefined,
+) =>
+  [
+    named("coordinator", threePhaseCoordinator(participants, maxDecisionRequests)),
+    ...participants.map((name) =>
+      named(name, threePhaseParticipant("coordinator", participants, name, maxDecisionRequests))
+    ),
+  ] as const
+
 /**
  * A system that runs three-phase commit once: a `coordinator`, and participants `p1`, `p2`, ….
  *
@@ -102,10 +114,7 @@ export const threePhaseCommit = (
   const all = names("p", participants)
   return system({
     name: "three-phase commit",
-    processes: [
-      named("coordinator", threePhaseCoordinator(all, maxDecisionRequests)),
-      ...all.map((name) => named(name, threePhaseParticipant("coordinator", all, name, maxDecisionRequests))),
-    ],
+    processes: threePhaseCommitProcesses(all, maxDecisionRequests),
     network,
     faults,
     ...(detector !== undefined && { detector }),

@@ -198,6 +198,21 @@ export const twoPhaseParticipant = (
   })
 }
 
+/** The processes of `twoPhaseCommit`. Its proof uses the same function, with an unknown number of names. */
+export const twoPhaseCommitProcesses = <N extends string>(
+  participants: ReadonlyArray<N>,
+  maxDecisionRequests: Budget,
+) =>
+  [
+    named("coordinator", twoPhaseCoordinator(participants)),
+    ...participants.map((name) =>
+      named(
+        name,
+        twoPhaseParticipant("coordinator", participants.filter((other) => other !== name), maxDecisionRequests),
+      )
+    ),
+  ] as const
+
 /**
  * A system that runs two-phase commit once: a `coordinator`, and participants `p1`, `p2`, ….
  *
@@ -224,12 +239,7 @@ export const twoPhaseCommit = (
   const all = names("p", participants)
   return system({
     name: "two-phase commit",
-    processes: [
-      named("coordinator", twoPhaseCoordinator(all)),
-      ...all.map((name) =>
-        named(name, twoPhaseParticipant("coordinator", all.filter((other) => other !== name), maxDecisionRequests))
-      ),
-    ],
+    processes: twoPhaseCommitProcesses(all, maxDecisionRequests),
     network,
     faults,
     alike: [all],

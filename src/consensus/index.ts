@@ -5,5 +5,12 @@
  */
 export * from "./multi-paxos.ts"
 export * from "./quorum-system.ts"
-export * from "./single-decree-paxos.ts"
+export {
+  paxosAcceptor,
+  PaxosDecided,
+  PaxosMessage,
+  paxosProposer,
+  PaxosVote,
+  singleDecreePaxos,
+} from "./single-decree-paxos.ts"
 export * from "./tutorial-consensus.ts"

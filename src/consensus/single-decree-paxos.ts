@@ -268,6 +268,22 @@ export const paxosProposer = ({ index, proposers, quorums, rounds = "unbounded",
   })
 }
 
+/** The processes of `singleDecreePaxos`. Its proof uses the same function, with an unknown number of names. */
+export const singleDecreePaxosProcesses = <P extends string, A extends string>(
+  proposers: ReadonlyArray<P>,
+  proposalOf: (proposer: P, index: number) => { readonly value: string; readonly rounds: Budget },
+  quorums: Omit<QuorumSystem, "members"> & { readonly members: ReadonlyArray<A> },
+  negativeAnswers?: boolean,
+) =>
+  [
+    ...proposers.map((name, index) =>
+      named(name, paxosProposer({ ...proposalOf(name, index), index, proposers: proposers.length, quorums }))
+    ),
+    ...quorums.members.map((name) =>
+      named(name, paxosAcceptor({ ...(negativeAnswers !== undefined && { negativeAnswers }) }))
+    ),
+  ] as const
+
 /**
  * A system that decides on one value by Paxos: proposers `p1`, `p2`, …, and as acceptors the members of the quorums.
  *
@@ -299,14 +315,12 @@ export const singleDecreePaxos = (
 ) =>
   system({
     name: "single-decree Paxos",
-    processes: [
-      ...names("p", proposals.length).map((name, index) =>
-        named(name, paxosProposer({ ...proposals[index]!, index, proposers: proposals.length, quorums }))
-      ),
-      ...quorums.members.map((name) =>
-        named(name, paxosAcceptor({ ...(negativeAnswers !== undefined && { negativeAnswers }) }))
-      ),
-    ],
+    processes: singleDecreePaxosProcesses(
+      names("p", proposals.length),
+      (_, index) => proposals[index]!,
+      quorums,
+      negativeAnswers,
+    ),
     network,
     faults,
     alike: interchangeable(quorums),

@@ -48,6 +48,21 @@ export { fencedLeaseClient } from "./fenced-lease/client.ts"
 export { FencedLeaseMessage } from "./fenced-lease/message.ts"
 export { fencedLeaseServer } from "./fenced-lease/server.ts"
 
+/** The processes of `fencedLease`. Its proof uses the same function, with an unknown number of names. */
+export const fencedLeaseProcesses = <N extends string>(
+  clients: ReadonlyArray<N>,
+  { lease, term }: Lease,
+  fencing: Fencing,
+  requests: Budget,
+) =>
+  [
+    named("server", fencedLeaseServer(lease)),
+    named("resource", resource(fencing)),
+    ...clients.map((name) =>
+      named(name, fencedLeaseClient({ server: "server", resource: "resource" }, term, requests))
+    ),
+  ] as const
+
 /**
  * A system that uses a lease with a fencing token: a `server`, a `resource`, and clients `c1`, `c2`, ….
  *
@@ -84,16 +99,10 @@ export const fencedLease = <N extends AnyNetwork>(
     readonly faults?: Faults
   },
 ) => {
-  const { lease: granted, term } = longEnough(lease, clock)
+  const checked = longEnough(lease, clock)
   return system({
     name: "lease with a fencing token",
-    processes: [
-      named("server", fencedLeaseServer(granted)),
-      named("resource", resource(fencing)),
-      ...names("c", clients).map((name) =>
-        named(name, fencedLeaseClient({ server: "server", resource: "resource" }, term, requests))
-      ),
-    ],
+    processes: fencedLeaseProcesses(names("c", clients), checked, fencing, requests),
     network,
     clock,
     faults,

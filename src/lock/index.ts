@@ -4,12 +4,24 @@
  * @module touchstone/lock
  */
 export * from "./database-lock.ts"
-export * from "./fenced-lease.ts"
+export { fencedLease, fencedLeaseClient, FencedLeaseMessage, fencedLeaseServer } from "./fenced-lease.ts"
 export * from "./leader-election.ts"
 export * from "./lease.ts"
 export * from "./maekawa.ts"
-export * from "./optimistic-lock.ts"
-export * from "./pessimistic-lock.ts"
+export {
+  optimisticClient,
+  OptimisticComparison,
+  optimisticLock,
+  OptimisticLockMessage,
+  OptimisticPhase,
+  optimisticStore,
+} from "./optimistic-lock.ts"
+export {
+  pessimisticLock,
+  pessimisticLockClient,
+  PessimisticLockMessage,
+  pessimisticLockServer,
+} from "./pessimistic-lock.ts"
 export * from "./phase.ts"
 export * from "./pooled-lock.ts"
 export * from "./queue-lock.ts"
@@ -17,6 +29,6 @@ export * from "./reader-writer-lock.ts"
 export * from "./redlock.ts"
 export * from "./replicated-lock.ts"
 export * from "./resource.ts"
-export * from "./ricart-agrawala.ts"
+export { ricartAgrawala, RicartAgrawalaMessage, ricartAgrawalaNode } from "./ricart-agrawala.ts"
 export * from "./semaphore.ts"
 export * from "./tutorial-lock.ts"

@@ -40,6 +40,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
@@ -168,6 +169,18 @@ export const optimisticClient = (store: string, update: number, maxAttempts: num
   })
 }
 
+/** The processes of `optimisticLock`. Its proof uses the same function, with an unknown number of names. */
+export const optimisticLockProcesses = <N extends string>(
+  clients: ReadonlyArray<N>,
+  updateOf: (client: N, index: number) => number,
+  maxAttempts: number,
+  compares: OptimisticComparison,
+) =>
+  [
+    named("store", optimisticStore(compares)),
+    ...clients.map((name, index) => named(name, optimisticClient("store", updateOf(name, index), maxAttempts))),
+  ] as const
+
 /**
  * A system in which clients `c1`, `c2`, … each update the record of a `store` once.
  *
@@ -208,10 +221,12 @@ export const optimisticLock = (
   }
   return system({
     name: "optimistic lock",
-    processes: [
-      named("store", optimisticStore(compares)),
-      ...updates.map((update, index) => named(`c${index + 1}`, optimisticClient("store", update, maxAttempts))),
-    ],
+    processes: optimisticLockProcesses(
+      names("c", updates.length),
+      (_, index) => updates[index]!,
+      maxAttempts,
+      compares,
+    ),
     network,
     faults,
   })

@@ -62,6 +62,17 @@ export { pessimisticLockClient } from "./pessimistic-lock/client.ts"
 export { PessimisticLockMessage } from "./pessimistic-lock/message.ts"
 export { pessimisticLockServer } from "./pessimistic-lock/server.ts"
 
+/** The processes of `pessimisticLock`. Its proof uses the same function, with an unknown number of names. */
+export const pessimisticLockProcesses = <N extends string>(
+  clients: ReadonlyArray<N>,
+  { lease, term }: Lease,
+  most: { readonly requests: Budget; readonly extensions: Budget },
+) =>
+  [
+    named("server", pessimisticLockServer(lease)),
+    ...clients.map((name) => named(name, pessimisticLockClient("server", term, most))),
+  ] as const
+
 /**
  * A system that uses the pessimistic lock: a `server`, and clients `c1`, `c2`, ….
  *
@@ -97,15 +108,10 @@ export const pessimisticLock = <N extends AnyNetwork>(
     readonly faults?: Faults
   },
 ) => {
-  const { lease: granted, term } = longEnough(lease, clock)
+  const checked = longEnough(lease, clock)
   return system({
     name: "pessimistic lock",
-    processes: [
-      named("server", pessimisticLockServer(granted)),
-      ...names("c", clients).map((name) =>
-        named(name, pessimisticLockClient("server", term, { requests, extensions }))
-      ),
-    ],
+    processes: pessimisticLockProcesses(names("c", clients), checked, { requests, extensions }),
     network,
     clock,
     faults,

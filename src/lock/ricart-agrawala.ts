@@ -133,6 +133,10 @@ export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, 
   })
 }
 
+/** The processes of `ricartAgrawala`. Its proof uses the same function, with an unknown number of names. */
+export const ricartAgrawalaProcesses = <N extends string>(nodes: ReadonlyArray<N>, entries: number) =>
+  nodes.map((name) => named(name, ricartAgrawalaNode(name, nodes.filter((other) => other !== name), entries)))
+
 /**
  * A system of nodes `p1`, `p2`, … that exclude each other by Ricart and Agrawala's algorithm.
  *
@@ -162,10 +166,9 @@ export const ricartAgrawala = <N extends Network>({ entries, faults = {}, networ
   if (!Number.isSafeInteger(entries) || entries < 1) {
     throw new InvalidDefinition({ reason: `entries is ${entries}; each node must be able to enter once` })
   }
-  const all = names("p", nodes)
   return system({
     name: "Ricart–Agrawala",
-    processes: all.map((name) => named(name, ricartAgrawalaNode(name, all.filter((other) => other !== name), entries))),
+    processes: ricartAgrawalaProcesses(names("p", nodes), entries),
     network,
     faults,
   })
