@@ -30,6 +30,7 @@ const SETUP = `${siteLinks("")}
   <span id="constants"></span>
   <button>Change</button>
   <button type="button" id="check">Check all states</button>
+  <a id="specification" href="specifications/index.html">Specification</a>
 </form>
 <pre id="verdict" role="status"></pre>`
 

@@ -6,7 +6,7 @@
 import { ARROWS, traceMarkup } from "../../model-check/report/space-time-drawing.ts"
 import { spaceTimeOf } from "../../model-check/report/space-time.ts"
 import { tellingOf } from "../../model-check/report/telling.ts"
-import { toldInRounds } from "./story-order.ts"
+import { toldInRounds } from "../../model-check/explorer/story-order.ts"
 import { pageOf, type Subject } from "./subject.ts"
 
 /** The counterexample of the picture: short, and of something that many have in production. */

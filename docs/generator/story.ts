@@ -16,7 +16,7 @@ import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
 import { type Model, type Trace, variables } from "../../src/index.ts"
 import { codeMarkup, folded, inline } from "./site-page.ts"
-import { toldInRounds } from "./story-order.ts"
+import { toldInRounds } from "../../model-check/explorer/story-order.ts"
 import { type Checked, inWords, linked, type Links, type Subject } from "./subject.ts"
 
 /** A result with its trace. */

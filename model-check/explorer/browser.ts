@@ -1,14 +1,15 @@
 /**
- * The explorer in a browser: shows a scene, and asks for the next one when somebody has chosen.
+ * The explorer's user interface: shows a scene, and requests the next one when the user picks a step.
  *
- * The page has the text of this file in it, so nothing is imported but types. All that comes from a model is put there as text; of the markup that
- * is put there as it is, the explorer has made every text one.
+ * The page embeds the text of this file, so it imports only types. Everything that comes from a model is inserted as
+ * text, except the trace's markup, which the explorer has escaped.
  *
  * @module
  */
 import type { Beginning, ClaimInWords, Scene, StepInWords, Wanted } from "./explorer.ts"
 import type { Neighbourhood } from "./neighbourhood.ts"
 import type { Ask } from "./question.ts"
+import type { Cell, StateTable } from "./state-tables.ts"
 
 /** What the types of this project do not know: they are those of Node. */
 const { addEventListener, document, history, location } = globalThis as any
@@ -52,33 +53,60 @@ const lines = (texts: ReadonlyArray<string>): ReadonlyArray<Element> => texts.ma
 /** Milliseconds after which somebody wants to know why nothing happens. */
 const PATIENCE = 5_000
 
-/** What a step changes, and what is wrong then. */
-const below = ({ changes, violates }: StepInWords): Element =>
+/** The details of a step: its event or its changes, and the properties that it would newly violate. */
+const below = ({ changes, says, sentence, violates }: StepInWords, violated: ReadonlySet<string>): Element =>
   element(
     "small",
     {},
-    ...lines(changes),
-    ...violates.map((name) => element("div", { class: "bad" }, `${name} is false then`)),
+    ...lines(sentence === undefined ? changes : [says]),
+    ...violates.filter((name) => !violated.has(name)).map((name) => element("div", { class: "bad" }, `violates ${name}`)),
   )
 
-/** Something to be read first, and what it looks like. */
-type News = readonly [text: string, look?: string]
+/** A notice above the panels, its CSS class, and a line of detail. */
+type News = readonly [text: string, look?: string, detail?: string | undefined]
 
 const newsOf = ({ again, claims, isOutside, lost }: Scene, forever?: string): ReadonlyArray<News> => {
   const news: Array<News> = []
   if (lost !== undefined) {
-    news.push([`${lost.step === 0 ? "" : `Step ${lost.step}: `}${lost.reason}. The way ends here.`, "bad"])
+    news.push([`${lost.step === 0 ? "" : `Step ${lost.step}: `}${lost.reason}. The path ends here.`, "bad"])
   }
-  for (const { name, reason = "it is false", verdict } of claims) {
-    if (verdict === "false") news.push([reason.startsWith(name) ? reason : `${name}: ${reason}`, "bad"])
+  for (const { meaning, name, reason, verdict } of claims) {
+    if (verdict === "false") news.push([`Violated: ${name}${meaning ? ` (${meaning})` : ""}`, "bad", reason])
   }
   if (forever !== undefined) news.push([`${forever[0]?.toUpperCase()}${forever.slice(1)}.`, "bad"])
   if (again !== undefined) {
-    news.push([`This is the ${again === 0 ? "initial state" : `state after step ${again}`} again.`])
+    news.push([`The path has returned to the ${again === 0 ? "initial state" : `state after step ${again}`}.`])
   }
-  if (isOutside) news.push(["This state is outside of the constraint of the model: a check goes no further."])
+  if (isOutside) news.push(["This state is outside the model's constraint, so a check does not explore its successors."])
   return news
 }
+
+const changed = ({ isChanged }: Cell): object => isChanged ? { class: "changed" } : {}
+
+/** A name that may wrap after its dots. */
+const breakable = (name: string): ReadonlyArray<Element | string> =>
+  name.split(/(?<=\.)/).flatMap((piece) => [piece, element("wbr")])
+
+const stateTable = ({ fields, title }: StateTable): Element =>
+  element(
+    "table",
+    {},
+    element("caption", {}, title),
+    ...fields.map((field) =>
+      element(
+        "tr",
+        changed(field),
+        element("th", { scope: "row" }, ...breakable(field.name)),
+        element(
+          "td",
+          {},
+          field.items === undefined
+            ? field.text
+            : element("ol", {}, ...field.items.map((item) => element("li", changed(item), item.text))),
+        ),
+      )
+    ),
+  )
 
 /** A line of the state that compares well: a variable, or a process with the first field of its local state. */
 const SIMPLE = /^(?:state\.(?=\w+ = ))?([\w.]+) = (?:\{(\w+): )?(\w+)(?:$|[,}])/
@@ -128,8 +156,8 @@ const picture = (
     const looks = [...(index === 0 ? ["here"] : []), ...(isWrong ? ["wrong"] : []), ...(isEnd ? ["last"] : [])]
     const title = [
       ...words,
-      ...(isWrong ? ["something is false then"] : []),
-      ...(isEnd ? ["nothing changes any more"] : []),
+      ...(isWrong ? ["violates a property"] : []),
+      ...(isEnd ? ["terminal state"] : []),
     ]
     return drawn(
       "g",
@@ -144,7 +172,7 @@ const picture = (
     {
       viewBox: `0 0 ${WIDTH} ${HEIGHT * (most + 1)}`,
       role: "img",
-      "aria-label": `${states.length + more - 1} states can be reached in two steps`,
+      "aria-label": `${states.length + more - 1} states are reachable in two steps`,
     },
     ...links.map(line),
     ...states.map(state),
@@ -163,6 +191,8 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
   /** The way, and behind it the steps that were taken back: they can be taken again. */
   let [way, undone]: [Way, Way] = [[], []]
   let asked = 0
+  /** The properties that are violated in the current state. */
+  let violated: ReadonlySet<string> = new Set()
 
   const go = (to: Way, later: Way = [], forever?: string): void => {
     history.pushState(null, "", `#/${to.join("/")}`)
@@ -176,7 +206,9 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     if (next !== undefined) go([...way, next], later)
   }
   const say = (...said: ReadonlyArray<News>): void =>
-    part("news").replaceChildren(...said.map(([text, look = ""]) => element("p", { class: look }, text)))
+    part("news").replaceChildren(...said.map(([text, look = "", detail]) =>
+      element("p", { class: look }, text, ...(detail === undefined ? [] : [element("small", {}, detail)]))
+    ))
 
   /** Asks, unless somebody has asked for something else meanwhile. */
   const answered = async <A>(question: Promise<A>, use: (answer: A) => void): Promise<void> => {
@@ -190,17 +222,17 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
   }
   const look = async (to: Way, later: Way = [], forever?: string): Promise<void> => {
     const late = setTimeout(
-      () => say(["The model has not answered yet. It may be large; or one of its functions never returns.", "bad"]),
+      () => say(["The model has not responded yet. It may be large, or one of its functions may not terminate.", "bad"]),
       PATIENCE,
     )
     await answered(ask({ way: to }), (scene) => show(scene, later, forever))
     clearTimeout(late)
   }
   const find = (wanted: Wanted): void => {
-    say(["Searching, for 20 seconds at most. Whatever you do ends it."])
+    say(["Searching for up to 20 seconds. Any other action cancels the search."])
     void answered(ask({ way, wanted }), (found) => {
       if ("none" in found) say([found.none])
-      else if (found.forever === undefined && found.way.join("/") === way.join("/")) say(["This is such a state."])
+      else if (found.forever === undefined && found.way.join("/") === way.join("/")) say(["The current state already matches."])
       else go(found.way, [], found.forever)
     })
   }
@@ -214,11 +246,12 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
         {
           class: `choice${step.isFault ? " fault" : ""}`,
           "data-key": key,
+          title: step.changes.join("\n"),
           click: () => go(step.name.startsWith("@") ? [step.name] : [...way, step.name]),
         },
         ...(key === "" ? [] : [element("kbd", {}, key)]),
-        step.says,
-        below(step),
+        step.sentence ?? step.says,
+        below(step, violated),
       ),
     )
 
@@ -231,15 +264,15 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     const group = (title: string, members: ReadonlyArray<Element>): ReadonlyArray<Element> =>
       members.length === 0 ? [] : [element("h3", {}, title), element("ul", {}, ...members)]
     const [expected, faults] = [choices(false), choices(true)]
-    const nothing = faults.length > 0 ? "Nothing, unless something goes wrong." : "Nothing: this is the end."
+    const nothing = faults.length > 0 ? "Only faults are enabled." : "No step is enabled: this is a terminal state."
     part("next").replaceChildren(
       ...(error !== undefined
         ? [element("p", { class: "bad" }, error)]
         : expected.length > 0
         ? [element("ul", {}, ...expected)]
         : [element("p", {}, nothing)]),
-      ...group("What may go wrong", faults),
-      ...group("What would change nothing", idle.map((step) => choice(step))),
+      ...group("Faults", faults),
+      ...group("Steps that change nothing", idle.map((step) => choice(step))),
       ...group("Other initial states", beginnings.map((step) => choice(step))),
     )
   }
@@ -263,16 +296,16 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
   }
 
   const showClaims = ({ claims }: Scene): void => {
-    const row = ({ kind, name, verdict }: ClaimInWords): Element => {
+    const row = ({ kind, meaning, name, verdict }: ClaimInWords): Element => {
       const isGoal = kind === "reachable"
-      const word = verdict === "open" ? isGoal ? "not here" : "in the end" : verdict
+      const word = verdict === "open" ? isGoal ? "not here" : "undecided" : verdict
       const look = { true: "good", false: "bad", open: "quiet" }[verdict]
-      const sought = isGoal ? "get there" : "break it"
+      const sought = isGoal ? "find example" : "find violation"
       return element(
         "li",
         {},
         element("span", { class: look }, word),
-        element("span", {}, name),
+        element("span", {}, name, ...(meaning === undefined ? [] : [element("small", {}, meaning)])),
         ...(verdict === "false" || (isGoal && verdict === "true") ? [] : [
           element("button", { click: () => find({ property: name }), "aria-label": `${name}: ${sought}` }, sought),
         ]),
@@ -282,22 +315,24 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
   }
 
   const show = (scene: Scene, later: Way, forever?: string): void => {
-    const { lost, model, near, next, reached, state, steps, test } = scene
+    const { claims, lost, model, near, next, reached, state, steps, story, tables, test } = scene
     const hadFocus = part("next").contains(document.activeElement)
     way = reached
     undone = [...lost?.steps ?? [], ...later]
     document.title = `${model} · step ${steps}`
-    part("model").textContent = model
+    violated = new Set(claims.flatMap(({ name, verdict }) => verdict === "false" ? [name] : []))
+    part("model").textContent = story?.title ?? model
+    part("story").textContent = story?.why.replaceAll("`", "") ?? ""
     say(...newsOf(scene, forever))
     showNext(scene)
     showWay(scene)
     showClaims(scene)
-    part("state").replaceChildren(...lines(state))
+    part("state").replaceChildren(...tables.map(stateTable))
     part("wanted").placeholder = example(state)
-    const says = new Map(next.map(({ name, says }) => [name, says]))
+    const says = new Map(next.map(({ name, says, sentence }) => [name, sentence ?? says]))
     part("near").replaceChildren(
       ...(near.states.length < 2 ? [] : [
-        element("h2", {}, "The next two steps"),
+        element("h2", {}, "States within two steps"),
         picture(near, (name) => says.get(name) ?? name, (on) => go([...way, ...on])),
       ]),
       ...(near.more === 0 ? [] : [element("p", { class: "quiet" }, `and ${near.more} more states`)]),
@@ -326,7 +361,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     "/": () => part("wanted").focus(),
   }
   document.addEventListener("keydown", (event: any) => {
-    if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input")) return
+    if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select")) return
     const chosen = [...document.querySelectorAll(".choice")].find((choice) => choice.dataset.key === event.key)
     const act = chosen === undefined ? KEYS[event.key] : () => chosen.click()
     if (act === undefined) return

@@ -1,7 +1,7 @@
 /**
- * The explorer on a page without a server: who reads it chooses a model and its constants, and lets it be checked.
+ * The serverless explorer: the reader chooses a configuration and its constants, and can check it.
  *
- * What is chosen stands in the address, behind `?`, and the way behind `#`. The page has the text of this file in it, behind that of `browser.ts`.
+ * The choice is the URL's query, and the path is its fragment.
  *
  * @module
  */
@@ -74,8 +74,10 @@ export const chooseAndExplore = async (
     }
   }
   const name = choice.name === "" ? first : choice.name
-  const chosen = await choose([{ ...choice, name }, { name, set: {} }, { name: first, set: {} }])
+  const hasPath = location.hash !== ""
+  const chosen = await choose([{ ...choice, name, hasPath }, { name, set: {}, hasPath }, { name: first, set: {} }])
   const { begins, configuration, configurations, constants, suite, suites } = chosen
+  part("specification").href = `specifications/${suite.replaceAll("/", "-")}.html`
   part("suite").replaceChildren(...suites.map(option(suite)))
   part("configuration").replaceChildren(...configurations.map(option(configuration)))
   part("constants").replaceChildren(...constants.map(({ description, name, value }) => {

@@ -1,7 +1,7 @@
 /**
- * Claims: what the properties of a model say of one state, and of the step that led to it.
+ * Evaluates a model's properties in one state, and on the step that led to it.
  *
- * It asks the predicates that a search asks, so both are of one opinion.
+ * It uses the same predicates as the search, so the two cannot disagree.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Conditions: what somebody types to say which state he wants to see, as JavaScript has it.
+ * Conditions: JavaScript expressions that the user types to search for a state.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { evaluator } from "../engine/step/evaluator.ts"
 import type { Expressions } from "../report/expression.ts"
 import { showValue } from "../report/value.ts"
 
-/** Why a text is no condition: one sentence for who has typed it. */
+/** The text is not a valid condition. The message is shown to the user. */
 export class NoCondition extends Error {}
 
 /** Names as they stand in a text, those behind a dot too: what is read in vain is only slower. */
@@ -54,7 +54,7 @@ export const condition = (
     try {
       return new Function(...used.map(([name]) => name), "s", `"use strict"; return (${text}\n)`)
     } catch (error) {
-      throw new NoCondition(`this is no expression of JavaScript: ${messageOf(error)}`)
+      throw new NoCondition(`not a JavaScript expression: ${messageOf(error)}`)
     }
   })()
   const of = (s: AnyState): unknown => compiled(...used.map(([, read]) => read(s)), s)
@@ -69,13 +69,13 @@ export const condition = (
     if (unknown === undefined) throw new NoCondition(messageOf(error))
     const [slip] = meant(unknown, Object.keys(names))
     throw new NoCondition(
-      `there is no ${unknown}; ${
-        slip === undefined ? `there are: ${Object.keys(names).join(", ")}` : `did you mean ${slip}?`
+      `unknown name ${unknown}; ${
+        slip === undefined ? `expected one of: ${Object.keys(names).join(", ")}` : `did you mean ${slip}?`
       }`,
     )
   }
   if (typeof tried === "boolean") return of as (s: AnyState) => boolean
   throw new NoCondition(
-    `this comes to ${String(tried)}, and not to true or false; compare it, as in ${text.trim()} === …`,
+    `the expression evaluates to ${String(tried)}, not to a boolean; compare it, as in ${text.trim()} === …`,
   )
 }

@@ -1,8 +1,8 @@
 /**
- * The explorer: steps through a model by hand. It says what is the case in a state, what may happen next, and what that would change.
+ * The explorer: steps through a model interactively, showing the state, the enabled steps and their effects.
  *
- * It is a function from a way to what there is to see at the end of it, in words. It keeps no place of its own, so whoever knows a way
- * can go back, share it, or go it again after the model has changed. Nothing of Node is in it: it runs in browsers too.
+ * It is a function from a path to a description of the state at its end. It has no position of its own, so a path can be
+ * shared, retraced, or replayed after the model has changed. It uses nothing of Node, and runs in browsers too.
  *
  * @module
  */
@@ -20,7 +20,7 @@ import type { Expressions } from "../report/expression.ts"
 import { loopWords } from "../report/forever.ts"
 import { reasonOf } from "../report/reason.ts"
 import { traceMarkup } from "../report/space-time-drawing.ts"
-import { spaceTimeOf } from "../report/space-time.ts"
+import { spaceTimeOf, type Telling } from "../report/space-time.ts"
 import { stepWords } from "../report/step-words.ts"
 import { changes, stateLines } from "../report/trace.ts"
 import {
@@ -36,14 +36,19 @@ import {
 } from "../report/way.ts"
 import { Claims } from "./claims.ts"
 import { condition } from "./condition.ts"
+import { type Narrated, narration, storyOf } from "./narration.ts"
 import { type Neighbourhood, neighbourhood } from "./neighbourhood.ts"
+import { type StateTable, stateTables } from "./state-tables.ts"
+import { toldInRounds } from "./story-order.ts"
 
 /** A step in words. */
 export interface StepInWords {
   /** Its name in a way. */
   readonly name: string
-  /** What happens. */
+  /** The step in generic terms: its action, message or timer. */
   readonly says: string
+  /** The specification page's sentence for it, if there is one. */
+  readonly sentence?: string
   /** What it changes, a line for each variable; empty where it changes nothing. */
   readonly changes: ReadonlyArray<string>
   /** Whether something goes wrong in it. */
@@ -58,6 +63,8 @@ export interface ClaimInWords {
   readonly kind: Property["kind"]
   /** `open`: it is about what happens in the end, or about other states, and this one does not decide it. */
   readonly verdict: "true" | "false" | "open"
+  /** The property in the words of the specification page. */
+  readonly meaning?: string
   /** Why it is false. */
   readonly reason?: string
 }
@@ -74,6 +81,10 @@ export interface Scene {
   readonly lost?: Gone["lost"]
   /** The state, a line for each variable. */
   readonly state: ReadonlyArray<string>
+  /** The state, a table for each process. */
+  readonly tables: ReadonlyArray<StateTable>
+  /** The headline and the cause of the configuration's failure scenario on its specification page. */
+  readonly story?: { readonly title: string; readonly why: string }
   /** The step after which the state was the same, the initial state being 0. */
   readonly again?: number
   /** Whether it is outside of the constraint of the model: a check goes no further. */
@@ -157,21 +168,27 @@ export class Explorer {
   readonly #source: Source
   readonly #compiled: CompiledModel
   readonly #claims: Claims
-  /** Lanes stay where they are from step to step, unless there are so many that only some are shown. */
-  readonly #lanes: { readonly lanes?: ReadonlyArray<string> }
+  /** It fixes the lanes, so that they keep their places from step to step, unless there are too many to show all. */
+  readonly #telling: Telling
+  readonly #narrated: Narrated | undefined
   /** By the fingerprints of states. */
   readonly #steps = new Map<string, ReadonlyMap<string, CompiledStep>>()
 
   /**
    * @param show - functions of the state that expressions may use.
+   * @param narrated - the specification page whose sentences describe the steps.
    * @throws a ModelError.
    */
-  constructor(given: Model<any>, show: Expressions = {}, source: Source = { lines: [], model: "model" }) {
+  constructor(given: Model<any>, show: Expressions = {}, source: Source = { lines: [], model: "model" }, narrated?: Narrated) {
     this.#model = asItIs(given)
     this.#show = show
     this.#source = source
     const { processes = [] } = this.#model
-    this.#lanes = processes.length > MOST_LANES ? {} : { lanes: processes }
+    this.#narrated = narrated
+    this.#telling = {
+      ...processes.length > 0 && processes.length <= MOST_LANES && { lanes: processes },
+      ...narrated !== undefined && narration(narrated, this.#model),
+    }
     this.#compiled = new CompiledModel(this.#model)
     this.#claims = new Claims(this.#compiled)
   }
@@ -184,13 +201,16 @@ export class Explorer {
     const again = taken.findIndex(({ before }) => this.#compiled.fingerprint(before) === here)
     const reached = lost === undefined ? way : way.slice(0, way.length - lost.steps.length)
     const trace = this.#compiled.trace(this.#compiled.initial(initial), taken.map(({ step }) => step))
+    const [plain, story] = [this.#compiled.plain(state), this.#narrated && storyOf(this.#narrated)]
     const known = {
       model: this.#model.name,
       reached,
       steps: taken.length,
-      trace: traceMarkup(spaceTimeOf(this.#model, trace, this.#lanes)),
+      trace: traceMarkup(spaceTimeOf(this.#model, trace, this.#telling)),
       ...(lost !== undefined && { lost }),
-      state: stateLines(this.#model, this.#compiled.plain(state)),
+      state: stateLines(this.#model, plain),
+      tables: stateTables(this.#model, plain, trace.steps.at(-2)?.state),
+      ...(story !== undefined && { story: { title: story.title, why: story.why } }),
       ...(again >= 0 && { again }),
       isOutside: !this.#claims.isWithin(state),
       test: this.#test(reached, taken, state),
@@ -238,13 +258,17 @@ export class Explorer {
           ({ distinct, properties: [result], stopped }): Found => {
             if (result?.trace !== undefined) {
               const forever = loopWords(result.trace)
-              return { way: this.wayOf(result.trace, from), ...forever !== undefined && { forever } }
+              const isAboutSteps = ["steps", "behaviours"].includes(model.properties[result.name]?.about ?? "")
+              const trace = this.#narrated === undefined || from?.length
+                ? result.trace
+                : toldInRounds(this.#model, result.trace, isAboutSteps)
+              return { way: this.wayOf(trace, from), ...forever !== undefined && { forever } }
             }
             const looked = `${distinct.toLocaleString("en")} states`
             return {
               none: stopped === undefined
-                ? `Nowhere: all ${looked} that can be reached${from === undefined ? "" : " from here"} were looked at.`
-                : `Not among the first ${looked}, after which the search ended.`,
+                ? `Not found in any of the ${looked} reachable${from === undefined ? "" : " from here"}.`
+                : `Not found in the first ${looked}; the search stopped at its limit.`,
             }
           },
         )
@@ -288,7 +312,7 @@ export class Explorer {
     const names = steps.map(({ action, parameters }) => {
       const taken = encode([action, parameters])
       const found = [...this.#stepsOf(state)].find(([, step]) => encode([step.action, step.parameters]) === taken)
-      if (found === undefined) throw new InvalidDefinition({ reason: `${action} is a step of another model` })
+      if (found === undefined) throw new InvalidDefinition({ reason: `${action} is not a step of this model` })
       state = found[1].state
       return found[0]
     })
@@ -316,11 +340,13 @@ export class Explorer {
   }
 
   #inWords({ before, name, step }: Taken): StepInWords {
-    const plain = this.#compiled.plain(before)
+    const [plain, after] = [this.#compiled.plain(before), this.#compiled.plain(step.state)]
+    const sentence = this.#telling.says?.({ action: step.action, parameters: step.parameters, state: after }, plain)
     return {
       name,
       says: stepWords(this.#model, plain, step),
-      changes: changes(this.#model, plain, this.#compiled.plain(step.state)),
+      ...(sentence !== undefined && { sentence }),
+      changes: changes(this.#model, plain, after),
       isFault: step.isFault === true,
       violates: this.#violatedBy(step.state, before),
     }
@@ -355,11 +381,13 @@ export class Explorer {
     return Object.entries(this.#model.properties).map(([name, property]): ClaimInWords => {
       const { kind, sought } = property
       const found = decided.get(name)
-      if (sought === "example") return { name, kind, verdict: found === undefined ? "open" : "true" }
-      if (found === undefined) return { name, kind, verdict: isDecidedByWalks(property) ? "true" : "open" }
+      const meaning = this.#narrated?.page.claims?.[name]
+      const claim = { name, kind, ...(meaning !== undefined && { meaning }) }
+      if (sought === "example") return { ...claim, verdict: found === undefined ? "open" : "true" }
+      if (found === undefined) return { ...claim, verdict: isDecidedByWalks(property) ? "true" : "open" }
       const { parameters } = found
       const reason = reasonOf(this.#model, { name, kind, verdict: "violated", parameters, trace: { steps } })
-      return { name, kind, verdict: "false", ...(reason !== undefined && { reason }) }
+      return { ...claim, verdict: "false", ...(reason !== undefined && { reason }) }
     })
   }
 
@@ -387,7 +415,7 @@ export class Explorer {
       ...lines,
       "",
       `test(${
-        JSON.stringify(violated === undefined ? "this way violates nothing" : `this way violates ${violated}`)
+        JSON.stringify(violated === undefined ? "this path violates no property" : `this path violates ${violated}`)
       }, () => {`,
       `  const { difference, violation } = replay(${model}, ${JSON.stringify(wayText(way))})`,
       "  expect(difference).toBeUndefined()",

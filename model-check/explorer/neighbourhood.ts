@@ -1,5 +1,5 @@
 /**
- * The neighbourhood of a state: the states that can be reached from there in one step or two, and how they hang together.
+ * The neighbourhood of a state: the states reachable in one or two steps, and the steps between them.
  *
  * @module
  */

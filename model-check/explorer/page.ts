@@ -1,5 +1,5 @@
 /**
- * The page of the explorer, as HTML. What is in it comes from a model, and is put there by `browser.ts`.
+ * The explorer's HTML page. `browser.ts` fills it in from a model.
  *
  * @module
  */
@@ -8,11 +8,12 @@ import { ARROWS, TRACE_STYLE } from "../report/space-time-drawing.ts"
 
 const STYLE = `${TRACE_STYLE}
 * { box-sizing: border-box }
-body { margin: 0 auto; padding: 1rem 1rem 3rem; max-width: 96rem; font: 1rem/1.4 system-ui, sans-serif; background: var(--ground); color: var(--ink) }
-header { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center }
+main, footer { margin: 0 auto; padding: 1rem; max-width: 110rem }
+body { margin: 0; font: 1rem/1.4 system-ui, sans-serif; background: var(--ground); color: var(--ink) }
+main > header { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center }
 h1 { font-size: 1.35rem; line-height: 1.2; margin: 0 auto 0 0 } h2 { font-size: 1rem; margin: 1.25rem 0 .5rem } h3 { font-size: .9rem; margin: 1rem 0 .5rem }
 #parts { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0 2rem }
-@media (min-width: 60rem) { #parts { grid-template-columns: minmax(0, 5fr) minmax(0, 4fr) minmax(0, 4fr) } #happened { order: -1 } #way { max-height: 75vh; overflow: auto } }
+@media (min-width: 60rem) { #parts { grid-template-columns: minmax(0, 11fr) minmax(0, 6fr) minmax(0, 11fr) } #happened { order: -1 } #way { max-height: 75vh; overflow: auto } }
 #way .trace { overflow: clip } #way .trace > svg { position: sticky; top: 0; z-index: 1; background: var(--stone) }
 ul { list-style: none; margin: 0; padding: 0 }
 button, input, select { font: inherit; color: inherit; background: var(--ground); border: 1px solid var(--line); border-radius: 6px; padding: .35rem .75rem }
@@ -24,8 +25,14 @@ button { cursor: pointer } button:disabled { opacity: .45; cursor: default } but
 .choice { display: block; width: 100%; margin-bottom: .5rem; text-align: left; overflow-wrap: anywhere } .choice.fault { border-left: 4px solid var(--bad) }
 kbd { float: right; min-width: 1.6rem; margin-left: .5rem; text-align: center; font: .85rem/1.5 ui-monospace, monospace; border: 1px solid var(--line); border-radius: 4px }
 small { display: block; font-size: .85rem; color: var(--quiet); overflow-wrap: anywhere } small .bad, .bad { color: var(--bad) } .good { color: var(--good) } .quiet { color: var(--quiet) }
-#state div { font: .85rem/1.45 ui-monospace, monospace; padding-left: 1.5em; text-indent: -1.5em; overflow-wrap: anywhere }
-#claims li { display: flex; gap: .75rem; align-items: baseline; padding: .15rem 0; border-bottom: 1px solid var(--line) } #claims span:first-child { flex: 0 0 4.5rem } #claims span + span { flex: 1; min-width: 0; overflow-wrap: anywhere }
+#story { margin: .25rem 0 0; max-width: 60rem } #story:empty { display: none } #chosen a { color: var(--link) }
+#state { display: grid; grid-template-columns: repeat(auto-fit, minmax(15rem, 1fr)); gap: 1rem; align-items: start } #state table:last-child { grid-column: 1 / -1 }
+#state table { border-collapse: collapse; width: 100%; font-size: .8rem; line-height: 1.3 } #state caption { text-align: left; font-weight: 650; font-size: .9rem; padding: .2rem .4rem; background: var(--stone) }
+#state th, #state td { text-align: left; vertical-align: top; padding: .15rem .4rem; border-bottom: 1px solid var(--line) } #state th { font-weight: 400; width: 1% } #state td { font-family: ui-monospace, monospace; overflow-wrap: anywhere }
+#state table:last-child th { white-space: nowrap } #state table:last-child wbr { display: none }
+#state tr.changed > th, #state tr.changed:not(:has(ol)), #state li.changed { background: var(--now); font-weight: 650 }
+#state tr:has(ol) > td { padding-inline: 0 } #state ol { margin: 0; padding: 0; list-style: none; counter-reset: entry } #state li { counter-increment: entry; padding: .1rem .3rem .1rem 1.5rem; text-indent: -1.2rem; border: 1px solid var(--line); margin-top: -1px } #state li::before { content: counter(entry); display: inline-block; width: 1.2rem; text-indent: 0 }
+#claims li { display: flex; gap: .75rem; align-items: baseline; padding: .15rem 0; border-bottom: 1px solid var(--line) } #claims span:first-child { flex: 0 0 5.25rem } #claims span + span { flex: 1; min-width: 0; overflow-wrap: anywhere }
 #claims button { padding: 0 .5rem; font-size: .85rem }
 #near svg { display: block; width: 100%; max-width: 34rem; background: var(--stone); border-radius: 6px } #near g { cursor: pointer }
 #near path { fill: none; stroke: var(--lane) } #near path.fault { stroke: var(--bad); stroke-dasharray: 4 3 } #near text { font-size: 11px; fill: var(--ink); paint-order: stroke; stroke: var(--stone); stroke-width: 3px }
@@ -47,12 +54,14 @@ export interface PageParts {
   /** Markup above all else, and its style. */
   readonly setup?: string
   readonly style?: string
+  /** The site's header, above the page's own content. */
+  readonly banner?: string
   /** The script of a worker, which the page starts itself. */
   readonly worker?: string
 }
 
 /** The page. */
-export const explorerPage = ({ nonce = "", script, setup = "", style = "", title, worker }: PageParts): string =>
+export const explorerPage = ({ banner = "", nonce = "", script, setup = "", style = "", title, worker }: PageParts): string =>
   `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -60,7 +69,7 @@ export const explorerPage = ({ nonce = "", script, setup = "", style = "", title
 <title>${escaped(title)}</title>
 <style nonce="${nonce}">${STYLE}
 ${style}</style>
-${ARROWS}
+${ARROWS}${banner}
 <main>
 ${setup}
 <header>
@@ -68,24 +77,25 @@ ${setup}
   <button id="back" disabled>← Back</button>
   <button id="forward" disabled>Forward →</button>
 </header>
+<p id="story"></p>
 <form id="find">
-  <label for="wanted">Go to the nearest state in which</label>
+  <label for="wanted">Find the nearest state where</label>
   <input id="wanted" autocomplete="off" autocapitalize="off" spellcheck="false">
-  <button>Go</button>
+  <button>Find</button>
 </form>
 <div id="news" role="status"></div>
 <div id="parts">
-  <section><h2>What may happen next</h2><div id="next"><p class="quiet">Loading …</p></div><div id="near"></div></section>
-  <section id="happened"><h2>What has happened</h2><div id="way"></div></section>
+  <section><h2>Next steps</h2><div id="next"><p class="quiet">Loading …</p></div><div id="near"></div></section>
+  <section id="happened"><h2>Trace</h2><div id="way"></div></section>
   <section>
-    <h2>The state</h2><div id="state"></div>
-    <h2>What is claimed</h2><ul id="claims"></ul>
+    <h2>State</h2><div id="state"></div>
+    <h2>Properties</h2><ul id="claims"></ul>
   </section>
 </div>
-<details><summary>Share this path</summary><p>Others follow it with <code>touchstone explore</code>, the same model, and this option.</p><pre id="share" tabindex="0"></pre></details>
-<details><summary>This way as a test</summary><pre id="test" tabindex="0"></pre></details>
+<details><summary>Share this path</summary><p>Run <code>touchstone explore</code> on the same model with this option.</p><pre id="share" tabindex="0"></pre></details>
+<details><summary>This path as a test</summary><pre id="test" tabindex="0"></pre></details>
 </main>
-<footer><kbd>1</kbd>–<kbd>9</kbd> a step · a letter breaks something · <kbd>←</kbd><kbd>→</kbd> back and forward · <kbd>Home</kbd> the beginning · <kbd>/</kbd> a condition</footer>
+<footer><kbd>1</kbd>–<kbd>9</kbd> take a step · letters inject faults · <kbd>←</kbd><kbd>→</kbd> back and forward · <kbd>Home</kbd> initial state · <kbd>/</kbd> find a state</footer>
 ${
     worker === undefined
       ? ""

@@ -1,5 +1,5 @@
 /**
- * Questions: what the page of the explorer asks whoever has the model, be it behind a server or in a worker.
+ * The requests that the explorer's page sends to the model's host: a local server or a web worker.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
- * The server of the explorer: answers the page, and nobody else.
+ * The explorer's HTTP server.
  *
- * It listens on this machine alone. Other people may use that too, and any page that a browser shows may send requests there. So every address has a
- * secret in it; the name by which the server was called must be its own, since a page can give its own name this address; and no page of another
- * origin may read what is answered.
+ * It listens on the loopback interface only, but other local users and any page open in the browser can reach that. So
+ * every URL contains a secret, the Host header must name this server (against DNS rebinding), and no other origin may
+ * read a response.
  *
  * @module
  */
@@ -21,7 +21,7 @@ const LOOPBACK = "127.0.0.1"
 const asking = (begins: Beginning): string => `
 const asked = async (question) => {
   const response = await fetch("ask", { method: "POST", body: JSON.stringify(question) })
-    .catch(() => { throw new Error("The command touchstone explore has ended; start it again.") })
+    .catch(() => { throw new Error("touchstone explore is no longer running; start it again.") })
   const answer = await response.json()
   if (!response.ok) throw new Error(answer.error)
   return answer
@@ -73,7 +73,7 @@ export const serve = async (
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { headers: { host }, method, url } = request
     if (!hosts.has(host ?? "")) {
-      begin(response, 403, "text/plain").end("This server is called by another name.\n")
+      begin(response, 403, "text/plain").end("Unexpected Host header.\n")
     } else if (method === "GET" && url === `/${secret}/`) {
       const nonce = randomBytes(16).toString("base64url")
       const policy =
@@ -90,7 +90,7 @@ export const serve = async (
         .catch((error: unknown) => [500, { error: error instanceof Error ? error.message : String(error) }])
       begin(response, status as number, "application/json").end(JSON.stringify(said))
     } else {
-      begin(response, 404, "text/plain").end("Nothing is here. Open the address that touchstone explore has printed.\n")
+      begin(response, 404, "text/plain").end("Not found. Open the URL that touchstone explore printed.\n")
     }
   }
   const server: Server = createServer((request, response) => void handle(request, response))

@@ -1,11 +1,12 @@
 /**
- * The explorer in a worker of a browser: it has the suites, and answers a page that has no server.
+ * The explorer in a web worker: it contains the suites, and answers a page that has no server.
  *
  * @module
  */
 import { Cause, Effect } from "effect"
 import type { Model } from "../../src/model/model.ts"
 import { check } from "../check/check.ts"
+import { optionsFor } from "../check/configured-search.ts"
 import { inWords } from "../report/outcome-text.ts"
 import { renderOutcome } from "../report/rendered.ts"
 import { count, plain, renderedText } from "../report/text.ts"
@@ -14,10 +15,12 @@ import { type Configuration, type Expected, type Suite, withoutCounts } from "..
 import { type Beginning, Explorer, sourceOf } from "./explorer.ts"
 import { answer } from "./question.ts"
 
-/** What somebody wants to explore: `suite/configuration`, and constants as he has typed them. */
+/** The model to explore: `suite/configuration`, and constants as the user typed them. */
 export interface WantedModel {
   readonly name: string
   readonly set: { readonly [constant: string]: string }
+  /** Whether the URL has a path, which makes the search for a counterexample to start at unnecessary. */
+  readonly hasPath?: boolean
 }
 
 /** What was chosen, and what else there is. */
@@ -58,10 +61,10 @@ const selected = (suites: ReadonlyArray<Suite>, { name, set }: WantedModel): Sel
   const suite = suites.find((suite) => name === suite.name || name.startsWith(`${suite.name}/`))
   const wanted = name.slice((suite?.name.length ?? 0) + 1)
   const configuration = suite?.configurations.find((one) => wanted === "" || one.name === wanted)
-  if (suite === undefined || configuration === undefined) throw new Error(`there is no configuration ${name}`)
+  if (suite === undefined || configuration === undefined) throw new Error(`unknown configuration ${name}`)
   const constants: { [name: string]: ConstantValue } = { ...configuration.constants }
   for (const [name, text] of Object.entries(set)) {
-    const found = suite.constants[name]?.read(text) ?? { refused: "there is no such constant" }
+    const found = suite.constants[name]?.read(text) ?? { refused: "unknown constant" }
     if ("refused" in found) throw new Error(`${name}=${text}: ${found.refused}`)
     constants[name] = found.value
   }
@@ -75,7 +78,7 @@ const checked = (
   signal: AbortSignal,
   tell: (progress: string) => void,
 ): Effect.Effect<string, unknown> => {
-  return check(model, { signal, onProgress: ({ distinct }) => tell(`${count(distinct)} states`) }).pipe(
+  return check(model, optionsFor(expected, { signal, onProgress: ({ distinct }) => tell(`${count(distinct)} states`) })).pipe(
     Effect.map((report) => {
       const outcome = { suite: suite.name, configuration: name, constants, expected, model, report }
       // The traces are there to be stepped through.
@@ -99,10 +102,10 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
     const chosen = selected(suites, choice)
     const { configuration, constants, model, suite } = chosen
     const source = sourceOf({ suite: suite.name, configuration: configuration.name, constants })
-    const explorer = new Explorer(model, suite.show, source)
+    const explorer = new Explorer(model, suite.show, source, suite.page && { page: suite.page, configuration: configuration.name })
     current = { selected: chosen, explorer }
     const { expected } = configuration
-    const found = expected.verdict === "violated"
+    const found = expected.verdict === "violated" && choice.hasPath !== true
       ? yield* explorer.find([], { property: expected.property })
       : undefined
     const answer: Chosen = {
@@ -122,7 +125,7 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
 
   scope.addEventListener("message", ({ data }: { readonly data: Asked }) => {
     const { number } = data
-    // Whoever asks something else does not wait for what he asked before.
+    // A new request cancels the previous one.
     waiting.abort()
     waiting = new AbortController()
     const { signal } = waiting

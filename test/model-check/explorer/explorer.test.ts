@@ -5,9 +5,10 @@ import { check } from "../../../model-check/check/check.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
 import { Explorer, type Wanted } from "../../../model-check/explorer/explorer.ts"
 import type { Way } from "../../../model-check/report/way.ts"
+import { twoPhaseCommitSuite } from "../../../model-check/suites/commit/two-phase-commit.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
-import { fifo, type Model, names, record, unordered, variables } from "../../../src/index.ts"
+import { fifo, machine, type Model, named, names, record, system, unordered, variables } from "../../../src/index.ts"
 import { randomModel, soundDescription } from "../../random-model.ts"
 import { randomSystem, systemDescription } from "../../random-system.ts"
 import { randomValueModel, valueModelDescription } from "../../random-value-model.ts"
@@ -146,6 +147,65 @@ describe("the explorer", () => {
   })
 })
 
+describe("the state tables", () => {
+  it("have a table per process, mark what the last step changed, and list a log entry by entry", () => {
+    const Entry = Schema.Struct({ term: Schema.Int })
+    const { input, next, process } = machine({
+      durable: { term: Schema.Int, log: Schema.Array(Entry) },
+      messages: Schema.TaggedStruct("Ping", {}),
+    })
+    const server = process({
+      initial: { term: 1, log: [] },
+      inputs: { append: input((state) => next({ ...state, log: [...state.log, { term: state.term }] })) },
+      receive: {},
+    })
+    const logs = system({ name: "logs", processes: [named("a", server), named("b", server)], network: unordered() })
+    const [a, b] = new Explorer(logs.model()).look(["a.append", "a.append"]).tables
+    expect(a).toEqual({
+      title: "a",
+      fields: [{ name: "term", text: "1", isChanged: false }, {
+        name: "log",
+        text: "[{term: 1}, {term: 1}]",
+        isChanged: true,
+        items: [{ text: "term: 1", isChanged: false }, { text: "term: 1", isChanged: true }],
+      }],
+    })
+    expect(b?.fields.map(({ isChanged, text }) => [text, isChanged])).toEqual([["1", false], ["[]", false]])
+  })
+
+  it("are one table for a model without processes", () => {
+    const { tables } = new Explorer(lease(true)).look(["acquire(w1)", "expire"])
+    expect(tables.map(({ fields, title }) => [title, fields.map(({ isChanged, name }) => [name, isChanged])]))
+      .toEqual([["Variables", [["lease", true], ["working.w1", false], ["working.w2", false]]]])
+  })
+})
+
+describe("a configuration with a specification page", () => {
+  const { constants, model, name } = twoPhaseCommitSuite.configurations.find(({ name }) => name === "blocked-2")!
+  const page = twoPhaseCommitSuite.page!
+  const narrated = (words: typeof page.words) =>
+    new Explorer(model(constants), {}, undefined, { page: { ...page, words }, configuration: name })
+
+  it("has the page's sentences and headline, and its counterexample has the fault last", async () => {
+    const explorer = narrated({ Prepare: ({ process }) => `${process} is asked.` })
+    const found = await Effect.runPromise(explorer.find([], { property: "nonBlocking" }))
+    const way = "way" in found ? found.way : []
+    expect(way.indexOf("stop(coordinator)")).toBe(4)
+    const { claims, story, trace } = explorer.look(way)
+    expect(trace).toMatch(/p1 is asked\.[^]*p2 is asked\./)
+    expect(story?.title).toBe(page.configurations[name]?.story?.title)
+    expect(claims.find(({ verdict }) => verdict === "false")?.meaning).toBe(page.claims?.["nonBlocking"])
+    expect(explorer.look([]).next[0]?.sentence).toBe("p1 is asked.")
+  })
+
+  it("describes a step generically if its sentence throws", () => {
+    const explorer = narrated({ Prepare: ({ after }) => after.missing.field })
+    const [first] = explorer.look([]).next
+    expect(first?.sentence).toBeUndefined()
+    expect(explorer.look([first!.name]).trace).toContain(first!.says)
+  })
+})
+
 describe("the shortest way", () => {
   const explorer = new Explorer(lease(true), { busy: (s) => workers.filter((w) => s["working"][w]) })
   const find = (way: Way, wanted: Wanted) => Effect.runPromise(explorer.find(way, wanted))
@@ -186,16 +246,16 @@ describe("the shortest way", () => {
     })
     const outside = new Explorer(counter)
     expect(await Effect.runPromise(outside.find([], { expression: "n === 5" })))
-      .toEqual({ none: "Nowhere: all 4 states that can be reached from here were looked at." })
+      .toEqual({ none: "Not found in any of the 4 states reachable from here." })
     expect(await Effect.runPromise(outside.find(["rise", "rise", "rise"], { expression: "n === 5" })))
       .toEqual({ way: ["rise", "rise", "rise", "rise", "rise"] })
   })
 
   it("is not looked for where an expression is none, and one sentence says why", async () => {
-    expect(await none(`lease === "nobody`)).toBe("this is no expression of JavaScript: Invalid or unexpected token")
-    expect(await none(`leese === "w1"`)).toBe("there is no leese; did you mean lease?")
-    expect(await none("x")).toBe("there is no x; there are: lease, working, busy")
-    expect(await none("lease")).toBe("this comes to nobody, and not to true or false; compare it, as in lease === …")
+    expect(await none(`lease === "nobody`)).toBe("not a JavaScript expression: Invalid or unexpected token")
+    expect(await none(`leese === "w1"`)).toBe("unknown name leese; did you mean lease?")
+    expect(await none("x")).toBe("unknown name x; expected one of: lease, working, busy")
+    expect(await none("lease")).toBe("the expression evaluates to nobody, not to a boolean; compare it, as in lease === …")
     expect(await none("working.w1.length.x")).toBe(
       "expression working.w1.length.x threw: Cannot read properties of undefined (reading 'x')",
     )
@@ -213,7 +273,7 @@ describe("a way as a test", () => {
 import { replay } from "touchstone/testing"
 import { lease } from "./lease.ts"
 
-test("this way violates alone", () => {
+test("this path violates alone", () => {
   const { difference, violation } = replay(lease, "acquire(w1)/expire/acquire(w2)")
   expect(difference).toBeUndefined()
   expect(violation?.property).toBe("alone")

@@ -36,7 +36,7 @@ describe("the page of the explorer", () => {
         await page.open(address)
         await page.until(steps(9))
         expect(await page.value(`document.querySelector("#news").innerText`)).toMatch(
-          /^nonBlocking: no behaviour may end there, since /,
+          /^Violated: nonBlocking \(/,
         )
         await page.press("Home")
         await page.until(steps(0))
@@ -54,7 +54,7 @@ describe("the page of the explorer", () => {
         await page.press("ArrowRight")
         await page.until(steps(3))
         const state = await page.value(`document.querySelector("#state").innerText`)
-        expect(state).toContain("status.coordinator = stopped")
+        expect(state).toMatch(/^coordinator\n(?:.+\n)*?status\tstopped/)
 
         await page.press("Home")
         await page.until(steps(0))
@@ -89,7 +89,7 @@ ${error}`,
           write(2)
           await page.until(steps(2))
           expect(await page.value(`document.querySelector("#news").innerText`))
-            .toBe("Step 3: rise is not enabled. The way ends here.")
+            .toBe("Step 3: rise is not enabled. The path ends here.")
           write(2, "throw new Error('half written')")
           await page.until(`document.querySelector("#news").innerText.includes("half written")`)
           write(5)

@@ -1,12 +1,15 @@
+import { Effect } from "effect"
 import { expect, it } from "vitest"
-import { toldInRounds } from "../../docs/generator/story-order.ts"
-import { eventOf } from "../../model-check/report/flight.ts"
-import type { Trace } from "../../src/index.ts"
-import { subjectOf } from "./subjects.ts"
+import { check } from "../../../model-check/check/check.ts"
+import { toldInRounds } from "../../../model-check/explorer/story-order.ts"
+import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
+import { eventOf } from "../../../model-check/report/flight.ts"
+import { twoPhaseCommitSuite } from "../../../model-check/suites/commit/two-phase-commit.ts"
+import type { Trace } from "../../../src/index.ts"
 
-const { checked: [blocked] } = await subjectOf("commit/two-phase-commit", ["blocked-2"])
-const { model, report } = blocked!.outcome
-const trace = report.properties.find(({ verdict }) => verdict === "violated")?.trace as Trace
+const blocked = twoPhaseCommitSuite.configurations.find(({ name }) => name === "blocked-2")!
+const model = blocked.model(blocked.constants)
+const trace = Effect.runSync(check(model)).properties.find(({ verdict }) => verdict === "violated")?.trace as Trace
 
 it("has the same steps and the same end, and the fault later", () => {
   const told = toldInRounds(model, trace, false)
@@ -14,6 +17,7 @@ it("has the same steps and the same end, and the fault later", () => {
   expect(steps(told)).not.toEqual(steps(trace))
   expect(steps(told).toSorted()).toEqual(steps(trace).toSorted())
   expect(told.steps.at(-1)?.state).toEqual(trace.steps.at(-1)?.state)
+  expect(new Oracle(model).judge(told.steps).verdict).toBe("consistent")
   const fault = ({ steps }: Trace) => steps.findIndex((step) => eventOf(step) === "stop")
   expect(fault(told)).toBeGreaterThan(fault(trace))
 })

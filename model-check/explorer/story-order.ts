@@ -1,20 +1,20 @@
 /**
- * The order in which a story is told. The search finds a shortest behaviour, in whatever order its independent steps come: often with the fault
- * first. Readers follow it more easily in rounds, with the fault as late as it can be.
+ * Reorders a counterexample for reading. The search returns a shortest trace with its independent steps in any order,
+ * often with the fault first. It is easier to follow in rounds, with each fault as late as possible.
  *
  * @module
  */
-import { CompiledModel, type CompiledState, type CompiledStep } from "../../model-check/engine/step/compiled-model.ts"
-import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
-import { eventOf, flightsOf } from "../../model-check/report/flight.ts"
-import { concerned } from "../../model-check/report/space-time.ts"
-import type { Model, Trace, TraceStep } from "../../src/index.ts"
 import { encode } from "../../src/model/encoding.ts"
+import type { Model } from "../../src/model/model.ts"
+import type { Trace, TraceStep } from "../../src/model/trace.ts"
+import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
+import { eventOf, flightsOf } from "../report/flight.ts"
+import { concerned } from "../report/space-time.ts"
 
-/** After so many tries the order stays as it is. */
+/** After this many attempts the original order is kept. */
 const MOST_TRIES = 20_000
 
-/** Where a step comes by itself: its round, one more than that of whatever had to happen before it, and the processes that it is about. */
+/** A step's round (one more than that of its latest causal predecessor), and the rank of its processes. */
 type Place = readonly [round: number, process: number]
 
 const placesOf = (model: Model<any>, trace: Trace): ReadonlyArray<Place> => {
@@ -38,7 +38,7 @@ const placesOf = (model: Model<any>, trace: Trace): ReadonlyArray<Place> => {
 interface Untold {
   readonly step: TraceStep
   readonly text: string
-  /** What goes on by itself comes first, then who has lost patience, and then what goes wrong. */
+  /** Ordinary steps come first, then timeouts, then faults. */
   readonly when: readonly [urgency: number, ...Place]
 }
 
@@ -46,14 +46,13 @@ const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">
   encode([action, parameters])
 
 /**
- * A trace of a system with the same steps, in rounds, faults as late as possible, that ends in the same state. The oracle confirms that it is a
- * behaviour of the model.
+ * A trace of a system with the same steps and the same final state, ordered in rounds, with faults as late as possible.
  *
- * @param keepsLast - whether the last step has to stay the last one: what is violated may be about it.
+ * @param keepsLast - whether the last step must stay last, because a step property is violated by it.
  */
 export const toldInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean): Trace => {
   const [first, ...steps] = trace.steps
-  // What happens again and again keeps its order; what happens before nothing happens any more has none to keep.
+  // A lasso keeps its order, unless it only stutters in its last state.
   const isCycle = trace.loop !== undefined && trace.loop < steps.length
   if (first === undefined || model.processes === undefined || isCycle) return trace
   const compiled = new CompiledModel(model)
@@ -98,14 +97,6 @@ export const toldInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean
   }
   const told = tell(start, [], wanted)
   if (told === undefined) return trace
-  const retold = {
-    ...trace,
-    steps: [
-      first,
-      ...told.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) })),
-    ],
-  }
-  const { verdict } = new Oracle(model).judge(retold.steps)
-  if (verdict !== "consistent") throw new Error(`a story of ${model.name} is told in an order that cannot be`)
-  return retold
+  const reordered = told.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) }))
+  return { ...trace, steps: [first, ...reordered] }
 }

@@ -1,0 +1,43 @@
+/**
+ * The sentences of a protocol's specification page, applied to any path through one of its configurations.
+ *
+ * @module
+ */
+import type { Model } from "../../src/model/model.ts"
+import type { Telling } from "../report/space-time.ts"
+import { tellingOf } from "../report/telling.ts"
+import type { ProtocolPage, Story } from "../suite-definition/protocol-page.ts"
+
+/** A configuration of a suite that has a specification page. */
+export interface Narrated {
+  readonly page: ProtocolPage
+  readonly configuration: string
+}
+
+/** The failure scenario that the page shows for the configuration. */
+export const storyOf = ({ configuration, page }: Narrated): Story | undefined =>
+  page.configurations[configuration]?.story
+
+/** Pages are written for their own traces and constants; on another path their functions may throw. */
+const orElse = <A extends ReadonlyArray<unknown>, R>(tell: (...given: A) => R, fallback: R) => (...given: A): R => {
+  try {
+    return tell(...given)
+  } catch {
+    return fallback
+  }
+}
+
+/** The page's sentences, labels and lanes. A step for which the page has no sentence is described generically. */
+export const narration = (narrated: Narrated, { processes }: Model<any>): Telling => {
+  const told = { ...narrated.page, ...storyOf(narrated)?.telling }
+  const { label, lanes, look, parties, says } = orElse(tellingOf, {})(told, processes)
+  return {
+    ...says !== undefined && { says: orElse(says, undefined) },
+    ...label !== undefined && { label },
+    ...look !== undefined && { look: orElse(look, "free") },
+    ...lanes !== undefined && { lanes },
+    ...parties !== undefined && {
+      parties: { names: orElse(parties.names, []), concerned: orElse(parties.concerned, []) },
+    },
+  }
+}
