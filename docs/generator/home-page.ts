@@ -3,10 +3,10 @@
  *
  * @module
  */
+import { toldInRounds } from "../../model-check/explorer/story-order.ts"
 import { ARROWS, traceMarkup } from "../../model-check/report/space-time-drawing.ts"
 import { spaceTimeOf } from "../../model-check/report/space-time.ts"
 import { tellingOf } from "../../model-check/report/telling.ts"
-import { toldInRounds } from "../../model-check/explorer/story-order.ts"
 import { pageOf, type Subject } from "./subject.ts"
 
 /** The counterexample of the picture: short, and of something that many have in production. */

@@ -5,6 +5,7 @@
  */
 import { Effect } from "effect"
 import { check } from "../../model-check/check/check.ts"
+import { toldInRounds } from "../../model-check/explorer/story-order.ts"
 import { type Outcome, showArguments, type Suite, withShown } from "../../model-check/index.ts"
 import { fairnessLines, loopWords } from "../../model-check/report/forever.ts"
 import { escaped } from "../../model-check/report/markup.ts"
@@ -16,7 +17,6 @@ import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
 import { type Model, type Trace, variables } from "../../src/index.ts"
 import { codeMarkup, folded, inline } from "./site-page.ts"
-import { toldInRounds } from "../../model-check/explorer/story-order.ts"
 import { type Checked, inWords, linked, type Links, type Subject } from "./subject.ts"
 
 /** A result with its trace. */

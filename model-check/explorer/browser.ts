@@ -59,7 +59,9 @@ const below = ({ changes, says, sentence, violates }: StepInWords, violated: Rea
     "small",
     {},
     ...lines(sentence === undefined ? changes : [says]),
-    ...violates.filter((name) => !violated.has(name)).map((name) => element("div", { class: "bad" }, `violates ${name}`)),
+    ...violates.filter((name) => !violated.has(name)).map((name) =>
+      element("div", { class: "bad" }, `violates ${name}`)
+    ),
   )
 
 /** A notice above the panels, its CSS class, and a line of detail. */
@@ -77,7 +79,9 @@ const newsOf = ({ again, claims, isOutside, lost }: Scene, forever?: string): Re
   if (again !== undefined) {
     news.push([`The path has returned to the ${again === 0 ? "initial state" : `state after step ${again}`}.`])
   }
-  if (isOutside) news.push(["This state is outside the model's constraint, so a check does not explore its successors."])
+  if (isOutside) {
+    news.push(["This state is outside the model's constraint, so a check does not explore its successors."])
+  }
   return news
 }
 
@@ -206,9 +210,11 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     if (next !== undefined) go([...way, next], later)
   }
   const say = (...said: ReadonlyArray<News>): void =>
-    part("news").replaceChildren(...said.map(([text, look = "", detail]) =>
-      element("p", { class: look }, text, ...(detail === undefined ? [] : [element("small", {}, detail)]))
-    ))
+    part("news").replaceChildren(
+      ...said.map(([text, look = "", detail]) =>
+        element("p", { class: look }, text, ...(detail === undefined ? [] : [element("small", {}, detail)]))
+      ),
+    )
 
   /** Asks, unless somebody has asked for something else meanwhile. */
   const answered = async <A>(question: Promise<A>, use: (answer: A) => void): Promise<void> => {
@@ -222,7 +228,8 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
   }
   const look = async (to: Way, later: Way = [], forever?: string): Promise<void> => {
     const late = setTimeout(
-      () => say(["The model has not responded yet. It may be large, or one of its functions may not terminate.", "bad"]),
+      () =>
+        say(["The model has not responded yet. It may be large, or one of its functions may not terminate.", "bad"]),
       PATIENCE,
     )
     await answered(ask({ way: to }), (scene) => show(scene, later, forever))
@@ -232,8 +239,9 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     say(["Searching for up to 20 seconds. Any other action cancels the search."])
     void answered(ask({ way, wanted }), (found) => {
       if ("none" in found) say([found.none])
-      else if (found.forever === undefined && found.way.join("/") === way.join("/")) say(["The current state already matches."])
-      else go(found.way, [], found.forever)
+      else if (found.forever === undefined && found.way.join("/") === way.join("/")) {
+        say(["The current state already matches."])
+      } else go(found.way, [], found.forever)
     })
   }
 

@@ -179,7 +179,12 @@ export class Explorer {
    * @param narrated - the specification page whose sentences describe the steps.
    * @throws a ModelError.
    */
-  constructor(given: Model<any>, show: Expressions = {}, source: Source = { lines: [], model: "model" }, narrated?: Narrated) {
+  constructor(
+    given: Model<any>,
+    show: Expressions = {},
+    source: Source = { lines: [], model: "model" },
+    narrated?: Narrated,
+  ) {
     this.#model = asItIs(given)
     this.#show = show
     this.#source = source

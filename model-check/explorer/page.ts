@@ -61,7 +61,9 @@ export interface PageParts {
 }
 
 /** The page. */
-export const explorerPage = ({ banner = "", nonce = "", script, setup = "", style = "", title, worker }: PageParts): string =>
+export const explorerPage = (
+  { banner = "", nonce = "", script, setup = "", style = "", title, worker }: PageParts,
+): string =>
   `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

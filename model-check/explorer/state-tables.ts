@@ -65,7 +65,13 @@ const entriesOf = (model: Model<any>, state: PlainState): ReadonlyArray<Entry> =
     const process = path.length === 2 ? model.processes?.find((process) => process === key) : undefined
     if (process !== undefined && variable === "state") return fieldEntries(process, "", value)
     const items = isHistory(value) ? undefined : itemsOf(name, value)
-    return [{ process, name: process === undefined ? name : String(variable), text, items, isOrdered: kind === "value" }]
+    return [{
+      process,
+      name: process === undefined ? name : String(variable),
+      text,
+      items,
+      isOrdered: kind === "value",
+    }]
   })
 }
 

@@ -78,13 +78,14 @@ const checked = (
   signal: AbortSignal,
   tell: (progress: string) => void,
 ): Effect.Effect<string, unknown> => {
-  return check(model, optionsFor(expected, { signal, onProgress: ({ distinct }) => tell(`${count(distinct)} states`) })).pipe(
-    Effect.map((report) => {
-      const outcome = { suite: suite.name, configuration: name, constants, expected, model, report }
-      // The traces are there to be stepped through.
-      return renderedText(renderOutcome(outcome, inWords), plain, { untraced: true })
-    }),
-  )
+  return check(model, optionsFor(expected, { signal, onProgress: ({ distinct }) => tell(`${count(distinct)} states`) }))
+    .pipe(
+      Effect.map((report) => {
+        const outcome = { suite: suite.name, configuration: name, constants, expected, model, report }
+        // The traces are there to be stepped through.
+        return renderedText(renderOutcome(outcome, inWords), plain, { untraced: true })
+      }),
+    )
 }
 
 /**
@@ -102,7 +103,12 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
     const chosen = selected(suites, choice)
     const { configuration, constants, model, suite } = chosen
     const source = sourceOf({ suite: suite.name, configuration: configuration.name, constants })
-    const explorer = new Explorer(model, suite.show, source, suite.page && { page: suite.page, configuration: configuration.name })
+    const explorer = new Explorer(
+      model,
+      suite.show,
+      source,
+      suite.page && { page: suite.page, configuration: configuration.name },
+    )
     current = { selected: chosen, explorer }
     const { expected } = configuration
     const found = expected.verdict === "violated" && choice.hasPath !== true

@@ -56,7 +56,12 @@ const chosen = Effect.fnUntraced(function*({ set, target }: Wanted) {
   const { targets, unnamed } = yield* withFiles(suites, [target])
   const { selected } = yield* select(suites, targets, set, true, unnamed)
   const [only, ...others] = selected
-  if (only !== undefined && others.length === 0) return only
+  if (only !== undefined && others.length === 0) {
+    return {
+      ...only,
+      page: suites.find(({ name }) => name === only.suite)?.page,
+    }
+  }
   const names = selected.slice(0, FEW).map(({ configuration, suite }) => `${suite}/${configuration}`)
   const more = selected.length > FEW ? `, and ${selected.length - FEW} more` : ""
   return yield* new Refused(
@@ -79,8 +84,9 @@ const loaded = await Effect.runPromise(
       const source = fileIn(selected.suite).path === undefined
         ? sourceOf(selected)
         : sourceIn(selected.suite, selected.configuration)
+      const narrated = selected.page && { page: selected.page, configuration: selected.configuration }
       const explorer = yield* Effect.try({
-        try: () => new Explorer(selected.model, selected.show, source),
+        try: () => new Explorer(selected.model, selected.show, source, narrated),
         catch: (error) => new Refused(`${name}: ${reasonOf(error)}`),
       })
       const { expected } = selected

@@ -255,7 +255,9 @@ describe("the shortest way", () => {
     expect(await none(`lease === "nobody`)).toBe("not a JavaScript expression: Invalid or unexpected token")
     expect(await none(`leese === "w1"`)).toBe("unknown name leese; did you mean lease?")
     expect(await none("x")).toBe("unknown name x; expected one of: lease, working, busy")
-    expect(await none("lease")).toBe("the expression evaluates to nobody, not to a boolean; compare it, as in lease === …")
+    expect(await none("lease")).toBe(
+      "the expression evaluates to nobody, not to a boolean; compare it, as in lease === …",
+    )
     expect(await none("working.w1.length.x")).toBe(
       "expression working.w1.length.x threw: Cannot read properties of undefined (reading 'x')",
     )
