@@ -169,6 +169,7 @@ const unexcused = (
   { cycle, offers, taken }: Endless,
   promises: ReadonlyArray<string>,
   fairness: ReadonlyArray<KeptFairness>,
+  listsAll: boolean,
 ): string | undefined => {
   const excused = new Map(
     fairness.map(({ action, kept, parameters, step = NaN, strength }) => {
@@ -185,14 +186,18 @@ const unexcused = (
       return [promise, isSo] as const
     }),
   )
-  return [...promises, ...excused.keys()].find((promise) => excused.get(promise) !== true)
+  const owed = promises.filter((promise) => listsAll || cycle.some((at) => offers[at]?.some(keeping(promise))))
+  return [...owed, ...excused.keys()].find((promise) => excused.get(promise) !== true)
 }
 
 /**
  * What is wrong with a counterexample that goes on for ever: it is to be a behaviour of the model, to come back, to be fair, as is said of it, and to
  * break its promise. Nothing if all that is so.
  */
-export const naiveLasso = (model: Model<any>, { fairness = [], name, parameters = {}, trace }: PropertyResult) => {
+export const naiveLasso = (
+  model: Model<any>,
+  { fairness = [], name, parameters = {}, replay, trace }: PropertyResult,
+) => {
   const { loop = NaN, steps = [] } = trace ?? {}
   const states = steps.map(({ state }) => naiveState(model, state))
   const last = states.length - 1
@@ -219,7 +224,8 @@ export const naiveLasso = (model: Model<any>, { fairness = [], name, parameters 
   const promises = [...new Set(offers.flat().flatMap(({ keeps }) => keeps))]
   const unfair = unkept({ cycle, offers, taken }, promises)
   if (unfair !== undefined) return `it is not fair: ${unfair}`
-  const unsaid = unexcused({ cycle, offers, taken }, promises, fairness)
+  // Walks do not list the actions that are never enabled in the cycle.
+  const unsaid = unexcused({ cycle, offers, taken }, promises, fairness, replay === undefined)
   if (unsaid !== undefined) return `it is not said truly why it is fair: ${unsaid}`
 
   const { after = () => false, holds, kind } = model.properties[name] as Liveness

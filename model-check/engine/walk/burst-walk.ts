@@ -7,12 +7,12 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
 import { type Burst, Bursts } from "./burst.ts"
 import { draw } from "./draw.ts"
 import { Novelties } from "./novelties.ts"
 import { changes, newPairs, type Outline, Outlines } from "./outline.ts"
-import { type Junction, type Segments, type Walk, Walker } from "./walk.ts"
+import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
+import type { Junction, Scheduler, Segments, Walk, Walker } from "./walk.ts"
 
 /** So many bursts a walk makes of its own. */
 const BURSTS = 4
@@ -45,24 +45,27 @@ interface Stop {
 
 /** Makes walks in bursts, and remembers where these have come to something new. */
 export class BurstWalker {
-  readonly #model: Model<any>
-  #walker!: Walker
-  #bursts!: Bursts
-  #outlines!: Outlines
+  readonly #walkers: RenewingWalker
+  readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
+  readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
   /** Pairs of marks are thousands, and what faults change is some dozens of things; but as many walks go on from these. */
   readonly #pairs = new Novelties<End>()
   readonly #changes = new Novelties<End>()
 
-  /** @throws a ModelError. */
-  constructor(model: Model<any>) {
-    this.#model = model
-    this.#renew()
+  constructor(walkers: RenewingWalker) {
+    this.#walkers = walkers
   }
 
-  /** @throws a ModelError. */
-  walk([seed = 0, ...choices]: ReadonlyArray<number>): Walk & { readonly segments: Segments } {
-    if (this.#walker.full) this.#renew()
-    const walker = this.#walker
+  /**
+   * @param ending - makes the scheduler that continues the walk after its last burst.
+   * @throws a ModelError.
+   */
+  walk(
+    [seed = 0, ...choices]: ReadonlyArray<number>,
+    ending?: (walker: Walker) => Scheduler,
+  ): Walk & { readonly segments: Segments } {
+    const walker = this.#walkers.next()
+    const afterwards = ending?.(walker)
     const from = this.#pick(seed)
     const { bursts = 0, start = seed, steps = 0, way: before = [] } = from ?? {}
     const way: Array<number> = []
@@ -72,13 +75,14 @@ export class BurstWalker {
     const next = (junction: Junction, choice: number): number | undefined => {
       const { base, hashOf, isEnabled, open, words } = junction
       if (way.length < steps) return open.find((one) => hashOf(one) === before[way.length] && isEnabled(one))
+      if (stops.length > BURSTS) return afterwards?.(junction)
       const former = stops.at(-1)?.burst
       const following = former?.next(junction, choice) ?? -1
       if (following >= 0) return following
       const isOver = stops.length === BURSTS
-      const burst = isOver ? undefined : this.#bursts.begin(junction, choice, last, former)
-      stops.push({ steps: way.length, outline: this.#outlines.of(words, base), burst })
-      return isOver ? undefined : burst?.first ?? -1
+      const burst = isOver ? undefined : this.#burstsOf(walker).begin(junction, choice, last, former)
+      stops.push({ steps: way.length, outline: this.#outlinesOf(walker).of(words, base), burst })
+      return isOver ? afterwards?.(junction) : burst?.first ?? -1
     }
     const walk = walker.steered(start, (junction) => {
       const choice = choices[way.length]
@@ -103,16 +107,6 @@ export class BurstWalker {
       enumerable: true,
       get: () => segments ??= [[...walker.numbers(went), ...more]],
     }) as Walk & { readonly segments: Segments }
-  }
-
-  #renew(): void {
-    this.#walker = new Walker(this.#model, {
-      observe: (transitions) => {
-        this.#bursts = new Bursts(transitions)
-        this.#outlines = new Outlines(transitions.layout)
-        return {}
-      },
-    })
   }
 
   #pick(seed: number): End | undefined {

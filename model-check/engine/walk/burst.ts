@@ -12,6 +12,7 @@
 import type { Asked } from "../../../src/model/errors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { draw } from "./draw.ts"
+import { fieldOf } from "./step-traits.ts"
 import { hashOf, type Junction } from "./walk.ts"
 
 /** How a burst goes on after its first step. */
@@ -50,10 +51,7 @@ const ROUND = { step: 0, fault: 1, anybody: 2, whole: 3, kind: 4, quarters: 5, a
 const RANKS = 2 ** 20
 
 /** Who takes a step: whom its arguments call `to` or `process`, as those of a system do; or else what the name of its action begins with, as `c1.ask` does. */
-const actorOf = ({ name, parameters }: Asked): unknown => {
-  const parts = [parameters, ...Object.values(parameters)].map((part) => Object(part) as typeof parameters)
-  return parts.map((part) => part["to"] ?? part["process"]).find((actor) => actor !== undefined) ?? name.split(".")[0]
-}
+const actorOf = ({ name, parameters }: Asked): unknown => fieldOf(parameters, "to", "process") ?? name.split(".")[0]
 
 /** Of the instances that are enabled, one of the highest class; none of a negative one. -1 if there is none. */
 const best = ({ hashOf, isEnabled, open }: Junction, choice: number, classOf: (instance: number) => number): number => {

@@ -10,3 +10,33 @@ export const draw = (from: number, round: number, below: number): number => {
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)
   return ((mixed ^ (mixed >>> 16)) >>> 0) % below
 }
+
+/** A sequence of random choices, determined by a seed. */
+export class Random {
+  readonly #seed: number
+  #round = 0
+
+  constructor(seed: number) {
+    this.#seed = seed
+  }
+
+  /** An integer from 0 up to, but excluding, `bound`. */
+  below(bound: number): number {
+    return draw(this.#seed, this.#round++, bound)
+  }
+
+  /** A seed for further choices. */
+  seed(): number {
+    return this.below(2 ** 32)
+  }
+
+  /** True with the given probability. */
+  chance(probability: number): boolean {
+    return this.seed() < probability * 2 ** 32
+  }
+
+  /** One of the options; one that is listed twice is twice as likely. */
+  oneOf<const A>(options: ReadonlyArray<A>): A {
+    return options[this.below(options.length)]!
+  }
+}

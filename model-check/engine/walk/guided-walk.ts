@@ -13,13 +13,13 @@
  */
 import type { Asked } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { BurstWalker } from "./burst-walk.ts"
 import { draw } from "./draw.ts"
-import { type Segments, SLOW, type Walk, Walker } from "./walk.ts"
+import { RenewingWalker } from "./renewing-walker.ts"
+import { type Segments, SLOW, type Walk, type Walker } from "./walk.ts"
 
 /** A walk, and all the numbers of it: those given, and those of the earlier walk that it went on from. */
 export interface GuidedWalk extends Walk {
@@ -86,13 +86,8 @@ export const numbersOf = (seed: number, walk: number, steps: number): ReadonlyAr
 /** Makes guided walks of a model, and remembers where they have come to something new. */
 export class GuidedWalker {
   readonly #model: Model<any>
-  readonly #walkerOf: () => Walker
   readonly #slows: boolean
-  #walker: Walker
-  #memory = new Memory()
-  #formerPeak = 0
-  #formerCalls = 0
-  #formerMilestones: ReadonlySet<string> = new Set()
+  readonly walkers: RenewingWalker
   /** The places to which the last walk has come, one for each step. */
   readonly #places: Array<number> = []
   readonly #known: Array<Known> = []
@@ -109,47 +104,21 @@ export class GuidedWalker {
   constructor(model: Model<any>, limit = Infinity, onCall?: (asked: Asked) => void, stutters = false, slows = false) {
     this.#model = model
     this.#slows = slows
-    this.#walkerOf = () => {
-      this.#memory = new Memory()
-      const observe = ({ layout }: Transitions): Observer => ({
-        found: (state, _from, _instance, words, base) => {
-          if (state > 0) this.#places[state - 1] = placeOf(layout, words, base)
-        },
-      })
-      return new Walker(model, { memory: this.#memory, most: limit, observe, onCall, stutters })
-    }
-    this.#walker = this.#walkerOf()
+    const observe = ({ layout }: Transitions): Observer => ({
+      found: (state, _from, _instance, words, base) => {
+        if (state > 0) this.#places[state - 1] = placeOf(layout, words, base)
+      },
+    })
+    this.walkers = new RenewingWalker(model, { most: limit, observe, onCall, stutters })
   }
 
-  /** What has made the last walk. */
+  /** The walker that made the last walk. */
   get walker(): Walker {
-    return this.#walker
-  }
-
-  /** The bytes that are held, and the most that were. */
-  get memory(): { readonly held: number; readonly peak: number } {
-    const { held, peak } = this.#memory
-    return { held, peak: Math.max(peak, this.#formerPeak) }
-  }
-
-  /** The milestones that steps have reached. */
-  get milestones(): ReadonlySet<string> {
-    return this.#formerMilestones.union(this.#walker.milestones)
-  }
-
-  /** Calls of the model's functions. */
-  get userCalls(): number {
-    return this.#formerCalls + this.#walker.userCalls
+    return this.walkers.current
   }
 
   /** @throws a ModelError. */
   walk(choices: ReadonlyArray<number>): GuidedWalk {
-    if (this.#walker.full) {
-      this.#formerCalls = this.userCalls
-      this.#formerMilestones = this.milestones
-      this.#formerPeak = this.memory.peak
-      this.#walker = this.#walkerOf()
-    }
     const [swarmSeed = 0, ...rest] = choices
     let before: Segments = []
     if (this.#known.length > 0 && draw(swarmSeed, CONTENDERS, AFRESH) > 0) {
@@ -161,7 +130,7 @@ export class GuidedWalker {
     const isSlow = this.#slows && before.length > 0 && draw(swarmSeed, SLOWNESS, 2) === 0
     const slow = isSlow ? draw(swarmSeed, SLOWNESS + 1, 2 ** 20) * SLOW : 0
     const segments = [...before, [swarmSeed + slow, ...rest.slice(steps)]]
-    const walk = this.#walker.walk(segments)
+    const walk = this.walkers.next().walk(segments)
     const { length, violation } = walk
     const isOver = violation !== undefined && this.#model.properties[violation.property]?.about !== "ends"
     // Where a walk ends because it is long enough, or because something is wrong there, none can go on.
@@ -229,6 +198,8 @@ export const guidedWalks = (
   model: Model<any>,
   { bursts = false, slows = false }: { readonly bursts?: boolean; readonly slows?: boolean } = {},
 ): (choices: ReadonlyArray<number>) => GuidedWalk => {
-  const guided = bursts ? new BurstWalker(model) : new GuidedWalker(model, Infinity, undefined, false, slows)
+  const guided = bursts
+    ? new BurstWalker(new RenewingWalker(model))
+    : new GuidedWalker(model, Infinity, undefined, false, slows)
   return (choices) => guided.walk(choices)
 }

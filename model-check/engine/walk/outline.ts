@@ -71,14 +71,27 @@ export class Outlines {
     for (let field = 0; field < this.#layout.fieldCount; field++) {
       // It has no place yet, or never changes.
       if (this.#layout.mask[field] === 0) continue
-      const number = this.#layout.get(words, base, field)
-      const known = this.#shapes[field] ??= []
-      const shape = known[number] === undefined ? known[number] = this.#shape(field, number) : known[number]
+      const shape = this.#shapeAt(field, words, base)
       if (shape === null) continue
       counts.set(shape.hash, shape.isSingle ? (counts.get(shape.hash) ?? 0) + 1 : 1)
       if (shape.isSingle) singles.set(field, shape.hash)
     }
     return { marks: new Set(Array.from(counts, ([shape, count]) => draw(shape, count, MARKS))), singles }
+  }
+
+  /** A hash of the shapes of all variables but sets and bags, regardless of which process has which. It is cheap. */
+  summary(words: Int32Array, base: number): number {
+    let sum = 0
+    for (const field of this.#layout.valueField) {
+      if (field >= 0) sum = (sum + (this.#shapeAt(field, words, base)?.hash ?? 0)) | 0
+    }
+    return sum
+  }
+
+  #shapeAt(field: number, words: Int32Array, base: number): Shape | null {
+    const number = this.#layout.get(words, base, field)
+    const known = this.#shapes[field] ??= []
+    return known[number] === undefined ? known[number] = this.#shape(field, number) : known[number]
   }
 
   #shape(field: number, number: number): Shape | null {

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { oneOf } from "../../../src/model/definition.ts"
 import { type Asked, InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import { shortened } from "../../../src/model/shorten.ts"
@@ -14,8 +15,12 @@ import { type Faults, NONE } from "../explore/minimal-faults.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import { draw } from "./draw.ts"
+import { Fuzzer } from "./fuzzer.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
-import { type Course, isDecidedByWalks, type Walk } from "./walk.ts"
+import { type FoundLasso, type LassoFinder, lassoFinders } from "./lasso-finder.ts"
+import { RenewingWalker } from "./renewing-walker.ts"
+import type { Course, Walk, Walker } from "./walk.ts"
 
 /** How to walk. */
 export interface WalkOptions {
@@ -25,6 +30,11 @@ export interface WalkOptions {
   readonly depth?: number
   /** Where the walks go is a function of the model and this number. Default: 0. */
   readonly seed?: number
+  /**
+   * `swarm`, the default, varies the rates of faults and timeouts, and ends walks with a fair schedule. `uniform` makes
+   * the walks of `guidedWalks`, which treat faults like other steps. Use it to repeat a seed of version 0.4 or earlier.
+   */
+  readonly scheduler?: "swarm" | "uniform"
   /** Makes only one walk, the one that these numbers stand for: see `replay` of {@link PropertyResult}. */
   readonly replay?: ReadonlyArray<number>
   /** The search ends when it has taken so many seconds. */
@@ -44,8 +54,9 @@ const whole = (name: string, value: unknown, least: number): void => {
 
 /** @throws an InvalidDefinition when a number is not what it should be. */
 export const validateWalks = (
-  { depth = 1, maxSeconds = 0, memory = 0, replay = [], seed = 0, walks = 1 }: WalkOptions,
+  { depth = 1, maxSeconds = 0, memory = 0, replay = [], scheduler = "swarm", seed = 0, walks = 1 }: WalkOptions,
 ): void => {
+  oneOf("scheduler", scheduler, ["swarm", "uniform"])
   whole("the number of walks", walks, 1)
   whole("the depth of walks", depth, 1)
   whole("the seed of walks", seed, Number.MIN_SAFE_INTEGER)
@@ -57,31 +68,21 @@ export const validateWalks = (
   }
 }
 
-/** Walks end, so none shows what happens in the end: where nothing else is claimed, they would be made for nothing. */
-const refuseLiveness = ({ name, properties }: Model<any>): void => {
-  const all = Object.entries(properties)
-  const liveness = all.find(([, { about }]) => about === "cycles")
-  if (liveness === undefined || all.some(([, property]) => isDecidedByWalks(property))) return
-  const reason = `no walk decides ${
-    liveness[0]
-  } of the model ${name}, for what happens in the end is seen only where everything is explored; search in another order`
-  throw new InvalidDefinition({ reason })
-}
-
-/** A walk that decides a property is made shorter before it is reported. */
-interface Shortening {
-  readonly property: string
-  readonly start: number
-  readonly steps: Iterator<void, ReadonlyArray<number>>
-}
+/** The steps that may be spent on shortening the witness of a `reachable` property. A counterexample has no limit. */
+const WITNESS_EFFORT = 2_000
 
 /** One search of a model by walks. */
 export class WalkSearch implements Search {
   readonly #model: Model<any>
   readonly #options: WalkOptions
-  readonly #guided: GuidedWalker
+  readonly #walkers: RenewingWalker
+  readonly #next: (seed: number, index: number, depth: number) => Walk
+  /** Absent without liveness properties. */
+  readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
+  /** Per `reachable` property: the number of walks that reached it. */
+  readonly #reachedBy = new Map<string, number>()
   readonly #results = new Map<string, PropertyResult>()
-  #shortenings: ReadonlyArray<Shortening> = []
+  #shortenings: Array<Iterator<void>> = []
   #made = 0
   #steps = 0
   #longest = 0
@@ -92,10 +93,18 @@ export class WalkSearch implements Search {
   /** @throws a ModelError. */
   constructor(model: Model<any>, options: WalkOptions = {}) {
     validateWalks(options)
-    refuseLiveness(model)
     this.#model = model
     this.#options = options
-    this.#guided = new GuidedWalker(model, options.memory, options.onCall)
+    const { memory = Infinity, onCall, scheduler } = options
+    if (scheduler === "uniform") {
+      const guided = new GuidedWalker(model, memory, onCall)
+      this.#walkers = guided.walkers
+      this.#next = (seed, index, depth) => guided.walk(numbersOf(seed, index, depth))
+    } else {
+      const fuzzer = new Fuzzer(model, this.#walkers = new RenewingWalker(model, { most: memory, onCall }))
+      this.#next = (seed, index, depth) => fuzzer.guided(draw(seed, index, 2 ** 32), depth)
+    }
+    this.#lassosOf = lassoFinders(model)
   }
 
   /**
@@ -110,8 +119,9 @@ export class WalkSearch implements Search {
     const most = Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds))
     try {
       do {
-        if (this.#shortenings.length > 0) this.#shorten()
-        else if (this.#isDone()) this.stop(this.#isDecided() ? "violation" : "max-walks")
+        if (this.#shortenings.length > 0) {
+          if (this.#shortenings[0]!.next().done === true) this.#shortenings.shift()
+        } else if (this.#isDone()) this.stop(this.#isDecided() ? "violation" : "max-walks")
         else this.#walk()
       } while (!this.#over && performance.now() - began < most)
     } catch (error) {
@@ -142,17 +152,18 @@ export class WalkSearch implements Search {
       depth: this.#longest + 1,
       queue: 0,
       walks: this.#made,
-      userCalls: this.#guided.userCalls,
-      memoryBytes: this.#guided.memory.held,
+      userCalls: this.#walkers.userCalls,
+      memoryBytes: this.#walkers.memory.held,
       seconds: this.#seconds,
     }
   }
 
   /** What has been found so far. */
   report(): Report {
-    const properties = Object.entries(this.#model.properties).map(([name, { kind }]): PropertyResult =>
-      this.#results.get(name) ?? { name, kind, verdict: "incomplete" }
-    )
+    const properties = Object.entries(this.#model.properties).map(([name, { kind, sought }]): PropertyResult => ({
+      ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
+      ...(sought === "example" && { reachedBy: this.#reachedBy.get(name) ?? 0 }),
+    }))
     return {
       model: this.#model.name,
       verdict: properties.some(({ verdict }) => verdict === "violated") ? "violated" : "incomplete",
@@ -160,8 +171,8 @@ export class WalkSearch implements Search {
       coverage: [],
       stuttering: 0,
       ...this.progress(),
-      ...remarksOn(this.#model, this.#guided.milestones),
-      peakMemoryBytes: this.#guided.memory.peak,
+      ...remarksOn(this.#model, this.#walkers.milestones),
+      peakMemoryBytes: this.#walkers.memory.peak,
       collisionProbability: 0,
       ...(this.#stopped !== undefined && { stopped: this.#stopped }),
     }
@@ -183,34 +194,57 @@ export class WalkSearch implements Search {
 
   #walk(): void {
     const { depth = 100, replay, seed = 0 } = this.#options
-    const walk = replay === undefined
-      ? this.#guided.walk(numbersOf(seed, this.#made, depth))
-      : this.#guided.walker.walk([replay])
+    const walk = replay === undefined ? this.#next(seed, this.#made, depth) : this.#walkers.current.walk([replay])
     this.#made++
     this.#steps += walk.length
     this.#longest = Math.max(this.#longest, walk.length)
-    const { start, taken } = this.#guided.walker.went
+    for (const property of walk.reached) this.#reachedBy.set(property, (this.#reachedBy.get(property) ?? 0) + 1)
+    const walker = this.#walkers.current
+    const course = walker.went
+    const isOpen = (property: string): boolean => !this.#results.has(property)
     const decided = [...walk.reached, ...(walk.violation === undefined ? [] : [walk.violation.property])]
-    this.#shortenings = decided.filter((property) => !this.#results.has(property)).map((property) => {
-      const needed = (part: ReadonlyArray<number>): ReadonlyArray<number> | undefined => {
-        const again = this.#guided.walker.follow({ start, taken: part })
-        return decides(again, property) ? this.#guided.walker.went.taken : undefined
-      }
-      return { property, start, steps: shortened(taken, needed) }
+    this.#shortenings = decided.filter(isOpen).map((property) => this.#shorten(property, course))
+    const lassos = this.#lassosOf?.(walker)
+    const lasso = lassos?.find(course, isOpen)
+    if (lassos !== undefined && lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
+  }
+
+  /** Shortens a walk that decides a property, one trial at a time, and then records the result. */
+  *#shorten(property: string, { start, taken }: Course): Generator<void> {
+    const walker = this.#walkers.current
+    let effort = this.#model.properties[property]!.sought === "example" ? WITNESS_EFFORT : Infinity
+    const needed = (part: Course["taken"]): Course["taken"] | undefined => {
+      if (effort <= 0) return undefined
+      const again = walker.follow({ start, taken: part })
+      effort -= again.length
+      if (again.violation?.property === property) return walker.went.taken
+      return again.reached.has(property) ? walker.went.taken.slice(0, walker.decidedAfter(property)) : undefined
+    }
+    this.#tell(property, { start, taken: yield* shortened(needed(taken) ?? taken, needed) })
+  }
+
+  *#shortenLasso(lassos: LassoFinder, found: FoundLasso): Generator<void> {
+    const { course: { start, taken }, violation: { property } } = found
+    let shortest = found
+    yield* shortened(taken, (part) => {
+      const again = lassos.find({ start, taken: part }, (name) => name === property)
+      shortest = again ?? shortest
+      return again?.course.taken
+    })
+    const { course, fairness, trace, violation: { kind, parameters } } = shortest
+    this.#results.set(property, {
+      name: property,
+      kind,
+      verdict: "violated",
+      parameters,
+      trace,
+      ...(fairness !== undefined && { fairness }),
+      replay: this.#walkers.current.numbers(course),
     })
   }
 
-  /** A trial more of the first walk that is made shorter. */
-  #shorten(): void {
-    const [{ property, start, steps }, ...others] = this.#shortenings as [Shortening, ...ReadonlyArray<Shortening>]
-    const trial = steps.next()
-    if (trial.done !== true) return
-    this.#tell(property, { start, taken: trial.value })
-    this.#shortenings = others
-  }
-
   #tell(property: string, course: Course): void {
-    const { walker } = this.#guided
+    const walker = this.#walkers.current
     const { trace, violation } = walker.follow(course)
     const { about, kind, sought } = this.#model.properties[property] as Property
     const isExample = sought === "example"
@@ -235,7 +269,3 @@ export class WalkSearch implements Search {
   /** It holds only memory. */
   end(): void {}
 }
-
-/** Whether a walk decides a property: it violates it, or reaches what was to be reached. */
-const decides = ({ reached, violation }: Walk, property: string): boolean =>
-  violation?.property === property || reached.has(property)

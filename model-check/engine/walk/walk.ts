@@ -19,7 +19,7 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Asked } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
-import { CHANGE, DISABLED, FRESH, HEADER } from "../abi.ts"
+import { CHANGE, DISABLED, FRESH, HEADER, HI, LO } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { InitialStates } from "../explore/initial-states.ts"
@@ -96,13 +96,23 @@ export interface Junction {
   readonly open: Int32Array
   readonly words: Int32Array
   readonly base: number
+  /** 53 bits of the fingerprint of the state. */
+  readonly fingerprint: number
   /** The hash of the name and the arguments of one. Two walkers of one model agree on it. */
   readonly hashOf: (instance: number) => number
   /** Whether a walk may take one. */
   readonly isEnabled: (instance: number) => boolean
-  /** Whether something goes wrong in one that is enabled. */
+  /** Whether an instance is enabled and changes the state. */
+  readonly changes: (instance: number) => boolean
+  /** Whether the step of an enabled instance is a fault. */
   readonly isFault: (instance: number) => boolean
 }
+
+/** Ends a walk in a state that is checked for deadlock. */
+export const NO_STEP = -1
+
+/** Chooses the next instance of a walk, or {@link NO_STEP}. */
+export type Scheduler = (junction: Junction) => number
 
 /** How a walker walks. */
 export interface WalkerOptions {
@@ -213,18 +223,15 @@ export class Walker {
    */
   steered(start: number, steer: (junction: Junction) => number | undefined): Walk {
     this.#choose = (open, count, words, base) => {
-      this.#hashInstances()
-      const instance = steer({
-        open: open.subarray(0, count),
-        words,
-        base,
-        hashOf: (instance) => this.#hashes[instance] as number,
-        isEnabled: (instance) => this.#mayTake(instance, this.#stutters, words, base),
-        isFault: (instance) => this.#isFault(instance, words, base),
-      })
+      const instance = steer(this.#junction(open, count, words, base))
       return instance === undefined ? ENOUGH : this.#chosen(instance, open, count, words, base)
     }
     return this.#from(this.#startOf(start))
+  }
+
+  /** The compiled model. */
+  get transitions(): Transitions {
+    return this.#transitions
   }
 
   /** The milestones that steps have reached. */
@@ -245,10 +252,11 @@ export class Walker {
   /**
    * Goes a given way as far as it can be gone: what cannot be taken, or changes nothing, is left out.
    *
+   * @param visit - called with each state and its position, unless the state violates a property or the constraint.
    * @throws a ModelError.
    */
-  follow({ start, taken }: Course): Walk {
-    this.#take(taken)
+  follow({ start, taken }: Course, visit?: (junction: Junction, position: number) => void): Walk {
+    this.#take(taken, visit)
     return this.#from(start)
   }
 
@@ -297,9 +305,10 @@ export class Walker {
   }
 
   /** Lets the next steps be these instances; then it is seen whether something could go on. */
-  #take(taken: Course["taken"]): void {
+  #take(taken: Course["taken"], visit?: (junction: Junction, position: number) => void): void {
     let next = 0
     this.#choose = (open, count, words, base) => {
+      visit?.(this.#junction(open, count, words, base), this.#taken.length)
       for (; next < taken.length; next++) {
         const instance = taken[next] as number
         const place = open.indexOf(instance)
@@ -310,6 +319,20 @@ export class Walker {
         return { instance, kinds: CHANGE }
       }
       return { instance: -1, kinds: this.#kinds(open, count, words, base) }
+    }
+  }
+
+  #junction(open: Int32Array, count: number, words: Int32Array, base: number): Junction {
+    this.#hashInstances()
+    return {
+      open: open.subarray(0, count),
+      words,
+      base,
+      fingerprint: (words[base - HEADER + HI]! >>> 11) * 2 ** 32 + (words[base - HEADER + LO]! >>> 0),
+      hashOf: (instance) => this.#hashes[instance] as number,
+      isEnabled: (instance) => this.#mayTake(instance, this.#stutters, words, base),
+      changes: (instance) => this.#mayTake(instance, false, words, base),
+      isFault: (instance) => this.#isFault(instance, words, base),
     }
   }
 
@@ -342,6 +365,12 @@ export class Walker {
   /** The arguments for which the last walk has decided a property. */
   decidedFor(property: string): Violation["parameters"] {
     return this.#search.found.get(property)?.parameters ?? {}
+  }
+
+  /** The number of steps after which the last walk decided a property. */
+  decidedAfter(property: string): number {
+    const { instance, state } = this.#search.found.get(property)!
+    return instance < 0 ? state : state + 1
   }
 
   /** The initial state that a number chooses. */

@@ -91,10 +91,6 @@ describe("what must happen in the end", () => {
       () => checked({ finish }, { p: eventually({ w: workers, v: () => each("box") }, () => true) }),
       "a parameter of the property p ranges over the members of a set",
     ],
-    [
-      () => Effect.runSync(check(working({ finish }, { p: eventually(() => true) }), { search: "walk" })),
-      "no walk decides p",
-    ],
   ])("%s is refused", (attempt, message) => {
     expect(attempt).toThrow(message)
   })

@@ -4,12 +4,13 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { WalkSearch } from "../../../../model-check/engine/walk/walk-search.ts"
 import { type Action, fair, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
 import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
 import { naiveInitial } from "../../../naive-twin.ts"
 import { constrained } from "../../../random-constraint.ts"
 import { condition, holds, randomModel, soundDescription } from "../../../random-model.ts"
-import { models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../replay.ts"
 
 /** All sets of so many states can be tried. */
 const MOST = 9
@@ -178,4 +179,27 @@ it("so it is in graphs of all shapes, many of them at a time", () => {
     { numRuns: models(200), ...replay },
   )
   expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(0)
+})
+
+it("walks report only fair lassos that no bound causes, and find most violations", () => {
+  const seen = { violated: 0, found: 0, holds: 0, incomplete: 0 }
+  fc.assert(
+    fc.property(promising, (described) => {
+      const model = modelOf(described)
+      const search = new WalkSearch(model, { walks: 30, depth: 30, keepGoing: true })
+      while (!search.run(1_000));
+      const expected = naivePromises(model, { most: MOST })
+      for (const result of search.report().properties) {
+        const verdict = expected?.[result.name]
+        if (verdict !== undefined) seen[verdict]++
+        if (result.verdict === "incomplete") continue
+        expect([result.verdict, verdict ?? "violated", naiveLasso(model, result)])
+          .toEqual(["violated", "violated", undefined])
+        if (verdict !== undefined) seen.found++
+      }
+    }),
+    { numRuns: models(60), ...replay },
+  )
+  expect(Math.min(seen.holds, seen.incomplete)).toBeGreaterThan(inFull(5))
+  expect(seen.found).toBeGreaterThan(inFull(0.9 * seen.violated))
 })

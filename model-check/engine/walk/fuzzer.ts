@@ -1,0 +1,107 @@
+/**
+ * The fuzzer: a portfolio of schedulers on one walker, since each finds bugs that the others miss.
+ *
+ * A walk has up to three parts. It may replay the start of an earlier walk, up to a state that was new then
+ * (`novelties.ts`). It continues with swarm phases (`swarm.ts`) or with bursts (`burst-walk.ts`). And it may end in a
+ * calm (`calm.ts`), where deadlocks and violations of liveness show.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import { BurstWalker } from "./burst-walk.ts"
+import { calm } from "./calm.ts"
+import { Random } from "./draw.ts"
+import { numbersOf } from "./guided-walk.ts"
+import { Novelties } from "./novelties.ts"
+import { Outlines } from "./outline.ts"
+import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
+import { StepTraits } from "./step-traits.ts"
+import { swarm } from "./swarm.ts"
+import { NO_STEP, type Scheduler, type Walk, type Walker } from "./walk.ts"
+
+/** The share of guided walks that go in bursts, and of the others that continue an earlier walk. */
+const BURSTS = 0.35
+const CONTINUED = 0.7
+/** For the choice of a prefix, this many steps count as one burst. */
+const STEPS_PER_BURST = 4
+
+/** The first steps of an earlier walk. */
+interface Prefix {
+  /** The number that chooses the initial state. */
+  readonly start: number
+  /** The hashes of all steps of that walk, and how many of them belong to the prefix. */
+  readonly path: ReadonlyArray<number>
+  readonly steps: number
+  readonly bursts: number
+}
+
+/** Makes the walks of one fuzzing run. */
+export class Fuzzer {
+  readonly #walkers: RenewingWalker
+  readonly #traitsOf: (walker: Walker) => StepTraits
+  readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
+  readonly #bursts: BurstWalker
+  readonly #prefixes = new Novelties<Prefix>()
+  /** The share of walks that end in a calm. */
+  readonly #calms: number
+
+  constructor(model: Model<any>, walkers: RenewingWalker) {
+    this.#walkers = walkers
+    this.#traitsOf = perWalker(({ transitions }) => new StepTraits(model, transitions))
+    this.#bursts = new BurstWalker(walkers)
+    const isAboutProgress = Object.values(model.properties).some(({ about }) => about === "ends" || about === "cycles")
+    this.#calms = isAboutProgress ? 0.5 : 0.25
+  }
+
+  /**
+   * A walk of at most `depth` steps that depends only on the model and the seed.
+   *
+   * @throws a ModelError.
+   */
+  independent(seed: number, depth: number): Walk {
+    return this.#swarm(new Random(seed), depth, undefined, false)
+  }
+
+  /**
+   * A coverage-guided walk of at most `depth` steps. It also depends on the guided walks before it.
+   *
+   * @throws a ModelError.
+   */
+  guided(seed: number, depth: number): Walk {
+    const random = new Random(seed)
+    if (!random.chance(BURSTS)) {
+      return this.#swarm(random, depth, random.chance(CONTINUED) ? this.#prefixes.pick(random.seed()) : undefined, true)
+    }
+    const ending = random.chance(this.#calms) ? (walker: Walker) => calm(this.#traitsOf(walker), random) : undefined
+    return this.#bursts.walk(numbersOf(random.seed(), 0, depth), ending)
+  }
+
+  #swarm(random: Random, depth: number, prefix: Prefix | undefined, learns: boolean): Walk {
+    const walker = this.#walkers.next()
+    const [traits, outlines] = [this.#traitsOf(walker), this.#outlinesOf(walker)]
+    const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
+    const endsCalmly = random.chance(this.#calms)
+    // Short walks are cheap, and most bugs are near a new state. A calm needs room.
+    const room = Math.max(0, depth - replayed)
+    const own = endsCalmly
+      ? random.below(1 + Math.floor(room / random.oneOf([2, 4, 8])))
+      : Math.ceil(room / random.oneOf(prefix === undefined ? [1, 1, 2] : [1, 2, 4, 8]))
+    const phases = swarm(traits, random)
+    const ending: Scheduler = endsCalmly ? calm(traits, random) : () => NO_STEP
+    const path: Array<number> = []
+    return walker.steered(start, (junction) => {
+      const { base, hashOf, isEnabled, open, words } = junction
+      const steps = path.length
+      if (steps >= depth) return NO_STEP
+      if (learns && steps > replayed && steps <= replayed + own) {
+        const bursts = Math.ceil(steps / STEPS_PER_BURST)
+        this.#prefixes.remember({ start, path, steps, bursts }, [outlines.summary(words, base)])
+      }
+      const instance = steps < replayed
+        ? open.find((one) => hashOf(one) === earlier[steps] && isEnabled(one))
+        : (steps < replayed + own ? phases : ending)(junction)
+      if (instance !== undefined && instance !== NO_STEP) path.push(hashOf(instance))
+      return instance
+    })
+  }
+}

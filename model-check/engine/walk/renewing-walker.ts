@@ -1,0 +1,63 @@
+/**
+ * A {@link Walker} that is replaced when its caches are full, so that memory stays bounded however many walks are made.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import { Memory } from "../memory.ts"
+import { Walker, type WalkerOptions } from "./walk.ts"
+
+/** Holds the current walker, and the statistics of those before it. */
+export class RenewingWalker {
+  readonly #model: Model<any>
+  readonly #options: Omit<WalkerOptions, "memory">
+  #memory = new Memory()
+  #walker: Walker
+  #formerPeak = 0
+  #formerCalls = 0
+  #formerMilestones: ReadonlySet<string> = new Set()
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, options: Omit<WalkerOptions, "memory"> = {}) {
+    this.#model = model
+    this.#options = options
+    this.#walker = new Walker(model, { ...options, memory: this.#memory })
+  }
+
+  /** The walker that made the last walk. */
+  get current(): Walker {
+    return this.#walker
+  }
+
+  /** The walker for the next walk. If it is a new one, the instance numbers of earlier walks are no longer valid. */
+  next(): Walker {
+    if (!this.#walker.full) return this.#walker
+    this.#formerCalls = this.userCalls
+    this.#formerMilestones = this.milestones
+    this.#formerPeak = this.memory.peak
+    this.#memory = new Memory()
+    return this.#walker = new Walker(this.#model, { ...this.#options, memory: this.#memory })
+  }
+
+  /** The bytes in use, and their peak. */
+  get memory(): { readonly held: number; readonly peak: number } {
+    const { held, peak } = this.#memory
+    return { held, peak: Math.max(peak, this.#formerPeak) }
+  }
+
+  /** The milestones that steps have reached. */
+  get milestones(): ReadonlySet<string> {
+    return this.#formerMilestones.union(this.#walker.milestones)
+  }
+
+  /** Calls of the model's functions. */
+  get userCalls(): number {
+    return this.#formerCalls + this.#walker.userCalls
+  }
+}
+
+/** Memoises something that is derived from a walker, until that walker is replaced. */
+export const perWalker = <A>(derive: (walker: Walker) => A): (walker: Walker) => A => {
+  let last: { readonly walker: Walker; readonly derived: A } | undefined
+  return (walker) => (last = last?.walker === walker ? last : { walker, derived: derive(walker) }).derived
+}

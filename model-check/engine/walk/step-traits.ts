@@ -1,0 +1,90 @@
+/**
+ * The traits by which schedulers group the instances of actions: the process that takes a step, its sender, its kind,
+ * and whether it is a timeout. They are read from names and arguments, and only steer the search: a wrong guess can
+ * make a bug harder to find, and never changes a verdict.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { hashOf } from "./walk.ts"
+
+type Parameters = { readonly [name: string]: unknown }
+
+/** The first field of one of these names in the arguments, or one level inside them (an envelope, a timer). */
+export const fieldOf = (parameters: Parameters, ...names: ReadonlyArray<string>): unknown =>
+  [parameters, ...Object.values(parameters)]
+    .flatMap((part) => names.map((name) => (Object(part) as Parameters)[name]))
+    .find((value) => value !== undefined && value !== null)
+
+/** The tags, words and booleans of a value, without numbers: `Vote` from `rm1` and from `rm2` are of one kind. */
+const kindOf = (value: unknown, depth: number): string => {
+  if (typeof value === "string") return value.replace(/\d+/g, "")
+  if (typeof value === "boolean") return String(value)
+  if (typeof value !== "object" || value === null || Array.isArray(value) || depth === 0) return ""
+  return Object.entries(value).map(([key, part]) => `${key}:${kindOf(part, depth - 1)}`).toSorted().join()
+}
+
+/** What a scheduler knows of an instance without running it. Names are hashed. */
+export interface Traits {
+  /** The position of its action in the model. */
+  readonly action: number
+  /** The action and its arguments, regardless of process numbers and other numbers. */
+  readonly kind: number
+  readonly actor: number
+  /** The sender of the message that it handles; the actor if it handles none. */
+  readonly sender: number
+  /** Whether a timer fires, or time passes. */
+  readonly isTimeout: boolean
+  /** Whether its action is declared a fault. Others may be faults in some states, such as a wrong suspicion. */
+  readonly isFault: boolean
+  readonly isFair: boolean
+  /** Whether it exists only while an element is in a set, as the delivery of a message does. */
+  readonly isGated: boolean
+  /** The instances that are alternatives of one choice, such as the arguments of an input. Shared among them. */
+  readonly alternatives: { count: number }
+}
+
+/** The traits of the instances of one compiled model. */
+export class StepTraits {
+  readonly #model: Model<any>
+  readonly #transitions: Transitions
+  readonly #traits: Array<Traits> = []
+  readonly #alternatives = new Map<string, { count: number }>()
+
+  constructor(model: Model<any>, transitions: Transitions) {
+    this.#model = model
+    this.#transitions = transitions
+  }
+
+  of(instance: number): Traits {
+    while (this.#traits.length <= instance) this.#traits.push(this.#read(this.#traits.length))
+    return this.#traits[instance]!
+  }
+
+  #read(instance: number): Traits {
+    const { action, isFair, members, question: { asked: { name, parameters } } } = this.#transitions
+      .instances[instance]!
+    const owner = name.includes(".")
+      ? name.split(".")[0]
+      : Object.values(parameters).find((one) => typeof one === "string")
+    const actor = hashOf("actor", fieldOf(parameters, "to", "process") ?? owner ?? name)
+    const from = fieldOf(parameters, "from")
+    const isGated = members.length > 0
+    const choice = `${action} ${actor}`
+    const alternatives = isGated || from !== undefined ? { count: 0 } : this.#alternatives.get(choice) ?? { count: 0 }
+    if (!isGated && from === undefined) this.#alternatives.set(choice, alternatives)
+    alternatives.count++
+    return {
+      action,
+      kind: hashOf(kindOf(name, 0), kindOf(parameters, 3)),
+      actor,
+      sender: from === undefined ? actor : hashOf("actor", from),
+      isTimeout: /^tick$|timeout/i.test(name),
+      isFault: this.#model.actions[name]?.fault !== undefined,
+      isFair,
+      isGated,
+      alternatives,
+    }
+  }
+}

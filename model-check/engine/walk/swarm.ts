@@ -1,0 +1,180 @@
+/**
+ * Swarm scheduling (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012): a walk is a series of phases,
+ * each with its own random settings.
+ *
+ * A uniform choice among the enabled steps rarely gets anywhere, since one of many faults or timeouts preempts every
+ * round of messages. So each step first chooses its class (a fault, a timeout or an ordinary step) at the rates of the
+ * phase, and then an instance of that class by the phase's weights. A phase may also hold steps back entirely: those
+ * of some processes, of some kinds, or the messages that were in flight when it started.
+ *
+ * @module
+ */
+import { draw, type Random } from "./draw.ts"
+import type { StepTraits, Traits } from "./step-traits.ts"
+import { type Junction, NO_STEP, type Scheduler } from "./walk.ts"
+
+/** How unequal the weights of a group are: not at all; up to 64 to 1; or as strict priorities. */
+type Spread = 0 | 4 | 1024
+
+/** The settings of a phase. */
+interface Phase {
+  /** Determines the weights, and which steps are held back. */
+  readonly seed: number
+  /** The same for kinds of steps. It often outlasts a phase, so that all participants vote alike, for example. */
+  readonly kindSeed: number
+  readonly steps: number
+  /** The probability that a step is a fault, and that another one is a timeout although ordinary steps are enabled. */
+  readonly faults: number
+  readonly timeouts: number
+  /** Whether it ends when no ordinary step is left. Otherwise a timeout follows. */
+  readonly endsWhenIdle: boolean
+  readonly kindSpread: Spread
+  readonly actorSpread: Spread
+  readonly instanceSpread: Spread
+  /** How many in eight are held back. */
+  readonly heldKinds: number
+  readonly heldActors: number
+  readonly heldInstances: number
+  /** Whether the messages of a process that is held back wait too, as in a partition. */
+  readonly isolates: boolean
+  /** Whether the steps that were due at its start are held back. */
+  readonly holdsBacklog: boolean
+}
+
+/** The rounds in which values are drawn from the seed of a phase, or of a step. */
+const ROUND = { weight: 0, held: 1, rank: 2 }
+
+/** After this many phases in a row without a step, any enabled step is taken. */
+const MOST_EMPTY_PHASES = 3
+
+const rarityOf = (seed: number, hash: number, spread: Spread): number =>
+  spread === 0 ? 1 : spread ** (draw(seed ^ hash, ROUND.weight, 3072) / 1024)
+
+const isHeld = (seed: number, hash: number, eighths: number): boolean =>
+  eighths > 0 && draw(seed ^ hash, ROUND.held, 8) < eighths
+
+/** The phases of one walk. */
+function* phases(random: Random): Generator<Phase, never> {
+  // Some walks have no faults or no early timeouts at all: only these complete a long protocol.
+  const faultiness = random.oneOf([0, 0.1, 0.25, 0.5])
+  const timeouts = random.oneOf([[0], [0, 0, 0.03, 0.1], [0, 0.03, 0.1, 0.3], [0, 0.1, 0.3, 0.7]])
+  const holding = random.oneOf([0, 0.3, 0.7, 1])
+  const keepsKinds = random.chance(0.5)
+  const kindSeed = random.seed()
+  for (let isBurst = false;;) {
+    isBurst = !isBurst && random.chance(faultiness)
+    const holds = random.chance(holding)
+    yield {
+      seed: random.seed(),
+      kindSeed: keepsKinds ? kindSeed : random.seed(),
+      steps: 1 + random.below(isBurst ? random.oneOf([1, 2, 6]) : random.oneOf([4, 12, 24, 48])),
+      faults: isBurst ? 0.9 : random.chance(faultiness) ? 0.05 : 0,
+      timeouts: random.oneOf(timeouts),
+      endsWhenIdle: random.chance(0.3),
+      kindSpread: keepsKinds ? 1024 : random.oneOf([0, 4, 1024]),
+      actorSpread: random.oneOf([0, 0, 4, 1024]),
+      instanceSpread: random.oneOf([0, 0, 4, 1024]),
+      heldKinds: holds ? random.oneOf([0, 0, 1, 2]) : 0,
+      heldActors: holds ? random.oneOf([0, 2, 3, 4]) : 0,
+      heldInstances: holds ? random.oneOf([0, 0, 1, 2]) : 0,
+      isolates: random.chance(0.5),
+      holdsBacklog: holds && random.chance(0.5),
+    }
+  }
+}
+
+/**
+ * A weighted random choice among the enabled instances, as a race of exponential clocks. An instance is run only if
+ * it would take the lead.
+ *
+ * @param rarity - the inverse of the weight; 0 excludes an instance.
+ * @param isFault - whether the step must be a fault, or must not.
+ */
+const race = (junction: Junction, seed: number, isFault: boolean, rarity: (instance: number) => number): number => {
+  let winner = NO_STEP
+  let earliest = Infinity
+  for (const instance of junction.open) {
+    const own = rarity(instance)
+    if (own === 0) continue
+    const time = -own * Math.log((1 + draw(seed ^ junction.hashOf(instance), ROUND.rank, 2 ** 32)) / (2 ** 32 + 1))
+    if (time >= earliest || !junction.isEnabled(instance) || junction.isFault(instance) !== isFault) continue
+    winner = instance
+    earliest = time
+  }
+  return winner
+}
+
+/** A scheduler for one walk, or for the rest of one. */
+export const swarm = (traits: StepTraits, random: Random): Scheduler => {
+  const upcoming = phases(random)
+  let phase: Phase
+  let left = 0
+  let last: Traits | undefined
+  /** The rarities of instances in this phase, as they are needed. */
+  const rarities = new Map<number, number>()
+
+  const start = (junction: Junction): void => {
+    phase = upcoming.next().value
+    left = phase.steps
+    rarities.clear()
+    for (const instance of phase.holdsBacklog ? junction.open : []) {
+      const { actor, isFault, isGated, isTimeout, sender } = traits.of(instance)
+      if (isFault || isTimeout) continue
+      if (isGated || (sender !== actor && junction.isEnabled(instance))) rarities.set(instance, 0)
+    }
+  }
+
+  const weigh = (instance: number, hash: number): number => {
+    const { actor, alternatives, kind, sender } = traits.of(instance)
+    const { heldActors, kindSeed, seed } = phase
+    const waits = isHeld(seed, actor, heldActors) || (phase.isolates && isHeld(seed, sender, heldActors)) ||
+      isHeld(seed, kind, phase.heldKinds) || isHeld(seed, hash, phase.heldInstances)
+    return waits ? 0 : alternatives.count * rarityOf(kindSeed, kind, phase.kindSpread) *
+      rarityOf(seed, actor, phase.actorSpread) * rarityOf(seed, hash, phase.instanceSpread)
+  }
+
+  const regular = (junction: Junction, isTimeout: boolean): number =>
+    race(junction, random.seed(), false, (instance) => {
+      const own = traits.of(instance)
+      if (own.isFault || own.isTimeout !== isTimeout) return 0
+      let rarity = rarities.get(instance)
+      if (rarity === undefined) rarities.set(instance, rarity = weigh(instance, junction.hashOf(instance)))
+      return rarity
+    })
+
+  // Each kind of fault is about as likely as another, however many instances it has. Half of the faults hit the
+  // process that has just taken a step, whose state is the most likely to matter.
+  const fault = (junction: Junction): number => {
+    const seed = random.seed()
+    const target = random.chance(0.5) ? last?.actor : undefined
+    return race(junction, seed, true, (instance) => {
+      const { action, actor, sender } = traits.of(instance)
+      return rarityOf(seed, action, 1024) * (actor === target || sender === target ? 1 : 64)
+    })
+  }
+
+  const choose = (junction: Junction): number => {
+    let instance = random.chance(phase.faults) ? fault(junction) : NO_STEP
+    if (instance === NO_STEP && random.chance(phase.timeouts)) instance = regular(junction, true)
+    if (instance === NO_STEP) instance = regular(junction, false)
+    const mayWait = !phase.endsWhenIdle || left === phase.steps
+    return instance === NO_STEP && mayWait ? regular(junction, true) : instance
+  }
+
+  const anyStep = (junction: Junction): number => {
+    const instance = race(junction, random.seed(), false, () => 1)
+    return instance === NO_STEP ? fault(junction) : instance
+  }
+
+  return (junction) => {
+    let instance = left > 0 ? choose(junction) : NO_STEP
+    for (let empty = 0; instance === NO_STEP && empty < MOST_EMPTY_PHASES; empty++) {
+      start(junction)
+      instance = choose(junction)
+    }
+    if (instance === NO_STEP) instance = anyStep(junction)
+    left--
+    if (instance !== NO_STEP) last = traits.of(instance)
+    return instance
+  }
+}
