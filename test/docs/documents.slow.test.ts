@@ -1,5 +1,4 @@
 import { marked, type Tokens } from "marked"
-import { spawnSync } from "node:child_process"
 import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
@@ -29,10 +28,13 @@ const AS_INITIALIZED = {
   skipLibCheck: true,
 }
 const read = (document: string): string => readFileSync(join(root, document), "utf8")
-/** A page for each subject. */
-const tutorialsWrong = globSync("docs/tutorials-wrong-*.md", { cwd: root }).toSorted()
+/** The pages with transcripts that run in an installed project. The tutorial creates that project. */
+const GUIDES = ["README.md", ...globSync("docs/*.md", { cwd: root }).toSorted()]
+  .filter((page) => page !== "docs/tutorial.md" && read(page).includes("```console"))
 
-describe("what the documents show is true (npm run test:slow -- -u corrects them)", { timeout: 600_000 }, () => {
+describe("the transcripts in the guides (npm run test:slow -- documents --update=all corrects them)", {
+  timeout: 600_000,
+}, () => {
   const parent = emptyFolder()
 
   /** What readers have written whenever they run something, each time in a folder of its own, and which files of it are new. */
@@ -74,81 +76,10 @@ describe("what the documents show is true (npm run test:slow -- -u corrects them
     expect(`^${version}`).toBe(peerDependencies.effect)
   })
 
-  it("the guide to systems", async () => {
-    const told = await transcribe(read("docs/systems.md"), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/systems.md"))
+  it.each(GUIDES)("%s", async (page) => {
+    const actual = await transcribe(read(page), { folder: await installed(), onChange })
+    await expect(actual).toMatchFileSnapshot(join(root, page))
   })
-
-  it("the page about fuzzing", async () => {
-    const told = await transcribe(read("docs/fuzzing.md"), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/fuzzing.md"))
-  })
-
-  it.each(tutorialsWrong)("what tutorials get wrong: %s", async (page) => {
-    const told = await transcribe(read(page), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, page))
-  })
-
-  it("the page about tests", async () => {
-    const page = read("docs/in-your-tests.md")
-    // What is installed in three places of the page is installed at once.
-    const packages = Array.from(
-      page.matchAll(/^\$ (npm install --save-dev (.*))/gm),
-      ([, command = "", name]) => ({ command, name }),
-    )
-    const instead = new Map(packages.map(({ command }) => [command, "true"]))
-    instead.set(packages[0]?.command ?? "", `npm install --save-dev ${packages.map(({ name }) => name).join(" ")}`)
-    const told = await transcribe(page, { folder: await installed(), onChange, instead })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/in-your-tests.md"))
-  })
-
-  it("the guide to traces", async () => {
-    const told = await transcribe(read("docs/traces.md"), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/traces.md"))
-  })
-
-  it("the guide to running a protocol", async () => {
-    const told = await transcribe(read("docs/runtime.md"), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/runtime.md"))
-  })
-
-  it("the guide to simulation", async () => {
-    const told = await transcribe(read("docs/simulation.md"), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/simulation.md"))
-  })
-
-  it("the guide to experiments", async () => {
-    const told = await transcribe(read("docs/experiment.md"), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/experiment.md"))
-  })
-
-  it("the guide to transactions", async () => {
-    const told = await transcribe(read("docs/transactions.md"), { folder: await installed(), onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/transactions.md"))
-  })
-
-  it("the guide to judging", async () => {
-    // What the program in Go writes, where there is no Go to run it.
-    const lines = [
-      "{\"_tag\":\"Invoked\",\"operation\":{\"_tag\":\"Write\",\"value\":1},\"process\":\"a\"}",
-      "{\"_tag\":\"Ok\",\"process\":\"a\",\"result\":{\"_tag\":\"WriteOk\"}}",
-      "{\"_tag\":\"Invoked\",\"operation\":{\"_tag\":\"Read\"},\"process\":\"b\"}",
-      "{\"_tag\":\"Ok\",\"process\":\"b\",\"result\":{\"_tag\":\"ReadOk\",\"value\":0}}",
-    ]
-    const written = `printf '%s\\n' '${lines.join("' '")}' > stale.jsonl`
-    const hasGo = spawnSync("go", ["version"]).status === 0
-    const instead = new Map(hasGo ? [] : [["go run clients.go > stale.jsonl", written]])
-    const told = await transcribe(read("docs/judging.md"), { folder: await installed(), onChange, instead })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/judging.md"))
-  })
-
-  it.each(["README.md", "docs/command-line.md", "docs/library.md", "docs/liveness.md", "docs/cluster.md"])(
-    "%s",
-    async (page) => {
-      const told = await transcribe(read(page), { folder: await installed(), onChange })
-      await expect(told).toMatchFileSnapshot(join(root, page))
-    },
-  )
 
   it("compiles whenever a reader runs something", async () => {
     const problems = problemsOf(await installed(), written, AS_INITIALIZED, asked)
@@ -182,8 +113,8 @@ describe("the tables", () => {
     }
   })
 
-  it.each([...tutorialsWrong, "docs/microservices.md"])("of %s give the lengths that the suites expect", (page) => {
-    const lengths = Array.from(read(page).matchAll(/`([\w/-]+)`, (\d+) steps/g))
+  it("give the counterexample lengths that the suites expect", () => {
+    const lengths = Array.from(read("docs/case-studies.md").matchAll(/`([\w/-]+)`, (\d+) steps?/g))
     expect(lengths.length).toBeGreaterThan(0)
     const expected = new Map<string, Expected>(
       suites.flatMap(({ configurations, name: suite }) =>

@@ -1,5 +1,5 @@
 /**
- * The examples in doc comments and on the pages about limits, symmetry and transactions, as modules that can be run.
+ * The examples in doc comments and on the pages about limits and state explosion, as modules that can be run.
  *
  * In an example `expression // => value` says what the expression gives. The value may stand below the expression, and
  * take several lines.
@@ -44,7 +44,10 @@ const examplesOf = (file: string): ReadonlyArray<Example> => {
 }
 
 const examplesOnPage = (page: string): ReadonlyArray<Example> =>
-  codeBlocks(readFileSync(join(root, page), "utf8")).map((code, index) => ({ name: `${page} ${index + 1}`, code }))
+  codeBlocks(readFileSync(join(root, page), "utf8"))
+    // A block without imports is a fragment.
+    .filter((code) => code.startsWith("import "))
+    .map((code, index) => ({ name: `${page} ${index + 1}`, code }))
 
 /** The examples of all that the package exports, and of what it cannot do. */
 export const examples: ReadonlyArray<Example> = [
@@ -55,7 +58,7 @@ export const examples: ReadonlyArray<Example> = [
       .toSorted()
       .flatMap(examplesOf)
   ),
-  ...["docs/limits.md", "docs/symmetry.md", "docs/transactions.md"].flatMap(examplesOnPage),
+  ...["docs/limits.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
 ]
 
 /** The value that the comment behind an expression says that it has. */

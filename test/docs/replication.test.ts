@@ -14,7 +14,7 @@ import {
 } from "../../src/replication/index.ts"
 import { HandDriven } from "../src/hand-driven.ts"
 
-const tables = marked.lexer(readFileSync(new URL("../../docs/replication.md", import.meta.url), "utf8"))
+const tables = marked.lexer(readFileSync(new URL("../../docs/protocols.md", import.meta.url), "utf8"))
   .filter((token): token is Tokens.Table => token.type === "table")
 
 /** The rows of the tables with such a column, as text. */
@@ -78,12 +78,12 @@ const value = (formula: string, n: number): number => {
   return Number(factor) * (of === undefined ? 1 : n) + (sign === "−" ? -1 : 1) * Number(more)
 }
 
-describe("which replication to take", () => {
+describe("the comparison of replication protocols", () => {
   const costs = rowsWith("read: messages")
 
   it("has the costs of all that it compares", () => {
     expect(costs.map(([name]) => name)).toEqual(Object.keys(systems))
-    expect(new Set(rowsWith("it goes on while").map(([name]) => name)))
+    expect(new Set(rowsWith("available while").map(([name]) => name)))
       .toEqual(new Set(Object.keys(systems).map((name) => name.replace(/, .*/, ""))))
   })
 
@@ -116,8 +116,8 @@ describe("which replication to take", () => {
     )
     const named = (rows: ReadonlyArray<ReadonlyArray<string>>) =>
       rows.flat().flatMap((cell) => Array.from(cell.matchAll(/`([\w-]+\/[\w-]+)`/g), ([, name = ""]) => name))
-    const promised = named(rowsWith("it goes on while"))
-    const dangerous = named(tables.at(-1)!.rows.map((row) => row.map(({ text }) => text)))
+    const promised = named(rowsWith("available while"))
+    const dangerous = named(rowsWith("pitfall"))
     expect(promised.length).toBeGreaterThan(10)
     expect(dangerous.length).toBeGreaterThan(3)
     expect(promised.filter((name) => verdicts.get(name) !== "holds")).toEqual([])

@@ -3,8 +3,8 @@ import { expect, it } from "vitest"
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8")
 
-it("docs/findings.md names the versions that are tested", () => {
-  const page = read("../../../docs/findings.md")
+it("docs/case-studies.md names the versions that are tested", () => {
+  const page = read("../../../docs/case-studies.md")
   const tested = {
     ...JSON.parse(read("package.json")).dependencies,
     effect: JSON.parse(read("../../../package.json")).devDependencies.effect,
@@ -19,8 +19,8 @@ it("docs/findings.md names the versions that are tested", () => {
   expect(rows).toEqual(named.map(([, version]) => version))
 })
 
-it("docs/findings.md names the affected and fixed versions that are simulated", () => {
-  const rows = read("../../../docs/findings.md").matchAll(/^\| `([\w-]+)` \| [^|]* \| ([\d.]+) \| ([\d.]+) \|/gm)
+it("docs/case-studies.md names the affected and fixed versions that are simulated", () => {
+  const rows = read("../../../docs/case-studies.md").matchAll(/^\| `([\w-]+)` \| [^|]* \| ([\d.]+) \| ([\d.]+) \|/gm)
   const named = Array.from(rows).flatMap(([, name, affected, fixed]) => [
     [`${name}-affected`, `npm:${name}@${affected}`],
     [`${name}-fixed`, `npm:${name}@${fixed}`],

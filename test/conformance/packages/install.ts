@@ -1,5 +1,5 @@
 /**
- * Installs the packages that `docs/findings.md` is about, unless they are there. They are in a folder of their own, so that nobody gets them who installs
+ * Installs the packages that `docs/case-studies.md` is about, unless they are there. They are in a folder of their own, so that nobody gets them who installs
  * touchstone.
  *
  * @module

@@ -1,7 +1,7 @@
 /**
  * The packages that say that they implement the Redlock algorithm, each in situations that its description speaks of:
  * https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/#the-redlock-algorithm. Links that keep messages back and servers that are stopped
- * force each situation, so no run depends on luck. What it means for users stands in `docs/findings.md`.
+ * force each situation, so no run depends on luck. What it means for users stands in `docs/case-studies.md`.
  *
  * @module
  */

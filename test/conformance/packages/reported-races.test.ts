@@ -1,5 +1,5 @@
 /**
- * Races that were reported in public, each in the version that has it and in one that has the fix. `docs/findings.md`
+ * Races that were reported in public, each in the version that has it and in one that has the fix. `docs/case-studies.md`
  * links the reports. A scenario is the same for both versions, and names no schedule.
  *
  * @module

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { explain, type HistoryVerdict, judge } from "../../../model-check/oracle/index.ts"
 import { pessimisticLockSuite } from "../../../model-check/suites/lock/pessimistic-lock.ts"
@@ -38,11 +37,9 @@ describe("what clients are answered shows that a rule is broken, and only then",
   })
 })
 
-it("there is a schedule for each rule that the suites break, or a reason in the guide why nobody sees that", () => {
+it("each violating configuration has a schedule, or a reason why no history can reveal it", () => {
   const broken = [raftClusterSuite, raftReadsSuite, pessimisticLockSuite, shopSuite].flatMap((
     { configurations, name },
   ) => configurations.flatMap((one) => one.expected.verdict === "violated" ? [`${name}/${one.name}`] : []))
   expect(broken.filter((name) => !Object.hasOwn(schedules, name)).toSorted()).toEqual(Object.keys(unseen).toSorted())
-  const guide = readFileSync(new URL("../../../docs/runtime.md", import.meta.url), "utf8")
-  for (const [name, reason] of Object.entries(unseen)) expect(guide).toContain(`| \`${name}\` | ${reason} |`)
 })
