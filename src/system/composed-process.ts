@@ -206,7 +206,17 @@ export const composedProcess = <const R extends ProcessRoles>(
   const fields = new Map(all.map(([role, process]) => [role, Object.keys(fieldsOf(process))]))
   /** The state of a role. */
   const own = (role: string, state: any) =>
-    Object.fromEntries((fields.get(role) as ReadonlyArray<string>).map((field) => [field, state[`${role}.${field}`]]))
+    Object.fromEntries(
+      (fields.get(role) as ReadonlyArray<string>).flatMap((field) =>
+        Object.hasOwn(state, `${role}.${field}`) ? [[field, state[`${role}.${field}`]]] : []
+      ),
+    )
+  /** The whole state after a step of a role, which may have dropped an optional field. */
+  const withRole = (role: string, state: any, stepped: object) => {
+    const whole = { ...state, ...after(role, stepped) }
+    for (const field of fields.get(role)!) if (!Object.hasOwn(stepped, field)) delete whole[`${role}.${field}`]
+    return whole
+  }
   // The clock is read only if the role looks at it.
   const contextOf = (role: string, context: Context | MessageContext): Context => ({
     ...("from" in context && { from: context.from }),
@@ -229,7 +239,7 @@ export const composedProcess = <const R extends ProcessRoles>(
     }
     return step.commands.reduce<Next<any>>(
       (before, command) => carriedOut(role, before, command, context, inputs),
-      untyped.next({ ...state, ...after(role, step.state) }),
+      untyped.next(withRole(role, state, step.state)),
     )
   }
   const carriedOut = (

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { machine, react, recovered } from "../../../src/index.ts"
+import { composedProcess, machine, react, recovered } from "../../../src/index.ts"
 
 const { input, next, process } = machine({
   durable: { floor: Schema.optionalKey(Schema.Int) },
@@ -12,6 +12,7 @@ const counter = process({
   inputs: {
     tick: input((state) => next({ ...state, count: state.count + 1 })),
     save: input(({ count }) => next({ count, floor: count })),
+    clear: input(({ count }) => next({ count })),
     spoil: input(({ count }) => next({ count, floor: 0.5 })),
   },
 })
@@ -25,4 +26,14 @@ it("a state may omit a field that is an optional key", () => {
 
 it("an optional field that is present must fit its Schema", () => {
   expect(() => after("spoil")).toThrow("floor")
+})
+
+it("a role of a composed process may omit and drop an optional field", () => {
+  const whole = composedProcess({ a: counter })
+  const stateAfter = (state: any, input: string) => {
+    const reaction = react("p", whole, state, { _tag: "Input", input, args: {} }, { now: 0 })
+    return reaction._tag === "Next" && reaction.state
+  }
+  expect(stateAfter({ "a.count": 0 }, "a.tick")).toStrictEqual({ "a.count": 1 })
+  expect(stateAfter({ "a.count": 0, "a.floor": 0 }, "a.clear")).toStrictEqual({ "a.count": 0 })
 })
