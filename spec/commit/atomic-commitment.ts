@@ -1,12 +1,13 @@
 /**
  * # Atomic commitment
  *
- * *What* a commitment protocol must achieve, whatever the protocol: its properties over what every participant has voted and
- * decided, and what the client was told. After Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in
- * Database Systems* (1987), section 7.3, and Skeen, *Nonblocking Commit Protocols* (1981).
+ * The specification that every atomic commitment protocol must satisfy, stated over the participants' votes and
+ * decisions and the reply to the client. Follows Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery
+ * in Database Systems* (1987), section 7.3, and Skeen, *Nonblocking Commit Protocols* (1981).
  *
- * A participant is a process with the observed fields, or the ghosts, `asked`, `vote` and `decision`; the client is told `committed`
- * or `aborted`. One that has voted `readOnly` has changed nothing: it agrees with either decision, and takes part in neither.
+ * A participant is a process with the observed fields or ghost variables `asked`, `vote` and `decision`. The client
+ * receives `committed` or `aborted`. A participant that votes `readOnly` has made no changes, so it is consistent with
+ * either decision and takes part in neither.
  *
  * @module
  */
@@ -28,7 +29,7 @@ import {
   type State,
 } from "../../src/index.ts"
 
-/** What is observed of participants, the replies to the client, and what may have failed. */
+/** The observed state of the participants, the replies to the client, and the faults so far. */
 export type CommitmentVariables = Pick<CommonVariables<Processes>, "status" | "cut" | "left"> & {
   readonly asked: RecordOf<string, Schema.Schema<boolean>>
   readonly vote: RecordOf<string, Schema.Schema<Vote | "readOnly">>
@@ -36,7 +37,7 @@ export type CommitmentVariables = Pick<CommonVariables<Processes>, "status" | "c
   readonly replies: SetOf<Reply<string, TransactionOutcome>>
 }
 
-/** What the specification asks of a system: who its processes are, and the constructors of its properties. */
+/** The parts of a system that the specification needs: its processes and its property constructors. */
 export interface CommitmentSystem
   extends Pick<Language<CommitmentVariables>, "always" | "deadlockFree" | "reachable" | "step">
 {
@@ -44,13 +45,13 @@ export interface CommitmentSystem
     readonly processes: Processes
     readonly ghosts?: { readonly [name: string]: { readonly of: ReadonlyArray<string> } }
   }
-  /** Its model, without properties. */
+  /** Builds the model without properties. */
   readonly model: () => Model<any>
 }
 
 type Observed = State<CommitmentVariables>
 
-/** The participants of a system: its processes that vote, by name. They observe their vote, or have a ghost of it. */
+/** The names of a system's participants: the processes with an observed field or ghost variable `vote`. */
 export const participantsOf = ({ definition }: CommitmentSystem): ReadonlyArray<string> =>
   definition.processes
     .filter(({ name, process }) =>
@@ -60,17 +61,17 @@ export const participantsOf = ({ definition }: CommitmentSystem): ReadonlyArray<
     .map(({ name }) => name)
 
 /**
- * The properties that every system must have, whatever goes wrong in it.
+ * The safety properties of atomic commitment, which must hold under any faults, and witnesses for both outcomes.
  *
- * | property | meaning |
- * |---|---|
- * | `agreement` | no two participants decide differently, not even if one of them has crashed since; one that only reads does not count |
- * | `validity` | a participant commits only if all have voted yes, or only read |
- * | `stability` | a decision never changes |
- * | `votedWhenAsked` | a participant votes only when it has been asked to, and before it has decided; it never changes its vote |
- * | `truthful` | no participant decides otherwise than the client is told, unless it only reads; the client is never told both |
- * | `mayCommit` | some behaviour leads to all committed, and the client told |
- * | `mayAbort` | some behaviour leads to all aborted, and the client told |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `agreement` | no two participants decide differently, even if one has since crashed; read-only participants are exempt | `∀ p, q : ¬(decision[p] = committed ∧ decision[q] = aborted ∧ vote[q] ≠ readOnly)` |
+ * | `validity` | a participant commits only if every participant voted yes or is read-only | `∀ p, q : decision[p] = committed ⇒ vote[q] ∈ {yes, readOnly}` |
+ * | `stability` | a decision never changes | `∀ p : decision[p] ≠ none ⇒ decision′[p] = decision[p]` |
+ * | `votedWhenAsked` | a participant votes at most once, after it is asked and before it decides | `∀ p : vote′[p] ≠ vote[p] ⇒ vote[p] = none ∧ asked[p] ∧ decision[p] = none` |
+ * | `truthful` | the client never receives both outcomes, and no participant with updates contradicts the reply | `¬({committed, aborted} ⊆ replies) ∧ ∀ p : (decision[p] = committed ⇒ aborted ∉ replies) ∧ (decision[p] = aborted ∧ vote[p] ≠ readOnly ⇒ committed ∉ replies)` |
+ * | `mayCommit` | in some run, all participants commit and the client is notified | `(∀ p : decision[p] = committed) ∧ committed ∈ replies` |
+ * | `mayAbort` | in some run, all participants abort and the client is notified | `(∀ p : decision[p] = aborted) ∧ aborted ∈ replies` |
  *
  * @example
  * ```ts
@@ -124,10 +125,10 @@ export const atomicCommitment = (system: CommitmentSystem): Properties => {
 }
 
 /**
- * Nobody votes but those who take part.
+ * Only the intended participants vote.
  *
  * @param system - a system whose participants are `p1`, `p2`, ….
- * @param participants - how many there are to be.
+ * @param participants - the intended number of participants.
  */
 export const nobodyElseVotes = (system: CommitmentSystem, participants: number): Always => {
   const names = new Set(range(1, participants).map((index) => `p${index}`))
@@ -135,9 +136,10 @@ export const nobodyElseVotes = (system: CommitmentSystem, participants: number):
 }
 
 /**
- * The other half of validity: a participant aborts only if one has voted no or something has failed. A timer that fires is a failure as far
- * as anybody knows; so this can only be asked of a system whose timers do not fire without a reason, as in {@link failStop}. Something has
- * failed if a process is not up, the network is cut, or a budget is no longer whole.
+ * Non-triviality, the converse of validity: a participant aborts only after a no vote or a failure. A failure means
+ * that a process is not up, the network is partitioned, or part of a fault budget is spent. Processes cannot
+ * distinguish a premature timeout from a failure, so this holds only for systems without premature timeouts, such as
+ * under {@link failStop}.
  */
 export const abortsForCause = (system: CommitmentSystem): Always => {
   const Participant = participantsOf(system)
@@ -154,12 +156,13 @@ export const abortsForCause = (system: CommitmentSystem): Always => {
 }
 
 /**
- * Nobody is blocked: in a state in which nothing can happen any more, every participant that is up has decided, or only reads.
+ * No participant blocks: in every terminal state, each live participant has decided or is read-only.
  *
- * It claims nothing about behaviours that never end; {@link terminates} does. In a system in which all of them end it says that, whatever happens,
- * every participant decides or fails. All end if the budgets are finite and each timer is set finitely often, for then a
- * step uses up a message, a timer, a vote or a budget. A process that is down may always restart: a participant that waits for
- * one that will recover is not blocked, one that waits for one that has stopped is.
+ * This says nothing about infinite runs; see {@link terminates}. If all runs are finite, it implies that every
+ * participant decides or fails. All runs are finite if the budgets are finite and each timer is set finitely often,
+ * since every step then consumes a message, a timer, a vote or a budget. A crashed process can always restart, so
+ * waiting for a process that will recover does not count as blocking. Waiting for one that has crashed permanently
+ * does.
  */
 export const nonBlocking = (system: CommitmentSystem): DeadlockFree => {
   const Participant = participantsOf(system)
@@ -169,8 +172,8 @@ export const nonBlocking = (system: CommitmentSystem): DeadlockFree => {
 }
 
 /**
- * Termination: in the end each participant has decided, however often it was down, unless it stops for good or only reads. So none keeps
- * its locks for ever.
+ * Termination: every participant eventually decides, however often it crashes, unless it crashes permanently or is
+ * read-only. No participant holds its locks forever.
  *
  * @example
  * ```ts

@@ -1,10 +1,10 @@
 /**
  * # Fail-stop processes
  *
- * A process that fails stops, and the others find out: Schlichting and Schneider, *Fail-Stop Processors* (ACM TOCS 1(3), 1983). It is what
- * Skeen (1981) and Bernstein, Hadzilacos and Goodman (1987) assume of the processes that commit. It takes a bound on how long a message
- * travels, and a timeout that is longer. A timer as such promises less: it may fire at any time, and its owner cannot tell whether the
- * other process has stopped or is slow.
+ * A fail-stop process halts when it fails, and the other processes can detect this: Schlichting and Schneider,
+ * *Fail-Stop Processors* (ACM TOCS 1(3), 1983). Skeen (1981) and Bernstein, Hadzilacos and Goodman (1987) assume this
+ * model for commit protocols. It requires a bound on message delay, and timeouts that exceed the bound. A plain timer
+ * is weaker: it can fire at any time, so its owner cannot distinguish a failed process from a slow one.
  *
  * @module
  */
@@ -24,18 +24,18 @@ import {
 } from "../../src/index.ts"
 import { type Tagged } from "../../src/system/process.ts"
 
-/** The messages on their way. Which of the two there is depends on the network. */
+/** The messages in flight. The kind of network determines which of the two variables exists. */
 export type InFlightVariables = {
   readonly channels: RecordOf<string, Schema.Schema<ReadonlyArray<Tagged>>>
   readonly network: BagOf<Envelope>
 }
 
-/** What {@link failStop} looks at. */
+/** The variables that {@link failStop} reads. */
 export type FailStopVariables = Pick<CommonVariables<Processes>, "status" | "cut"> & InFlightVariables & {
   readonly timers: SetOf<Timer>
 }
 
-/** Whether something is on its way from one process to another, in a state of the model of a system. */
+/** Whether a message from one process to another is in flight in a state of a system's model. */
 export const isInFlight = (
   { variables }: Model<any>,
   s: Partial<State<InFlightVariables>>,
@@ -46,18 +46,18 @@ export const isInFlight = (
     ? s.channels?.[channelName({ from, to })]?.length !== 0
     : s.network?.some({ _tag: "Envelope", from, to }) === true
 
-/** @deprecated It is called {@link isInFlight}. */
+/** @deprecated Use {@link isInFlight}. */
 export const isOnItsWay = isInFlight
 
-/** @deprecated It is called {@link InFlightVariables}. */
+/** @deprecated Use {@link InFlightVariables}. */
 export type TransitVariables = InFlightVariables
 
 /**
- * The model of a system without a clock, in which processes are fail-stop. Each timer must be named after the process for
- * which its owner waits: it fires only if that process is down, and nothing that it has sent is on its way to
- * the owner; or if it is cut off. What a process had not yet sent when it failed, the system takes back (`loseUnsent`).
+ * Makes the processes of a model without a clock fail-stop. Each timer must be named after the process that its owner
+ * waits for. It fires only if that process is partitioned from the owner, or is down and has no message in flight to
+ * the owner. The action `loseUnsent` removes the messages that a failed process had not yet sent.
  *
- * A message must not be on its way forever, so an unordered network with unbounded duplication is of no use here.
+ * Messages must not stay in flight forever, so this is unsuitable for an unordered network with unbounded duplication.
  */
 export const failStop = (model: Model<any>): Model<any> => {
   // A timer that is named after no process waits for nobody, so it never fires.

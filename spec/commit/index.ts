@@ -1,5 +1,5 @@
 /**
- * What must hold of atomic commitment.
+ * Safety and liveness properties of atomic commitment.
  *
  * @module touchstone/spec/commit
  */

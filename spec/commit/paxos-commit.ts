@@ -1,8 +1,8 @@
 /**
  * # Paxos Commit among processes
  *
- * What must hold of `src/commit/paxos-commit.ts` beside {@link atomicCommitment}: its instances of Paxos never disagree. After Gray
- * and Lamport, *Consensus on Transaction Commit* (2006), section 4.
+ * The properties of `src/commit/paxos-commit.ts` in addition to {@link atomicCommitment}: its Paxos instances never
+ * disagree. Follows Gray and Lamport, *Consensus on Transaction Commit* (2006), section 4.
  *
  * @module
  */
@@ -18,7 +18,7 @@ import type {
   State,
 } from "../../src/index.ts"
 
-/** The ballots of leaders, what acceptors have promised and accepted in each instance, and who has voted and decided. */
+/** The leaders' ballots, the acceptors' promises and accepted values, and the votes and decisions. */
 export type PaxosCommitVariables = {
   readonly ballot: RecordOf<string, Schema.Schema<number>>
   readonly promised: RecordOf<string, Schema.Schema<number>>
@@ -37,14 +37,14 @@ type Observed = State<PaxosCommitVariables>
 /**
  * The properties of the instances of Paxos Commit.
  *
- * | property | meaning |
- * |---|---|
- * | `oneValuePerBallot` | in one ballot of one instance no two acceptors accept different values |
- * | `leadersAgree` | no leader decides otherwise than another leader, or a participant |
- * | `mayAllDecide` | in some behaviour all leaders and participants decide |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `oneValuePerBallot` | no two acceptors accept different values in the same ballot of an instance | `∀ i, a, b : accepted[a][i].ballot = accepted[b][i].ballot ⇒ accepted[a][i].value = accepted[b][i].value` |
+ * | `leadersAgree` | a leader's decision matches that of every other leader and participant | `∀ l ∈ Leader, x : decision[l] = none ∨ decision[x] = none ∨ decision[l] = decision[x]` |
+ * | `mayAllDecide` | in some run, all leaders and participants decide | |
  *
- * @param language - the constructors of properties over the variables of the system.
- * @param roles - who takes part in it.
+ * @param language - the property constructors of the system.
+ * @param roles - the names of the processes.
  */
 export const instancesAgree = (
   { always, reachable }: Pick<Language<PaxosCommitVariables>, "always" | "reachable">,
@@ -71,18 +71,18 @@ export const instancesAgree = (
 }
 
 /**
- * What need not be waited for.
+ * Witnesses that a leader decides as early as it can.
  *
  * | property | meaning |
  * |---|---|
- * | `mayAbortAtOnce` | in some behaviour a leader aborts in ballot 0 although a participant has yet to vote: one *no* is enough |
- * | `mayDecideLate` | in some behaviour a leader that has begun a higher ballot decides by what was accepted in ballot 0 |
+ * | `mayAbortAtOnce` | in some run, a leader aborts in ballot 0 while a vote is outstanding: one *no* suffices |
+ * | `mayDecideLate` | in some run, a leader that has started a higher ballot decides from the values accepted in ballot 0 |
  *
- * The first takes two participants, and the second so many ballots that the first leader has two.
+ * The first needs two participants. The second needs enough ballots for the first leader to own two.
  *
  * @param system - Paxos Commit.
- * @param roles - who takes part in it.
- * @param ballots - how many there are.
+ * @param roles - the names of the processes.
+ * @param ballots - the number of ballots.
  */
 export const decidesEarly = (
   { reachable }: Pick<Language<PaxosCommitVariables>, "reachable">,
@@ -107,11 +107,11 @@ export const decidesEarly = (
 }
 
 /**
- * Everybody decides, the leaders too: in a state in which nothing can happen any more, each leader and each participant that is up knows
- * the decision. It claims nothing about behaviours that never end, as {@link nonBlocking} does not.
+ * In every terminal state, each live leader and participant knows the decision. Like {@link nonBlocking}, this says
+ * nothing about infinite runs.
  *
  * @param system - Paxos Commit.
- * @param roles - who takes part in it.
+ * @param roles - the names of the processes.
  */
 export const everybodyDecides = (
   { deadlockFree }: Pick<Language<PaxosCommitVariables & Pick<CommonVariables<Processes>, "status">>, "deadlockFree">,

@@ -1,10 +1,12 @@
 /**
  * # Presumed abort among processes
  *
- * What holds of `src/commit/presumed-abort.ts` beside {@link atomicCommitment}: when it may forget, and that it does. After Mohan,
- * Lindsay and Obermarck, *Transaction Management in the R\* Distributed Database Management System* (1986), sections 2 and 3.
+ * The properties of `src/commit/presumed-abort.ts` in addition to {@link atomicCommitment}: processes forget a
+ * transaction only when that is safe, and eventually do. Follows Mohan, Lindsay and Obermarck, *Transaction Management
+ * in the R\* Distributed Database Management System* (1986), sections 2 and 3.
  *
- * A participant forgets what it was asked, has voted and has decided, and its log may have lost it. The specification remembers.
+ * A participant forgets whether it was asked, its vote and its decision, and its log can lose them, so the
+ * specification tracks them in ghost variables.
  *
  * @module
  */
@@ -36,8 +38,8 @@ const decided = (decision: Decision, { before, reaction: { state } }: Step): Dec
 }
 
 /**
- * Presumed abort with what each participant was asked, has voted and has decided remembered, as {@link atomicCommitment} and
- * {@link forgetting} want it.
+ * Adds the ghost variables `asked`, `vote` and `decision` to presumed abort, as {@link atomicCommitment} and
+ * {@link forgetting} require.
  */
 export const withDecisions = ({ definition }: Pick<ReturnType<typeof presumedAbort>, "definition">) =>
   system({ ...definition, ghosts: decisionGhosts(participantsAmong(definition.processes)) })
@@ -80,15 +82,15 @@ const isUncertain = ({ abortRecord, commitRecord, prepareRecord }: Participant):
   prepareRecord && !commitRecord && !abortRecord
 
 /**
- * When presumed abort may forget.
+ * The conditions under which presumed abort may forget a transaction.
  *
- * | property | meaning |
- * |---|---|
- * | `nobodyCanAsk` | once the coordinator has forgotten a commit, no participant asks for the decision, not even after a crash in which it loses what it has not forced |
- * | `onlyUpdatesCommit` | the coordinator announces the commit to those that have voted yes, once: a participant that only reads has no second phase |
- * | `mayForgetCommit` | some behaviour leads to a commit that has ended, and that everybody has forgotten |
- * | `mayForgetAbort` | the same of an abort, although a participant has voted yes |
- * | `mayOnlyRead` | some behaviour leads to a commit without any record, of which the client is told |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `nobodyCanAsk` | once the coordinator has forgotten a commit, no participant can request the decision, even after losing its unforced records | `phase[coordinator] = forgotten ∧ up(coordinator) ∧ commitRecord ≠ null ⇒ ∀ p, log ∈ recoverableLogs(p) : ¬uncertain(log)` |
+ * | `onlyUpdatesCommit` | the commit record lists only yes voters, each once: read-only participants skip the second phase | `distinct(commitRecord) ∧ ∀ p ∈ commitRecord : vote[p] = yes` |
+ * | `mayForgetCommit` | in some run, a commit completes and every process forgets it | |
+ * | `mayForgetAbort` | in some run, every process forgets an abort although a participant voted yes | |
+ * | `mayOnlyRead` | in some run, the client is notified of a commit that wrote no log record | |
  */
 export const forgetting = (system: RememberedPresumedAbort): Properties => {
   const { always, reachable } = system
@@ -132,21 +134,21 @@ export const forgetting = (system: RememberedPresumedAbort): Properties => {
 }
 
 /**
- * Everybody forgets: in a state in which nothing can happen any more, no process that is up has anything of the transaction in
- * memory. It claims nothing about behaviours that never end, as {@link nonBlocking} does not.
+ * In every terminal state, no live process has the transaction in memory. Like {@link nonBlocking}, this says nothing
+ * about infinite runs.
  */
 export const allForget = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
   deadlockFree((s) =>
     definition.processes.every(({ name }) => s.phase[name] === "forgotten" || s.status[name] !== "up")
   )
 
-/** The same, whether anything else can happen or not: from some moment on, no process that is up has anything of the transaction in memory. */
+/** Eventually, and from then on, no live process has the transaction in memory. This also covers infinite runs. */
 export const forgets = ({ definition, eventuallyAlways }: RememberedPresumedAbort): Liveness =>
   eventuallyAlways((s) =>
     definition.processes.every(({ name }) => s.phase[name] === "forgotten" || s.status[name] !== "up")
   )
 
-/** The same of commits only: for participants that do not ask. */
+/** {@link allForget} for committed transactions only. Use it when participants never request the decision. */
 export const commitsAreForgotten = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
   deadlockFree((s) =>
     s.state.coordinator.commitRecord === null ||
@@ -154,8 +156,8 @@ export const commitsAreForgotten = ({ deadlockFree, definition }: RememberedPres
   )
 
 /**
- * Nobody gives up: in a state in which nothing can happen any more, a process that is up has forgotten the transaction, or has asked
- * or announced as often as it may. Where there is no bound to that it is the same as {@link allForget}.
+ * In every terminal state, each live process has forgotten the transaction or has used all its retries. With unbounded
+ * retries this equals {@link allForget}.
  */
 export const nobodyGivesUp = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
   deadlockFree((s) =>
@@ -165,13 +167,13 @@ export const nobodyGivesUp = ({ deadlockFree, definition }: RememberedPresumedAb
   )
 
 /**
- * What holds of processes that erase their records, beside {@link atomicCommitment}.
+ * The properties of processes that erase their records, in addition to {@link atomicCommitment}.
  *
- * | property | meaning |
- * |---|---|
- * | `erasesOnlyDecided` | a participant that has erased its records has decided, or has only read |
- * | `allErase` | eventually, and from then on, no process has the transaction open |
- * | `mayEraseCommit` | some behaviour leads to a commit of which no process has a record |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `erasesOnlyDecided` | a participant erases its records only if it has decided or is read-only | `∀ p : life[p] = forgotten ⇒ decision[p] ≠ none ∨ vote[p] = readOnly` |
+ * | `allErase` | eventually, and from then on, no process has the transaction open | |
+ * | `mayEraseCommit` | in some run, the transaction commits and no process keeps a record of it | |
  */
 export const erasing = (system: ReturnType<typeof withErasedDecisions>): Properties => {
   const { always, definition, eventuallyAlways, reachable } = system

@@ -1,11 +1,12 @@
 /**
- * # What the processes of Paxos Commit have said
+ * # Refinement of the Paxos Commit specification
  *
- * `src/commit/paxos-commit.ts` beside the public specification {@link PaxosCommit}: no process says what the specification would not let it
- * say, nor decides what is not chosen. After Gray and Lamport, *Consensus on Transaction Commit* (2006), section 4 and appendix A.3.
+ * Relates `src/commit/paxos-commit.ts` to the public specification {@link PaxosCommit}: processes send only messages
+ * that the specification allows, and decide only chosen values. Follows Gray and Lamport, *Consensus on Transaction
+ * Commit* (2006), section 4 and appendix A.3.
  *
- * In the specification a message is never taken out of the set `messages`. Processes forget what they have said; so it is a
- * {@link ghost}, which only the specification has.
+ * The specification never removes a message from its set `messages`. Processes do not remember what they sent, so a
+ * {@link ghost} variable records it.
  *
  * @module
  */
@@ -45,7 +46,7 @@ const VALUES: ReadonlyArray<Value> = ["prepared", "aborted"]
 const saysSomething = (command: Command): command is Command & { readonly message: Message } =>
   command._tag === "Send" && !["Prepare", "DecisionRequest"].includes(command.message._tag)
 
-/** All that each process has ever said of ballots, values and decisions. */
+/** A ghost variable with every message about ballots, values and decisions that each process has sent. */
 export const messagesSaid = (processes: ReadonlyArray<string>) =>
   ghost({
     of: processes,
@@ -60,12 +61,13 @@ export const messagesSaid = (processes: ReadonlyArray<string>) =>
   })
 
 /**
- * Paxos Commit with all remembered that its processes say, as {@link decidedIsChosen}, {@link instanceVotes} and {@link asSpecified} want it.
+ * Adds the history of sent messages to Paxos Commit, as {@link decidedIsChosen}, {@link instanceVotes} and
+ * {@link asSpecified} require.
  */
 export const withMessages = ({ definition }: Pick<ReturnType<typeof paxosCommit>, "definition">) =>
   system({ ...definition, ghosts: { said: messagesSaid(definition.processes.map(({ name }) => name)) } })
 
-/** What is observed of the processes, and what they have ever said. */
+/** The observed state of the processes, and the messages that they have sent. */
 export type SaidVariables = {
   readonly said: RecordOf<string, Schema.Schema<ReadonlyArray<Message>>>
   readonly promised: RecordOf<string, Schema.Schema<number>>
@@ -84,11 +86,12 @@ const votesOf = (s: Observed, acceptor: string, instance: string) =>
   )
 
 /**
- * Nobody decides what is not chosen: a leader tells that the transaction is committed only if all instances have chosen *prepared*,
- * and that it is aborted only if one has chosen *aborted*. What is chosen, a majority of the acceptors has voted for in one ballot.
+ * Only chosen values are decided: a leader announces a commit only if every instance has chosen *prepared*, and an
+ * abort only if some instance has chosen *aborted*. A value is chosen when a majority of the acceptors has voted for it
+ * in one ballot.
  *
- * @param language - the constructors of properties over the variables of the system {@link withMessages}.
- * @param roles - who takes part in it.
+ * @param language - the property constructors of a system built by {@link withMessages}.
+ * @param roles - the names of the processes.
  */
 export const decidedIsChosen = (
   { always }: Pick<Language<SaidVariables>, "always">,
@@ -109,12 +112,12 @@ export const decidedIsChosen = (
 }
 
 /**
- * The votes in each instance are those of the abstract algorithm {@link Voting | Voting}, in which all acceptors have joined ballot 0:
- * a property `votes of p1` for the instance of each participant.
+ * Each instance refines the abstract algorithm {@link Voting | Voting}, started with all acceptors in ballot 0. There
+ * is one property per participant, such as `votes of p1`.
  *
- * @param language - the constructors of properties over the variables of the system {@link withMessages}.
- * @param roles - who takes part in it.
- * @param ballots - how many there are.
+ * @param language - the property constructors of a system built by {@link withMessages}.
+ * @param roles - the names of the processes.
+ * @param ballots - the number of ballots.
  */
 export const instanceVotes = (
   { refines }: Pick<Language<SaidVariables>, "refines">,
@@ -159,14 +162,14 @@ const specified = (from: string, message: Message, participant: string, ins: str
 }
 
 /**
- * Paxos Commit with one participant does what the public specification {@link PaxosCommit} lets it do, step by step.
+ * With one participant, Paxos Commit refines the public specification {@link PaxosCommit} step by step.
  *
- * With more participants an acceptor votes in all instances in one step, and a leader starts a ballot in all of them; in the
- * specification these are as many steps. Of them {@link instanceVotes} speaks, one by one.
+ * With more participants, an acceptor votes and a leader starts a ballot in all instances in one step, which takes
+ * several steps in the specification. {@link instanceVotes} checks each instance separately in that case.
  *
- * @param language - the constructors of properties over the variables of the system {@link withMessages}.
- * @param roles - who takes part in it: one participant.
- * @param ballots - how many there are.
+ * @param language - the property constructors of a system built by {@link withMessages}.
+ * @param roles - the names of the processes, with one participant.
+ * @param ballots - the number of ballots.
  */
 export const asSpecified = (
   { refines }: Pick<Language<SaidVariables>, "refines">,

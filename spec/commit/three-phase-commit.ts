@@ -1,9 +1,9 @@
 /**
  * # Three-phase commit among processes
  *
- * What holds of `src/commit/three-phase-commit.ts` beside {@link atomicCommitment}: when it blocks, and what a process may learn that has
- * crashed, for it only asks when it recovers. After Bernstein, Hadzilacos and Goodman (1987), section 7.5, and Skeen,
- * *Determining the Last Process to Fail* (ACM TOCS 3(1), 1985).
+ * The properties of `src/commit/three-phase-commit.ts` in addition to {@link atomicCommitment}: when it blocks, and
+ * what a recovered process can learn, given that it only requests the decision. Follows Bernstein, Hadzilacos and
+ * Goodman (1987), section 7.5, and Skeen, *Determining the Last Process to Fail* (ACM TOCS 3(1), 1985).
  *
  * @module
  */
@@ -12,7 +12,7 @@ import type { TransactionOutcome } from "../../src/commit/index.ts"
 import type { DeadlockFree, Language, Properties, Reachable, RecordOf, State } from "../../src/index.ts"
 import { type CommitmentSystem, type CommitmentVariables, participantsOf } from "./atomic-commitment.ts"
 
-/** What is observed of participants and of the coordinator, and which of them have recovered without a decision. */
+/** The observed state of the participants and the coordinator, including which of them recovered undecided. */
 export type RecoveryVariables = CommitmentVariables & {
   readonly recovering: RecordOf<string, Schema.Schema<boolean>>
   readonly phase: RecordOf<string, Schema.Schema<"voting" | "preCommitted" | "recovering">>
@@ -26,8 +26,8 @@ export type ThreePhaseCommitSystem = CommitmentSystem & Pick<Language<RecoveryVa
 const OUTCOMES: ReadonlyArray<TransactionOutcome> = ["committed", "aborted"]
 
 /**
- * Whoever recovers undecided may learn the decision: for each participant and each outcome, `mayLearn committed p`; and the coordinator,
- * which then tells the client.
+ * Witnesses that a process that recovers undecided can learn the decision. There is one per process and outcome, such
+ * as `mayLearn committed p1`. The coordinator must also reply to the client.
  *
  * @param system - three-phase commit.
  */
@@ -50,9 +50,9 @@ const isAsking = (s: Observed, coordinator: string, name: string): boolean =>
   s.decision[name] === "none" && (name === coordinator ? s.phase[name] === "recovering" : s.recovering[name] === true)
 
 /**
- * Nobody is blocked unless all have failed: in a state in which nothing can happen any more, each participant that is up has
- * decided, unless all processes that are up, the coordinator too, have failed without knowing the decision, and recovered since. So it is enough that one
- * participant has never failed. It claims nothing about behaviours that never end, as {@link nonBlocking} does not.
+ * The protocol blocks only after a total failure. In every terminal state, each live participant has decided, unless
+ * all live processes, including the coordinator, recovered without knowing the decision. One participant that never
+ * fails is thus enough. Like {@link nonBlocking}, this says nothing about infinite runs.
  *
  * @param system - three-phase commit.
  */
@@ -66,10 +66,9 @@ export const blocksOnlyAfterTotalFailure = (system: ThreePhaseCommitSystem, coor
 }
 
 /**
- * A process that knows the decision announces it: in a state in which nothing can happen any more, the client has been told if any process
- * that is up has decided.
+ * In every terminal state in which a live process has decided, the client has received a reply.
  *
- * @param system - three-phase commit, whose coordinator comes back if it crashes.
+ * @param system - three-phase commit, whose coordinator recovers from crashes.
  */
 export const clientIsTold = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
   const all = [coordinator, ...participantsOf(system)]
@@ -79,10 +78,11 @@ export const clientIsTold = (system: ThreePhaseCommitSystem, coordinator: string
 }
 
 /**
- * Once a process that has decided is back, all decide, also after a total failure: in a state in which nothing can happen any more, and no
- * process is down, all know the decision if the client was ever told one. So a decision must survive a crash, also that of the coordinator.
+ * Decisions survive crashes, including a total failure. In every terminal state in which all processes are up and the
+ * client has received a reply, all processes know the decision.
  *
- * @param system - three-phase commit, whose processes ask for the decision when they recover, and whose questions wait for an answer.
+ * @param system - three-phase commit in which recovering processes request the decision, and early requests stay
+ *   pending.
  */
 export const allDecideOnceBack = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
   const all = [coordinator, ...participantsOf(system)]
@@ -93,8 +93,8 @@ export const allDecideOnceBack = (system: ThreePhaseCommitSystem, coordinator: s
 }
 
 /**
- * After a total failure all may be blocked: some behaviour leads to a state in which every process has failed and is up again, and
- * none knows the decision. Each of them only asks.
+ * A witness of blocking after a total failure: in some run, every process has crashed and recovered, and none knows the
+ * decision.
  *
  * @param system - three-phase commit.
  */

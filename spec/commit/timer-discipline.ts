@@ -1,8 +1,8 @@
 /**
- * # Timers and questions in commitment
+ * # Timers and decision requests in commit protocols
  *
- * What holds of the timers of commitment protocols: each is set exactly as long as its owner is owed something. And of the questions of
- * those who wait for the decision: they ask as often as they may, and no more.
+ * In a commit protocol, each timer is set exactly while its owner expects a message. A process that waits for the
+ * decision requests it up to its retry limit, and no more.
  *
  * @module
  */
@@ -19,12 +19,12 @@ import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { type CommitmentSystem, participantsOf } from "./atomic-commitment.ts"
 
 /**
- * A participant of two-phase commit or of Paxos Commit waits exactly as long as it is owed something: to be asked for its vote; or, once it
- * has voted yes, the decision, as long as it may still ask for it.
+ * A participant of two-phase commit or Paxos Commit has its timer set exactly while it expects a message: `Prepare` at
+ * first, and after voting yes the decision, as long as it has requests left.
  *
  * @param system - one of these protocols.
  * @param waitsFor - the name of the coordinator, or of the first leader.
- * @param maxDecisionRequests - how often each participant asks for the decision.
+ * @param maxDecisionRequests - the limit on each participant's decision requests.
  */
 export const participantsWait = (
   system: CommitmentSystem & TimerLanguage,
@@ -41,7 +41,7 @@ export const participantsWait = (
   )
 
 /**
- * The coordinator of two-phase commit waits for those participants whose vote is missing.
+ * The coordinator of two-phase commit has a timer for exactly those participants whose vote is outstanding.
  *
  * @param system - two-phase commit.
  */
@@ -49,12 +49,12 @@ export const coordinatorWaits = (system: TimerLanguage, coordinator: string): Al
   waits(system, [coordinator], ({ awaited }: StateOf<ReturnType<typeof twoPhaseCoordinator>>) => awaited)
 
 /**
- * A leader of Paxos Commit that has begun a ballot waits exactly as long as it does not know the decision, and there is another ballot that it
- * may begin. Until it has begun one it may wait for others.
+ * A Paxos Commit leader that has started a ballot has its timer set exactly while it is undecided and has another
+ * ballot available. Before its first ballot, it may have timers for other processes.
  *
  * @param system - Paxos Commit.
- * @param roles - who takes part in it.
- * @param ballots - how many there are.
+ * @param roles - the names of the processes.
+ * @param ballots - the number of ballots.
  */
 export const leadersWait = (system: TimerLanguage, { leaders }: PaxosCommitRoles, ballots: number): Always =>
   waits(system, leaders, ({ ballot, decision }: StateOf<ReturnType<typeof paxosCommitLeader>>, name, { timers }) => {
@@ -66,12 +66,12 @@ export const leadersWait = (system: TimerLanguage, { leaders }: PaxosCommitRoles
   })
 
 /**
- * A process of three-phase commit that does not know the decision waits, if it leads, for those behind it whose votes or acknowledgements are
- * missing; if it follows, for the leader, until it is asked for its vote, and again once it has voted yes. One that has recovered waits
- * until it may ask again.
+ * The timers of an undecided process in three-phase commit. A leader waits for the later participants whose vote or
+ * acknowledgement is outstanding. A follower waits for the leader until it is asked to vote, and again after voting
+ * yes. A recovered process waits to repeat its request.
  *
  * @param system - three-phase commit.
- * @param maxDecisionRequests - how often a process that has recovered asks for the decision; forever unless given.
+ * @param maxDecisionRequests - the limit on a recovered process's decision requests. Default: no limit.
  */
 export const lineWaits = (
   system: CommitmentSystem & TimerLanguage,
@@ -98,12 +98,12 @@ export const lineWaits = (
 }
 
 /**
- * A process asks another one for the decision as often as it may, and no more: `asksNoMore p1`, and `mayAskSoOften p1` if it may ask at
- * all. So many questions may be on their way at once.
+ * A process sends decision requests up to its limit and no more. `asksNoMore p1` bounds the requests in flight. If the
+ * limit is positive, `mayAskSoOften p1` shows that the bound is reached.
  *
- * @param system - a protocol in which no process asks in two of its lives, over a network that keeps no order.
- * @param asks - who may ask, and one whom it asks.
- * @param maxDecisionRequests - how often.
+ * @param system - a protocol on an unordered network, in which no process sends requests both before and after a crash.
+ * @param asks - for each requesting process, one of its receivers.
+ * @param maxDecisionRequests - the limit.
  */
 export const asksSoOften = (
   { always, reachable }: Pick<Language<{ readonly network: BagOf<Envelope> }>, "always" | "reachable">,

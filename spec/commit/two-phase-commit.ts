@@ -1,8 +1,8 @@
 /**
  * # Two-phase commit among processes
  *
- * What holds of `src/commit/two-phase-commit.ts` beside {@link atomicCommitment}: when it blocks, and when it does not. After
- * Bernstein, Hadzilacos and Goodman (1987), section 7.4, and Skeen (1981).
+ * The properties of `src/commit/two-phase-commit.ts` in addition to {@link atomicCommitment}: the conditions under
+ * which it blocks. Follows Bernstein, Hadzilacos and Goodman (1987), section 7.4, and Skeen (1981).
  *
  * @module
  */
@@ -11,9 +11,8 @@ import { type CommitmentSystem, type CommitmentVariables, participantsOf } from 
 import { type InFlightVariables, isInFlight } from "./fail-stop.ts"
 
 /**
- * All participants may be blocked at once: some behaviour leads to a state in which all of them are up and uncertain (they
- * have voted yes and have not decided), and `stopped`, the only one who could tell them, has stopped with nothing of its on
- * its way to them.
+ * A witness of blocking. In some run, all participants are up and uncertain (they voted yes and have not decided), and
+ * `stopped`, the only process that could inform them, has crashed permanently with no message in flight to them.
  */
 export const mayBlock = (
   system: CommitmentSystem & Pick<Language<CommitmentVariables & InFlightVariables>, "reachable">,
@@ -33,9 +32,9 @@ const isUncertain = (s: State<CommitmentVariables>, p: string): boolean =>
   s.vote[p] === "yes" && s.decision[p] === "none"
 
 /**
- * Nobody is blocked as long as anybody can tell: in a state in which nothing can happen any more, each participant that is up has
- * decided, unless the coordinator is not up and all participants that are up are uncertain. It claims nothing about
- * behaviours that never end, as {@link nonBlocking} does not.
+ * Participants block only if no live process knows the decision. In every terminal state, each live participant has
+ * decided, unless the coordinator is not up and all live participants are uncertain. Like {@link nonBlocking}, this
+ * says nothing about infinite runs.
  */
 export const blocksOnlyIfUncertain = (system: CommitmentSystem, coordinator: string): DeadlockFree => {
   const Participant = participantsOf(system)
@@ -47,10 +46,10 @@ export const blocksOnlyIfUncertain = (system: CommitmentSystem, coordinator: str
 }
 
 /**
- * Whoever decides tells, also after a restart: in a state in which nothing can happen any more, the client has been told if the
- * coordinator is up, and so has each participant that is up.
+ * Decisions are announced, also after a restart. In every terminal state, each live participant has decided, and the
+ * client has received a reply if the coordinator is up.
  *
- * @param system - two-phase commit, in which each process that crashes recovers.
+ * @param system - two-phase commit in which every crashed process recovers.
  */
 export const everybodyIsTold = (system: CommitmentSystem, coordinator: string): DeadlockFree => {
   const Participant = participantsOf(system)

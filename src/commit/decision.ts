@@ -1,22 +1,23 @@
 /**
- * Votes and decisions: the two fields in which every participant of an atomic commitment keeps what it has promised and what
- * it knows. The specification of the problem is about them, about which participants were asked to vote, and about what the coordinator told the client.
+ * Votes and decisions: the two fields that every participant of an atomic commitment protocol records. The
+ * specification is stated over these fields, over which participants were asked to vote, and over the coordinator's
+ * reply to the client.
  *
  * @module
  */
 import { Schema } from "effect"
 
-/** What a participant has voted. *Yes* is a promise: to be able to commit, and not to abort on its own. */
+/** A participant's vote. By voting *yes*, it guarantees that it can commit and will not abort unilaterally. */
 export const Vote = Schema.Literals(["none", "yes", "no"])
 /** The type of {@link Vote}. */
 export type Vote = typeof Vote.Type
 
-/** What a participant has decided. */
+/** A participant's decision. */
 export const Decision = Schema.Literals(["none", "committed", "aborted"])
 /** The type of {@link Decision}. */
 export type Decision = typeof Decision.Type
 
-/** What the client is told. */
+/** The outcome that is reported to the client. */
 export const TransactionOutcome = Schema.Literals(["committed", "aborted"])
 /** The type of {@link TransactionOutcome}. */
 export type TransactionOutcome = typeof TransactionOutcome.Type

@@ -1,16 +1,17 @@
 /**
- * Presumed abort that erases its records.
+ * Presumed abort with garbage collection of log records.
  *
- * {@link presumedAbort} lets each process forget a transaction, and its log keeps the records all the same. Here each
- * process erases them once it is done, so a system that runs transaction after transaction needs constant space. This is
- * the garbage collection of Mohan, Lindsay and Obermarck (1986), section 3, with their answers for "no information".
+ * In {@link presumedAbort}, a process drops a finished transaction from memory but keeps its log records. Here each
+ * process also erases the records, so a system that runs one transaction after another needs constant space. This is
+ * the garbage collection of Mohan, Lindsay and Obermarck (1986), section 3, with their responses for the "no
+ * information" case.
  *
- * A process joins a transaction by its input `open`: a participant when it starts the work, the coordinator when the
- * client asks to commit. A participant that is asked to prepare before `open`, or after `forget`, votes no. The input
- * `forget` is where the application applies the outcome, since afterwards no record of it is left.
+ * A process joins a transaction through the input `open`: a participant when it starts the work, the coordinator when
+ * the client requests the commit. A participant that receives `Prepare` before `open` or after `forget` votes no. The
+ * application must apply the outcome at the input `forget`, since no record of it remains afterwards.
  *
- * **Guarantees** those of presumed abort, and that every process that has opened the transaction eventually forgets it.
- * **Assumes** in addition that no process opens a transaction twice.
+ * **Guarantees** everything that presumed abort does, and that every process that opens the transaction eventually
+ * forgets it. **Assumes** in addition that no process opens a transaction twice.
  *
  * @module
  */
@@ -22,7 +23,9 @@ import type { presumedAbort } from "./presumed-abort.ts"
 import { presumedAbortCoordinator } from "./presumed-abort/coordinator.ts"
 import { presumedAbortParticipant } from "./presumed-abort/participant.ts"
 
-/** The coordinator reaches this phase when it aborts, or with the last acknowledgement; a participant when it decides. */
+/**
+ * The coordinator reaches this phase when it aborts, or with the last acknowledgement; a participant when it decides.
+ */
 const isDone = ({ phase }: { readonly phase: string }): boolean => phase === "forgotten"
 
 /**

@@ -1,5 +1,6 @@
 /**
- * Protocols of atomic commitment: all participants commit, or all abort.
+ * Atomic commitment protocols (two-phase commit, presumed abort, three-phase commit and Paxos Commit): either all
+ * participants commit or all abort.
  *
  * @module touchstone/commit
  */

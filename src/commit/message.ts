@@ -1,23 +1,23 @@
 /**
- * The messages that all protocols of atomic commitment share.
+ * The messages that all atomic commitment protocols share.
  *
  * @module
  */
 import type { TransactionOutcome } from "./decision.ts"
 
-/** The messages that all protocols share, for the union of each. */
+/** The shared messages, to be spread into each protocol's union. */
 export const commitmentMessages = {
-  /** A participant is asked to vote. */
+  /** Requests a participant's vote. */
   Prepare: {},
   /** The decision is to commit. */
   Commit: {},
   /** The decision is to abort. */
   Abort: {},
-  /** Somebody asks what was decided. */
+  /** Requests the decision. */
   DecisionRequest: {},
 } as const
 
-/** The message that tells a decision. */
+/** The message that announces a decision. */
 export const announcement = (
   decision: TransactionOutcome,
 ) => ({ _tag: decision === "committed" ? "Commit" : "Abort" } as const)

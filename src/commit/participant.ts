@@ -1,9 +1,9 @@
 /**
- * The participant that two-phase commit and Paxos Commit share. They differ in the processes to which it sends its vote, and which it asks
- * for the decision.
+ * The participant that two-phase commit and Paxos Commit share. The protocols differ only in where it sends its vote
+ * and its decision requests.
  *
- * It may abort on its own until it votes yes. From then on it is *uncertain*, and can only ask. A participant that is asked for its vote
- * votes in the end.
+ * A participant may abort unilaterally until it votes yes. After that it is *uncertain*, and can only request the
+ * decision. A participant that is asked to vote eventually does.
  *
  * @module
  */
@@ -13,14 +13,14 @@ import type { Behaviour, Machine } from "../system/machine.ts"
 import { andThen, type Command, ignore, type Tagged } from "../system/process.ts"
 import { Decision, type TransactionOutcome, Vote } from "./decision.ts"
 
-/** What a participant keeps in its log. */
+/** The durable state of a participant. */
 export const participantLog = { vote: Vote, decision: Decision } as const
 
-/** What a participant forgets in a crash. */
+/** The volatile state of a participant. */
 export const participantMemory = {
   /** Whether it has been asked to prepare. */
   asked: Schema.Boolean,
-  /** How often it has asked for the decision since it last recovered; not counted where there is no bound. */
+  /** The number of decision requests since the last recovery. Stays 0 if they are unbounded. */
   decisionRequests: Schema.Int,
 } as const
 
@@ -32,23 +32,23 @@ export interface ParticipantState {
   readonly decisionRequests: number
 }
 
-/** How a participant of one protocol speaks. Each part is a list of commands. */
+/** The protocol-specific messages of a participant, each as a list of commands. */
 export interface Speech<C extends Command> {
-  /** It votes yes, and says so again when it recovers uncertain, before it asks. */
+  /** Sends a yes vote. Repeated after recovering in the uncertain state, before the decision request. */
   readonly voteYes: ReadonlyArray<C>
-  /** It votes no, or aborts without having been asked, and says so again when it recovers. */
+  /** Sends a no vote, also after a unilateral abort. Repeated after a recovery. */
   readonly voteNo: ReadonlyArray<C>
   readonly requestDecision: ReadonlyArray<C>
 }
 
 /**
- * What a participant does, whichever messages carry it.
+ * The behaviour of a participant, independent of the message format.
  *
  * @param machine - the constructors of its reactions.
- * @param waitsFor - the process that asks it to vote and announces the decision; its timer is named after that process.
- * @param maxDecisionRequests - how often it asks for the decision before it only waits: `unbounded`, until it is told.
- * @param speech - how it speaks.
- * @returns the behaviour, and `abort`: what it does when it aborts on its own.
+ * @param waitsFor - the process that requests the vote and announces the decision. The timer is named after it.
+ * @param maxDecisionRequests - the maximum number of decision requests; `unbounded` retries until the decision arrives.
+ * @param speech - the protocol's messages.
+ * @returns the behaviour, and `abort`, the reaction for a unilateral abort.
  */
 export const participantBehaviour = <M extends Tagged>(
   { cancelTimer, due, input, next, setTimer }: Machine<ParticipantState, M, string, never>,

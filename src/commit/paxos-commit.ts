@@ -1,69 +1,74 @@
 /**
  * # Paxos Commit
  *
- * Atomic commitment that does not block while `F` of the processes that remember the decision, and `F` of those that lead, are down. After
- * Gray and Lamport, *Consensus on Transaction Commit* (ACM TODS 31(1), 2006), sections 4 and 5.
+ * Non-blocking atomic commitment that tolerates the failure of `F` acceptors and `F` leaders. Follows Gray and Lamport,
+ * *Consensus on Transaction Commit* (ACM TODS 31(1), 2006), sections 4 and 5.
  *
- * Each participant's vote, *prepared* or *aborted*, is the value that one instance of Paxos chooses; the transaction is
- * committed exactly if all instances choose *prepared*, and aborted as soon as one chooses *aborted*, in whatever ballots they do. So no
- * process alone knows what was decided: `2F + 1` *acceptors* do. A participant is the leader of ballot 0 in its own instance, and
- * proposes its vote without asking. If it falls silent, one of the *leaders* starts a higher ballot in all instances at once: it
- * asks the acceptors what they have accepted, proposes in each instance what was accepted last, and *aborted* where nothing was. Ballots
- * above 0 are assigned to the leaders in turn, so that no ballot has two leaders.
+ * One instance of Paxos per participant chooses that participant's vote, *prepared* or *aborted*. The transaction
+ * commits if and only if every instance chooses *prepared*, and aborts as soon as one chooses *aborted*, in any ballot.
+ * The decision is therefore stored by `2F + 1` *acceptors* instead of one coordinator. Each participant leads ballot 0
+ * of its own instance, and proposes its vote without phase 1. If it does not respond, one of the *leaders* starts a
+ * higher ballot in all instances. That leader collects what the acceptors have accepted, and proposes the most recently
+ * accepted value in each instance, or *aborted* if there is none. Ballots above 0 are assigned to the leaders
+ * round-robin, so no ballot has two leaders.
  *
- * **Promises.** No two processes decide differently, nor otherwise than the leader tells the client; they commit only if all have voted
- * yes; a decision is never taken back. With `F + 1` leaders, as long as no more than `F` acceptors and `F` leaders are down and
- * timers do not fire too early too often, every participant that is up learns the decision.
+ * **Guarantees.** All processes reach the same decision, which is the one that the leader reports to the client. They
+ * commit only if all participants voted yes, and a decision is irrevocable. With `F + 1` leaders, every live
+ * participant learns the decision, provided that at most `F` acceptors and `F` leaders are down and premature timeouts
+ * are not too frequent.
  *
- * **In the end** every participant that does not stop has decided, if moreover each one that is asked for its vote votes, and each lost
- * message is repeated. Participants may wait for ever where one of these is missing:
+ * **Liveness.** Every participant that does not crash permanently eventually decides, provided also that each
+ * participant votes when asked and that lost messages are retransmitted. Participants can block if a condition is not
+ * met:
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
  * | with `F = 0` the leader stays up | the acceptor knows the decision, and no process asks it | `blocked-forever-1-F0` |
- * | no more than `F` acceptors stop | no ballot has a majority | `two-acceptors-stop-1-F1` |
- * | another leader takes over | participants that are prepared ask leaders that do not know the decision | `sabotage-idle-successor` |
+ * | at most `F` acceptors crash permanently | no ballot reaches a majority | `two-acceptors-stop-1-F1` |
+ * | another leader takes over | prepared participants query leaders that do not know the decision | `sabotage-idle-successor` |
  *
- * **Assumes** that processes write their log before they send, and read it when they recover. It takes any network (messages
- * may be lost, duplicated, reordered and late) and any number of crashes, and it does not matter for its safety when a timer
- * fires. With `F = 0` it is two-phase commit whose coordinator keeps its log elsewhere: it blocks when the one acceptor, or
- * the one leader, is down.
+ * **Assumes** that processes write their log before they send, and read it on recovery. Messages may be lost,
+ * duplicated, reordered and delayed, processes may crash any number of times, and safety does not depend on timing.
+ * With `F = 0` the protocol is two-phase commit with the coordinator's log on another node: it blocks while the only
+ * acceptor or the only leader is down.
  *
- * **Costs**, for `n` participants, if nothing fails: `n(2F + 3) + 2F + 1` messages in 4 rounds (prepare; each vote to each acceptor; each
- * acceptor, for all instances in one message, to the leader; the decision), and one more to each other leader. The client hears the decision after 3
- * rounds and `n + 2F + 1` forced writes (each yes, and one of each acceptor); `n` more are the decisions in the logs of the participants.
- * An abort takes as many messages and rounds, and `2F + 1` messages more for each further *no*; it does not wait for participants that have
- * yet to vote. Leaders and acceptors on the same machines, and only `F + 1` acceptors in ballot 0, make it fewer: then the paper has `n + F
- * + 1` forced writes (its section 5). This is not done here.
+ * **Costs**, for `n` participants and no failures: `n(2F + 3) + 2F + 1` messages in 4 rounds (prepare; each vote to
+ * each acceptor; one message from each acceptor to the leader for all instances; the decision), plus one to each other
+ * leader. The client receives the decision after 3 rounds and `n + 2F + 1` forced writes (one per yes vote and one per
+ * acceptor); the participants force `n` more to log the decision. An abort takes the same messages and rounds, plus
+ * `2F + 1` messages for each further *no*, and does not wait for outstanding votes. The paper reaches `n + F + 1`
+ * forced writes (section 5) by co-locating leaders and acceptors and using only `F + 1` acceptors in ballot 0. These
+ * optimisations are not implemented.
  *
- * **Not in the paper**: a participant that waits for the decision asks (`DecisionRequest`), up to `maxDecisionRequests` times; the
- * ballots may be bounded; any process may lead in the paper, and `F + 1` fixed ones do here, which are as many as its promise needs; a
- * leader begins a ballot in all instances, also in those of which it knows what they have chosen.
+ * **Differences from the paper.** A waiting participant sends `DecisionRequest`, up to `maxDecisionRequests` times. The
+ * number of ballots can be bounded. The paper lets any process lead; here there are `F + 1` fixed leaders, the number
+ * that the guarantee needs. A leader starts its ballot in all instances, including those whose value it already knows.
  *
- * **Not offered**: an identifier of the transaction in the messages, for one transaction is all that the processes know of; an answer to a
- * leader whose ballot is too low, which finds out by its timer; forgetting: acceptors keep what they have accepted.
+ * **Not implemented**: transaction identifiers in messages, since the processes handle a single transaction; rejection
+ * of a ballot that is too low (the leader times out instead); garbage collection of the acceptors' state.
  *
- * A question that arrives before the leader knows the decision is answered only if it waits there, or if the participant asks again. Where
- * a network drops what is ignored, a participant with a bound on its questions may be blocked.
+ * A decision request that arrives before the leader knows the decision is answered only if the network keeps it pending
+ * or the participant retries. On a network that drops ignored messages, a participant with a bounded number of requests
+ * can block.
  *
- * | a process waits for | when its timer fires it |
+ * | waiting process | action on timeout |
  * |---|---|
- * | participant that has not voted, for the first leader | aborts, and says so |
- * | participant that is prepared, for the decision | asks the leaders |
+ * | participant that has not voted, for the first leader | aborts, and proposes *aborted* |
+ * | prepared participant, for the decision | queries the leaders |
  * | first leader, for a participant's vote | starts a ballot |
  * | leader that has started a ballot, for the acceptors | starts its next ballot |
  * | another leader, for the first one | starts a ballot |
  *
- * | a process recovers | and then |
+ * | recovering process | action |
  * |---|---|
- * | acceptor | keeps its promise and what it has accepted; what was proposed to it and it has yet to accept is lost, like a message |
+ * | acceptor | keeps its promise and accepted values; proposals that it had not yet accepted are lost, like messages |
  * | leader | starts its next ballot |
- * | participant without a vote | aborts, and says so |
- * | participant that has voted no | says so again |
- * | participant that is prepared | proposes its vote again, which is the same one, and asks the leaders |
+ * | participant that has not voted | aborts, and proposes *aborted* |
+ * | participant that voted no | resends its vote |
+ * | prepared participant | proposes the same vote again, and queries the leaders |
  *
- * A timer is named after the process that its owner waits for, except `ballot`: when that fires, a leader gives up the ballot
- * that it has started.
+ * Each timer is named after the process that its owner waits for. The exception is `ballot`, on which a leader abandons
+ * its current ballot.
  *
  * @module
  */
@@ -86,9 +91,9 @@ export { paxosCommitParticipant } from "./paxos-commit/participant.ts"
 /**
  * A system that runs Paxos Commit once: leaders `l1`, `l2`, …, acceptors `a1`, `a2`, …, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: how many; `F`: how many of the `2F + 1` acceptors, and of the `F + 1` leaders, may be
- *   down; `ballots`: how many there are, ballot 0 included; `maxDecisionRequests`: how often a participant asks the leaders; the
- *   `network`; the `faults` and the `detector`, of which there are none unless given.
+ * @param definition - `participants`: their number; `F`: how many of the `2F + 1` acceptors and of the `F + 1` leaders
+ *   may be down; `ballots`: the number of ballots, including ballot 0; `maxDecisionRequests`: the limit on each
+ *   participant's decision requests; the `network`; optional `faults` and `detector`.
  *
  * @example
  * ```ts

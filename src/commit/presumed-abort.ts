@@ -1,77 +1,82 @@
 /**
  * # Presumed abort
  *
- * Two-phase commit that may forget. A coordinator that knows nothing of a transaction answers that it was aborted. So an abort needs no
- * acknowledgement and no forced record, and a participant that only reads has no second phase. The coordinator must remember a commit until
- * no participant can ask about it any more. After Mohan, Lindsay and Obermarck, *Transaction Management in the R\* Distributed Database
- * Management System* (ACM TODS 11(4), 1986), sections 2 and 3.
+ * The variant of two-phase commit that lets processes forget transactions. A coordinator with no record of a
+ * transaction answers that it aborted. An abort therefore needs neither acknowledgements nor a forced log record, and a
+ * read-only participant skips the second phase. The coordinator must remember a commit until no participant can query
+ * it. Follows Mohan, Lindsay and Obermarck, *Transaction Management in the R\* Distributed Database Management System*
+ * (ACM TODS 11(4), 1986), sections 2 and 3.
  *
- * **Promises.** All participants that have something to commit decide alike, and as the coordinator tells the client; they commit only if none has voted
- * no; a decision is never taken back. All processes forget: none keeps anything of a transaction in memory for ever, or needs its log.
+ * **Guarantees.** All participants with updates reach the same decision, which is the one that the coordinator reports
+ * to the client. They commit only if none voted no, and a decision is irrevocable. Every process eventually drops the
+ * transaction from memory and no longer needs its log records.
  *
- * **In the end** all processes have decided and forgotten, however many messages are lost, if each process that crashes comes back, there
- * is an end to the crashes, and each participant that is asked for its vote votes. A participant that has voted yes need not decide where
- * one of these is missing:
+ * **Liveness.** All processes eventually decide and forget, however many messages are lost, provided that crashed
+ * processes recover, crashes eventually cease, and each participant votes when asked. A participant that voted yes can
+ * block if a condition is not met:
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
- * | the coordinator comes back | the participant asks no other process | `blocked-forever-2` |
- * | there is an end to its crashes | each question is lost while it is down | `never-heard-1` |
- * | a participant that waits asks again | the question or the answer is lost | `sabotage-asked-once` |
+ * | the coordinator recovers | the participant queries no other process | `blocked-forever-2` |
+ * | the coordinator eventually stays up | every request is lost while it is down | `never-heard-1` |
+ * | a waiting participant retries | the request or the response is lost | `sabotage-asked-once` |
  *
- * **Assumes** of the log that it keeps what is forced, and of what is not forced a beginning. It takes any network and any number of
- * crashes, and it does not matter for its safety when a timer fires.
+ * **Assumes** that a crash preserves all forced log records and a prefix of the unforced ones. Any network and any
+ * number of crashes are tolerated, and safety does not depend on timing.
  *
- * **Does not promise** that the client hears of an abort: a coordinator that crashes before it commits knows nothing of the transaction afterwards.
+ * **Does not guarantee** that the client learns of an abort: a coordinator that crashes before committing has no record
+ * of the transaction afterwards.
  *
- * | record | of | is written | and forced |
+ * | record | written by | when | forced |
  * |---|---|---|---|
  * | *prepare* | participant | before it votes yes | yes |
- * | *commit*, with those that have voted yes | coordinator | before it announces it | yes |
+ * | *commit*, listing the yes voters | coordinator | before it announces the commit | yes |
  * | *commit* | participant | before it acknowledges | yes |
  * | *end* | coordinator | when all have acknowledged | no |
  * | *abort* | both | when they abort | no |
  *
- * A record is not forced where its loss does no harm. Without its *end*, a commit is announced once more, and participants that have
- * forgotten it acknowledge it. Without its *abort*, a participant that was prepared asks, and the coordinator answers again.
+ * A record is unforced if losing it is harmless. If *end* is lost, the commit is announced again, and participants that
+ * have forgotten it acknowledge it. If *abort* is lost, a prepared participant queries the coordinator, which answers
+ * again. The other records must be forced:
  *
- * | what is lost | what would happen |
+ * | lost record | consequence |
  * |---|---|
  * | *prepare*, after a yes | the participant recovers and aborts, and the others commit |
- * | *commit* of the coordinator, after it was announced to one participant | it recovers with nothing, and tells the next one that asks to abort |
- * | *commit* of a participant, after its acknowledgement | it recovers prepared, and asks about what is forgotten |
+ * | the coordinator's *commit*, after announcing it to one participant | it recovers with no record, and answers the next request with *abort* |
+ * | a participant's *commit*, after its acknowledgement | it recovers as prepared, and queries a forgotten transaction |
  *
- * **Costs**, if nothing fails, with `u` participants that update and vote yes and `r` that only read: a commit takes `4u + 2r` messages in
- * 4 rounds (prepare, vote, commit, acknowledgement), with `2u + 2` records of which `2u + 1` are forced; the client hears the decision after 2 rounds
- * and `u + 1` forced writes. If no participant updates, it takes `2r` messages and no record. An abort takes 2 messages for each
- * participant, one more for each that has voted yes or has not voted yet, and forces nothing but what was prepared.
+ * **Costs**, without failures, for `u` participants that update and vote yes and `r` read-only ones: a commit takes
+ * `4u + 2r` messages in 4 rounds (prepare, vote, commit, acknowledgement), with `2u + 2` records of which `2u + 1` are
+ * forced. The client receives the decision after 2 rounds and `u + 1` forced writes. If no participant updates, a
+ * commit takes `2r` messages and no record. An abort takes 2 messages per participant, plus one for each that voted yes
+ * or has not yet voted, and forces only the *prepare* records.
  *
- * | a process waits for | when its timer fires it |
+ * | waiting process | action on timeout |
  * |---|---|
- * | participant, for *prepare* | aborts: it has promised nothing |
+ * | participant, for *prepare* | aborts, since it has not voted |
  * | coordinator, for a vote | aborts: no participant can have committed |
- * | participant that is prepared, for the decision | asks the coordinator |
- * | coordinator, for an acknowledgement | announces the commit to that participant again |
+ * | prepared participant, for the decision | queries the coordinator |
+ * | coordinator, for an acknowledgement | resends the commit to that participant |
  *
- * | a process recovers with | and then |
+ * | log on recovery | action |
  * |---|---|
  * | coordinator: *commit*, no *end* | announces the commit again to all, and awaits all acknowledgements |
- * | coordinator: anything else | knows nothing |
- * | participant: *prepare*, neither *commit* nor *abort* | asks the coordinator |
- * | participant: no record | aborts: what it did is undone |
- * | participant: *commit* or *abort* | knows nothing |
+ * | coordinator: anything else | forgets the transaction |
+ * | participant: *prepare*, neither *commit* nor *abort* | queries the coordinator |
+ * | participant: no record | aborts, and rolls back its work |
+ * | participant: *commit* or *abort* | forgets the transaction |
  *
- * | a process that knows nothing and is | answers |
+ * | message about an unknown transaction | response |
  * |---|---|
- * | asked for the decision | *abort* |
- * | told to commit | with an acknowledgement: it has committed, and forgotten |
- * | asked to prepare | *no* |
+ * | decision request | *abort* |
+ * | *commit* | an acknowledgement: the participant has committed and forgotten |
+ * | *prepare* | *no* |
  *
- * **Not in the paper**: bounds on how often a participant asks and a commit is announced again, without which there would be no end
- * to the states. Its hierarchy of coordinators is left out, and so is what the coordinator's own database writes, and the identifier of the transaction
- * in messages and records: one transaction is all that the processes know of.
+ * **Differences from the paper.** Decision requests and repeated commit announcements can be bounded, to keep the state
+ * space finite. The hierarchy of coordinators and the coordinator's own database writes are omitted. Messages and
+ * records carry no transaction identifier, since the processes handle a single transaction.
  *
- * A timer is named after the process that its owner waits for.
+ * Each timer is named after the process that its owner waits for.
  *
  * @module
  */
@@ -102,9 +107,8 @@ export const presumedAbortProcesses = <N extends string>(
 /**
  * A system that runs presumed abort once: a `coordinator`, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: how many; `maxDecisionRequests`: how often each of them asks for the decision;
- *   `maxAnnouncements`: how often the coordinator announces a commit again; the `network` and the `faults`, which are none unless
- *   given.
+ * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on each participant's decision
+ *   requests; `maxAnnouncements`: the limit on repeated commit announcements; the `network`; optional `faults`.
  *
  * @example
  * ```ts

@@ -1,63 +1,68 @@
 /**
  * # Three-phase commit
  *
- * Two-phase commit with a phase in between, so that no process can have committed while a participant is still uncertain. So the
- * participants can decide without the coordinator. After Skeen, *Nonblocking Commit Protocols* (SIGMOD 1981), with its central termination
- * protocol; timeouts and recovery after Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987),
- * section 7.5.
+ * Two-phase commit with an added pre-commit phase, so that no process can commit while a participant is still
+ * uncertain. The participants can therefore decide without the coordinator. Follows Skeen, *Nonblocking Commit
+ * Protocols* (SIGMOD 1981), with its centralised termination protocol. Timeouts and recovery follow Bernstein,
+ * Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), section 7.5.
  *
- * **Promises.** No two processes decide differently, nor otherwise than the coordinator tells the client; they commit only if all have voted yes; a
- * decision is never taken back; and as long as there is one participant that has never failed, every participant that is up decides.
+ * **Guarantees.** All processes reach the same decision, which is the one that the coordinator reports to the client.
+ * They commit only if all participants voted yes, and a decision is irrevocable. Every live participant decides,
+ * provided that one participant has never failed.
  *
- * **Assumes** that messages are not lost, that processes are *fail-stop* (a timer fires only for a process that has
- * failed, and while it is down none of its messages is still on its way), and that the network never falls apart. Where two parts of a
- * network believe each other dead, one may commit and the other abort. Two-phase commit and Paxos Commit assume none of this.
+ * **Assumes** no message loss, no network partitions, and *fail-stop* processes: a timer fires only for a process that
+ * has failed, and only when none of its messages is still in flight. If the two sides of a partition suspect each
+ * other, one may commit while the other aborts. Two-phase commit and Paxos Commit need none of these assumptions.
  *
- * **In the end** every participant that does not stop has decided, whichever processes crash, as long as one participant never fails and
- * each one that is asked for its vote votes. Participants may wait for ever where one of the assumptions is missing:
+ * **Liveness.** Every participant that does not crash permanently eventually decides, whichever processes crash,
+ * provided that one participant never fails and each votes when asked. Participants can block if a condition is not
+ * met:
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
- * | no message is lost | its sender is up, so the process that waits for it goes on waiting | `message-lost-2` |
- * | the detector tells a process that has come back from one that has never failed | no participant leads in its place | `recovered-unnoticed-2` |
- * | one participant never fails | all come back and ask, and none knows the decision | `all-failed-1` |
+ * | no message is lost | the sender is up, so the receiver never times out | `message-lost-2` |
+ * | the failure detector distinguishes a recovered process from one that never failed | no participant takes over from it | `recovered-unnoticed-2` |
+ * | one participant never fails | all recover and request the decision, which none of them knows | `all-failed-1` |
  *
- * What *has failed* is not what is down: a process that comes back takes no part in the termination protocol, so the processes that wait
- * for it must find out that it has been away. With a detector that knows only which processes are down, one crash and a quick recovery
- * block all others. A question that arrives before the decision is known is answered only if it waits there, or if the process asks again.
+ * A process that *has failed* need not be down. A recovered process does not join the termination protocol, so the
+ * processes that wait for it must learn that it crashed. With a detector that reports only which processes are
+ * currently down, one crash and a quick recovery block all the others. A decision request that arrives before the
+ * decision is known is answered only if the network keeps it pending or the sender retries.
  *
- * **A total failure.** If all processes have failed, those that recover only ask each other, and are blocked until one comes back that
- * knows the decision. They could do better: the one that failed last could have been leading when it failed, so that what its log and its
- * state say is what a leader would decide, and it may decide alone. To know that it was the last, each process would have to log which
- * others were up, and wait until all of these are back (Skeen, *Determining the Last Process to Fail*, ACM TOCS 3(1), 1985), and it would
- * have to log that it is pre-committed. This is not offered here.
+ * **Total failure.** If all processes have failed, those that recover only query each other, and block until one that
+ * knows the decision recovers. A better protocol exists: the last process to fail could have been the leader, so its
+ * state determines the decision and it may decide alone. To identify that process, each would have to log which others
+ * were up and wait for all of them to recover (Skeen, *Determining the Last Process to Fail*, ACM TOCS 3(1), 1985), and
+ * also log the pre-commit state. This is not implemented.
  *
- * **Costs**, for `n` participants, if nothing fails: `5n` messages in 5 rounds (prepare, vote, pre-commit, ack, commit). The client hears the decision
- * after 4 rounds and `n + 1` forced writes (each yes, and the decision of the coordinator); `n` more are the decisions in the logs of the
- * participants. A participant does not force that it is pre-committed: after a crash it does not lead any more. An abort takes `3n`
- * messages in 3 rounds.
+ * **Costs**, for `n` participants and no failures: `5n` messages in 5 rounds (prepare, vote, pre-commit, ack, commit).
+ * The client receives the decision after 4 rounds and `n + 1` forced writes (each yes vote, and the coordinator's
+ * decision); the participants force `n` more to log the decision. The pre-commit state is not forced, because a
+ * participant never leads after a crash. An abort takes `3n` messages in 3 rounds.
  *
- * | a process waits for | when it has stopped |
+ * | waiting process | action when the other process fails |
  * |---|---|
- * | participant that has not voted, for the coordinator | it aborts |
- * | coordinator, for a vote | it aborts |
- * | coordinator or backup, for an acknowledgement | it does without |
- * | participant that has voted yes, for the one that leads | the next participant in line leads |
+ * | participant that has not voted, for the coordinator | aborts |
+ * | coordinator, for a vote | aborts |
+ * | coordinator or backup, for an acknowledgement | proceeds without it |
+ * | participant that voted yes, for the leader | follows the next participant in the order of succession |
  *
- * The *backup* that leads moves all participants behind it to its own state, pre-committed or not, and when they have
- * acknowledged this decides: to commit from the one, to abort from the other. The participants before it in line have
- * stopped. Without the first of the two steps the next backup could decide otherwise, after this one has decided and stopped.
+ * A *backup* coordinator first moves all later participants to its own state, pre-committed or not; the earlier ones
+ * have failed. When they have acknowledged, it commits if it is pre-committed, and aborts otherwise. Without the first
+ * step, this backup could decide and crash, and the next one could decide differently.
  *
- * A process that recovers without a decision only asks, for the others may have decided without it; it does not lead. A participant that
- * recovers without a vote aborts. A process that recovers with a decision announces it, for it may have crashed before it did.
+ * A process that recovers undecided only requests the decision and never leads, since the others may have decided
+ * without it. A participant that recovers without a vote aborts. A process that recovers with a decision announces it,
+ * since it may have crashed before doing so.
  *
- * **Not in the papers**: a process that has recovered asks again whenever its timer `inquiry` fires, so many times as it may.
+ * **Differences from the papers.** A recovered process repeats its request whenever its timer `inquiry` fires, up to
+ * the limit.
  *
- * **Not offered**: a network that falls apart. Skeen's *A Quorum-Based Commit Protocol* (1982) and the enhanced three-phase commit of
- * Keidar and Dolev (1998) commit or abort only with a quorum, and so are safe there; {@link paxosCommit} is too. Nor is there an
- * identifier of the transaction in the messages: one transaction is all that the processes know of.
+ * **Not implemented**: partition tolerance. Skeen's *A Quorum-Based Commit Protocol* (1982) and the enhanced
+ * three-phase commit of Keidar and Dolev (1998) decide only with a quorum, and so are safe under partitions, as is
+ * {@link paxosCommit}. Messages carry no transaction identifier, since the processes handle a single transaction.
  *
- * A timer is named after the process that its owner waits for, apart from `inquiry`.
+ * Each timer except `inquiry` is named after the process that its owner waits for.
  *
  * @module
  */
@@ -90,8 +95,8 @@ export const threePhaseCommitProcesses = <N extends string>(
 /**
  * A system that runs three-phase commit once: a `coordinator`, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: how many; `maxDecisionRequests`: how often a process that has recovered asks for the decision,
- *   without end unless given; the `network`; the `faults` and the `detector`, of which there are none unless given.
+ * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on a recovered process's decision
+ *   requests (default: none); the `network`; optional `faults` and `detector`.
  *
  * @example
  * ```ts

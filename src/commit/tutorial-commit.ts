@@ -1,30 +1,33 @@
 /**
  * # Two-phase commit in asyncio
  *
- * Two-phase commit as tutorials write it in a page of Python: a function gathers the votes of all participants, and calls them again if all
- * of them are yes. It is here to be broken, and each repair is an option, to see what is left to repair. After what such pages have in common,
- * and the page of Python about [coroutines and tasks](https://docs.python.org/3/library/asyncio-task.html), for what `gather` does with an
- * exception, and what becomes of a coroutine that is not awaited.
+ * Two-phase commit as short Python tutorials present it: a function gathers the votes of all participants, and calls
+ * them again if all voted yes. This version is deliberately flawed. Each fix is an option, so that the checker can show
+ * which bugs remain. It follows what such tutorials have in common, and Python's documentation of [coroutines and
+ * tasks](https://docs.python.org/3/library/asyncio-task.html) for how `gather` handles exceptions and what happens to a
+ * coroutine that is never awaited.
  *
- * **Promises** nothing as taught. With all repairs, all participants decide alike, and in the end, unless the coordinator crashes.
+ * **Guarantees** nothing as taught. With all fixes, the participants reach the same decision, and they eventually
+ * decide unless the coordinator crashes.
  *
- * | option | as taught | repaired |
+ * | option | as taught | fixed |
  * |---|---|---|
- * | `commit` | `never`: the object that tells participants to commit is `None`; `notAwaited`: the calls that tell them never run; `asksAgain`: participants may still refuse, and the client hears what they answer this time | `tells`: a yes is a promise, so the votes decide |
- * | `rollback` | `notAwaited`: the calls that tell participants to roll back never run | `tells` |
- * | `exception` | `escapes`: an exception of one participant ends the function, and the others hear nothing more | `isNo` |
- * | `timeout` | `none`: the coordinator waits for each answer, if necessary for ever | `isNo` |
- * | `identifier` | `none`: a participant obeys every coordinator | `compared`: it obeys only the one for which it has prepared |
+ * | `commit` | `never`: the object that sends the commits is `None`; `notAwaited`: the commit calls never run; `asksAgain`: participants may still reject the commit, and the client receives these second answers | `tells`: a yes vote is binding, so the votes decide |
+ * | `rollback` | `notAwaited`: the rollback calls never run | `tells` |
+ * | `exception` | `escapes`: one participant's exception ends the function, and the others receive nothing more | `isNo` |
+ * | `timeout` | `none`: the coordinator waits indefinitely for each response | `isNo` |
+ * | `identifier` | `none`: a participant obeys any coordinator | `compared`: it obeys only the one for which it prepared |
  *
- * **What remains** after all repairs: no process has a log. A coordinator that crashes forgets the transaction, although it may have told the client
- * that it is committed, and the participants wait for ever. {@link twoPhaseCommit} has a log, and participants that ask.
+ * **Remaining flaw.** Even with all fixes, no process has a log. A coordinator that crashes forgets the transaction,
+ * possibly after reporting a commit to the client, and the participants block forever. {@link twoPhaseCommit} adds a
+ * log and decision requests.
  *
- * **Assumes** that messages of one process to another arrive in their order, as on a connection.
+ * **Assumes** FIFO delivery between each pair of processes, as on a connection.
  *
  * **Costs**, for `n` participants: `3n` messages in 3 rounds; `4n` in 4 where the participants are asked again.
  *
- * **Not in the tutorials**: that a participant compares the *name* of the coordinator. A real one compares an identifier of the transaction, which is new
- * each time.
+ * **Differences from the tutorials.** A participant compares the coordinator's *name*. A real one would compare a
+ * unique transaction identifier.
  *
  * @module
  */
@@ -38,29 +41,29 @@ import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { Decision, TransactionOutcome, Vote } from "./decision.ts"
 
-/** The calls of the two-phase commit of the tutorials, and what they return. */
+/** The calls of the tutorials' two-phase commit, and their results. */
 export const TutorialCommitMessage = Schema.TaggedUnion({
   /** A participant is asked whether it can commit. */
   Prepare: {},
   Yes: {},
   No: {},
-  /** A participant throws an exception, and so it neither prepares nor answers. */
+  /** A participant throws an exception, so it neither prepares nor votes. */
   Exception: {},
   Commit: {},
   Rollback: {},
 })
 
-/** What of the two-phase commit of the tutorials is repaired. Each rule is, unless given. */
+/** The fixes to apply to the tutorials' two-phase commit. Each rule defaults to its fixed form. */
 export interface TutorialCommitRules {
-  /** What the coordinator does when all participants have voted yes. */
+  /** The coordinator's action when all participants have voted yes. */
   readonly commit?: "never" | "notAwaited" | "asksAgain" | "tells"
-  /** Whether the calls by which it tells participants to roll back are awaited. */
+  /** Whether the rollback calls are awaited. */
   readonly rollback?: "notAwaited" | "tells"
-  /** What an exception of a participant is to the coordinator. */
+  /** How the coordinator treats a participant's exception. */
   readonly exception?: "escapes" | "isNo"
-  /** What it is to the coordinator that a participant does not answer. */
+  /** How the coordinator treats a participant that does not respond. */
   readonly timeout?: "none" | "isNo"
-  /** Whether a participant knows of which transaction it is told. */
+  /** Whether a participant checks which transaction a message belongs to. */
   readonly identifier?: "none" | "compared"
 }
 
@@ -79,8 +82,9 @@ const coordinator = machine({
 })
 
 /**
- * The coordinator of the two-phase commit of the tutorials: a function that is called once. It tells its client what it returns, `committed` or `aborted`;
- * nothing where it ends with an exception. It has no log, so it does nothing after a crash.
+ * The coordinator of the tutorials' two-phase commit, which models a function that is called once. It replies with the
+ * function's result, `committed` or `aborted`, and does not reply if the function throws. It has no log, so it does
+ * nothing after a crash.
  *
  * @example
  * ```ts
@@ -149,8 +153,8 @@ const participant = machine({
 })
 
 /**
- * A participant of the two-phase commit of the tutorials. It prepares for one transaction, and refuses all others. When it is asked to prepare, its environment
- * answers: input `answer`. It has no log.
+ * A participant of the tutorials' two-phase commit. It prepares for one transaction and rejects all others. After
+ * `Prepare`, the application responds through the input `answer`. It has no log.
  *
  * @example
  * ```ts
@@ -194,10 +198,11 @@ export const tutorialParticipant = ({ commit, identifier }: TutorialCommitRules 
 }
 
 /**
- * A system that runs the two-phase commit of the tutorials: coordinators `c1`, `c2`, …, each with a transaction of its own, and participants `p1`, `p2`, ….
+ * A system that runs the tutorials' two-phase commit: coordinators `c1`, `c2`, …, each with its own transaction, and
+ * participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: how many; `coordinators`: how many transactions run at the same time, one unless given; the `rules`: what is
- *   repaired, everything unless given; the `network` and the `faults`, which are none unless given.
+ * @param definition - `participants`: their number; `coordinators`: the number of concurrent transactions (default: 1);
+ *   `rules`: the fixes to apply (default: all); the `network`; optional `faults`.
  *
  * @example
  * ```ts

@@ -1,57 +1,59 @@
 /**
  * # Two-phase commit
  *
- * A coordinator asks all participants to vote, and decides: to commit if all of them vote yes, to abort otherwise. After
- * Gray, *Notes on Data Base Operating Systems* (1978); timeouts, cooperative termination and recovery after Bernstein,
- * Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), chapter 7.
+ * A coordinator asks all participants to vote. It commits if all vote yes, and aborts otherwise. Follows Gray, *Notes
+ * on Data Base Operating Systems* (1978). Timeouts, cooperative termination and recovery follow Bernstein, Hadzilacos
+ * and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), chapter 7.
  *
- * **Promises.** No two processes decide differently, nor otherwise than the coordinator tells the client; they commit only if all have voted
- * yes; a decision is never taken back.
+ * **Guarantees.** All processes reach the same decision, which is the one that the coordinator reports to the client.
+ * They commit only if all participants voted yes, and a decision is irrevocable.
  *
- * **Assumes** that processes write their log before they send, and read it when they recover. It takes any network
- * (messages may be lost, duplicated, reordered and late) and any number of crashes, and it does not matter for its safety
- * when a timer fires.
+ * **Assumes** that processes write their log before they send, and read it on recovery. Messages may be lost,
+ * duplicated, reordered and delayed, processes may crash any number of times, and safety does not depend on timing.
  *
- * **In the end** every participant has decided, however many messages are lost, if the coordinator comes back whenever it crashes, and each
- * participant that is asked for its vote votes. Where one of these is missing, participants may wait for ever, with their locks locked:
+ * **Liveness.** Every participant eventually decides, however many messages are lost, provided that the coordinator
+ * recovers from every crash and each participant votes when asked. If a condition is not met, participants can block
+ * forever while holding their locks:
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
- * | the coordinator comes back | a participant that has voted yes is *uncertain*: it may neither commit nor abort until another process tells it the decision. If all others that it can ask are uncertain too, it is *blocked* (Skeen 1981) | `blocked-forever-2` |
- * | a participant that waits and a process that knows the decision are up at the same time | each question comes too late | `never-up-together-1` |
- * | a participant that waits asks again | the answer is lost | `sabotage-asked-once` |
+ * | the coordinator recovers | a participant that voted yes is *uncertain*: it may neither commit nor abort until it learns the decision. If all the processes that it can reach are uncertain too, it is *blocked* (Skeen 1981) | `blocked-forever-2` |
+ * | a waiting participant and a process that knows the decision are up at the same time | every request arrives too late | `never-up-together-1` |
+ * | a waiting participant retries | the response is lost | `sabotage-asked-once` |
  *
- * **Costs**, for `n` participants, if nothing fails: `3n` messages in 3 rounds (prepare, vote, decision). The client hears the decision
- * after 2 rounds and `n + 1` forced writes (each yes, and the commit record); `n` more are the decisions in the logs of the
- * participants. An abort takes as many messages, and forces what each participant has voted and decided.
+ * **Costs**, for `n` participants and no failures: `3n` messages in 3 rounds (prepare, vote, decision). The client
+ * receives the decision after 2 rounds and `n + 1` forced writes (each yes vote, and the commit record); the
+ * participants force `n` more to log the decision. An abort takes the same number of messages, and forces each
+ * participant's vote and decision.
  *
- * | a process waits for | when its timer fires it |
+ * | waiting process | action on timeout |
  * |---|---|
- * | participant, for *prepare* | aborts: it has promised nothing |
+ * | participant, for *prepare* | aborts, since it has not voted |
  * | coordinator, for a vote | aborts: no process can have committed |
- * | participant, for the decision | asks all others: a process that has decided answers, one that has not voted aborts, one that is uncertain cannot help |
+ * | participant, for the decision | queries all other processes: one that has decided responds, one that has not voted aborts, and an uncertain one cannot help |
  *
- * | a process recovers with | and then |
+ * | log on recovery | action |
  * |---|---|
  * | coordinator: a commit record | announces the commit again |
- * | coordinator: no record | aborts: it cannot have told any participant to commit |
+ * | coordinator: no record | aborts, since it cannot have announced a commit |
  * | participant: no vote | aborts |
- * | participant: a no | says so again |
- * | participant: a yes, no decision | says so again, and asks all others |
+ * | participant: a no vote | resends the vote |
+ * | participant: a yes vote, no decision | resends the vote, and queries all other processes |
  *
- * The coordinator never forgets what it has decided, and so it can always answer. {@link presumedAbort} shows what
- * it takes to forget.
+ * The coordinator never forgets its decision, so it can always respond. {@link presumedAbort} shows how to forget
+ * safely.
  *
- * **Not in the papers**: a bound on how often a participant asks, without which there would be no end to the states; and that a participant
- * that recovers repeats its vote, so that the coordinator need not wait for its timer.
+ * **Differences from the papers.** Decision requests can be bounded, to keep the state space finite. A recovering
+ * participant resends its vote, so that the coordinator need not wait for a timeout.
  *
- * **Not offered**: an identifier of the transaction in the messages, for one transaction is all that the processes know of; a tree of
- * coordinators; participants that only read ({@link presumedAbort} has these).
+ * **Not implemented**: transaction identifiers in messages, since the processes handle a single transaction; a tree of
+ * coordinators; read-only participants (see {@link presumedAbort}).
  *
- * A question that arrives before the decision is known is answered only if it waits there, or if the participant asks again. Where a
- * network drops what is ignored, a participant with a bound on its questions may be blocked although all processes are up.
+ * A decision request that arrives before the decision is known is answered only if the network keeps it pending or the
+ * participant retries. On a network that drops ignored messages, a participant with a bounded number of requests can
+ * block even though all processes are up.
  *
- * A timer is named after the process that its owner waits for.
+ * Each timer is named after the process that its owner waits for.
  *
  * @module
  */
@@ -79,8 +81,8 @@ export const TwoPhaseCommitMessage = Schema.TaggedUnion({
 /**
  * The coordinator of two-phase commit. It starts by asking all participants to vote.
  *
- * Its log holds nothing but the commit record: `committed`. The coordinator tells the client `committed` or `aborted`, and repeats it after
- * a recovery.
+ * Its log holds only the commit record, `committed`. It replies `committed` or `aborted` to the client, and repeats the
+ * reply after a recovery.
  *
  * @example
  * ```ts
@@ -103,7 +105,7 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
     durable: { committed: Schema.Boolean },
     volatile: {
       aborted: Schema.Boolean,
-      /** Whose votes are missing. */
+      /** The participants whose vote is outstanding. */
       awaited: Schema.Array(Schema.String),
     },
     messages: TwoPhaseCommitMessage,
@@ -149,13 +151,13 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
 }
 
 /**
- * A participant of two-phase commit. When it is asked to prepare, its environment votes: input `vote({ yes })`.
+ * A participant of two-phase commit. After `Prepare`, the application votes through the input `vote({ yes })`.
  *
  * Its log holds its `vote` and its `decision`.
  *
- * @param peers - the names of the other participants, which it asks when the coordinator does not answer.
- * @param maxDecisionRequests - how often it asks before it only waits; forever unless given. Where it is `unbounded` nothing is counted, so
- *   that there is an end to the states.
+ * @param peers - the names of the other participants, which it queries if the coordinator does not respond.
+ * @param maxDecisionRequests - the maximum number of decision requests. Default: no limit. With `unbounded`, requests
+ *   are not counted, which keeps the state space finite.
  *
  * @example
  * ```ts
@@ -216,8 +218,8 @@ export const twoPhaseCommitProcesses = <N extends string>(
 /**
  * A system that runs two-phase commit once: a `coordinator`, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: how many; `maxDecisionRequests`: how often each of them asks the others; the `network` and the
- *   `faults`, which are none unless given.
+ * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on each participant's decision
+ *   requests; the `network`; optional `faults`.
  *
  * @example
  * ```ts

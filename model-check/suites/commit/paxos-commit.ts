@@ -1,6 +1,6 @@
 /**
- * Paxos Commit among processes: safe whatever happens, blocked like two-phase commit with one acceptor, not blocked by one
- * failure with three; and ways to break it.
+ * The suite for Paxos Commit. The protocol is safe under all faults. With one acceptor it blocks like two-phase commit;
+ * with three it tolerates one failure. Seeded bugs follow.
  *
  * @module
  */
@@ -32,7 +32,7 @@ import { paxosCommitPage } from "./paxos-commit/page.ts"
 
 const constants = {
   participants: atLeast(1, "participants"),
-  F: atLeast(0, "acceptors of the 2F + 1, and leaders of the F + 1, that may be down"),
+  F: atLeast(0, "tolerated failures among the 2F + 1 acceptors and among the F + 1 leaders"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -80,7 +80,10 @@ const waiting: Claims = (system, constants, { asks = 1, ballots = 2 }) => ({
 
 const early: Claims = (system, constants, { ballots = 2 }) => decidesEarly(system, rolesOf(constants), ballots)
 
-/** Timers may fire at any time. Messages are duplicated, reordered and late, any number of them; those that are never delivered are lost. */
+/**
+ * Timers may fire at any time. Messages are duplicated, reordered and late, any number of them; those that are never
+ * delivered are lost.
+ */
 const untrustworthy: Circumstances = { asks: 0, network: unordered({ duplication: "unbounded" }) }
 
 const { broken, claiming } = claims(systemOf, [safety, progress, { terminates }], untrustworthy)
@@ -124,8 +127,8 @@ const specifiedRecovering = specified({ faults: { crashRecovery: { total: 2, eac
 /**
  * Processes are fail-stop, and so many of these stop.
  *
- * A participant asks once, which stands for asking until it is answered: an inquiry that comes before the leader knows the
- * decision waits.
+ * A participant asks once, which stands for asking until it is answered: an inquiry that comes before the leader knows
+ * the decision waits.
  */
 const stops = (of: ReadonlyArray<string>, total = 1): Circumstances => ({
   network: unordered({ ignored: "kept" }),
@@ -155,8 +158,8 @@ const back = (process: string, network = unordered()) =>
   claiming({ network, faults: recovery(process), timers: failStop }, safety, progress, waiting)
 
 /**
- * Processes are fail-stop, and one stops; but a leader may give up its ballot at any time and start the next one, so that it is outbid,
- * also by itself: the timer `ballot` waits for nobody, and no detector has a say in it.
+ * Processes are fail-stop, and one stops; but a leader may give up its ballot at any time and start the next one, so
+ * that it is outbid, also by itself: the timer `ballot` waits for nobody, and no detector has a say in it.
  */
 const outbidding = (
   process: string,
@@ -193,7 +196,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
   page: paxosCommitPage,
   aliases: ["paxos-commit-processes"],
   description:
-    "Paxos Commit among leaders, acceptors and participants that crash, over a network that loses and duplicates",
+    "Paxos Commit with crashing leaders, acceptors and participants, under message loss and duplication",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), sections 4 and 5",
   constants,
   configurations: [
@@ -201,7 +204,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     holds("nothing-fails-2-F1", { participants: 2, F: 1 }, failing([]), 2004, 5845, 16),
     holds("nothing-fails-3-F1", { participants: 3, F: 1 }, failing([]), 85176, 323749, 22),
     holds("one-stops-1-F1", { participants: 1, F: 1 }, failing(ANYBODY, { ballots: 3 }), 48023, 142677, 25),
-    // What is ignored is dropped. Whoever asked too early may be blocked.
+    // Ignored messages are dropped, so a participant whose request arrives too early can block.
     holds("one-stops-dropping-1-F1", { participants: 1, F: 1 }, droppingQuestions, 93534, 424206, 26),
     holds("leader-stops-2-F1", { participants: 2, F: 1 }, failing(["l1"]), 973585, 2892480, 34),
     holds("acceptor-stops-2-F1", { participants: 2, F: 1 }, failing(["a1"]), 4472, 14895, 18),
@@ -215,7 +218,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     holds("as-specified-1-F1", { participants: 1, F: 1 }, specified(), 18676, 114019, 20),
     holds("as-specified-recovering-1-F1", { participants: 1, F: 1 }, specifiedRecovering, 337914, 2354736, 25),
     holds("votes-3-F0", { participants: 3, F: 0 }, specified(), 4892, 18396, 18),
-    // Of two participants, one may commit and the other abort.
+    // With two participants, a bug could make one commit and the other abort.
     long(holds("acceptor-recovers-2-F1", { participants: 2, F: 1 }, recovering("a1"), 4488272, 37899461, 29)),
     long(holds("participant-recovers-2-F1", { participants: 2, F: 1 }, recovering("p1"), 2883960, 25717137, 28)),
     long(holds("leader-recovers-2-F1", { participants: 2, F: 1 }, recovering("l1"), 1676704, 15303881, 29)),
@@ -247,7 +250,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     ),
     holds("leader-back-2-F0", { participants: 2, F: 0 }, back("l1"), 4975, 12771, 19),
     holds("acceptor-back-2-F1", { participants: 2, F: 1 }, back("a1"), 16108, 77963, 20),
-    // As many leaders and acceptors stop as may: F of each.
+    // The maximum number of tolerated crashes: F leaders and F acceptors.
     holds("leader-and-acceptor-stop-1-F1", { participants: 1, F: 1 }, leaderAndAcceptorStop, 50038, 148371, 27),
     holds("two-ballots-2-F1", { participants: 2, F: 1 }, asynchronous(), 967440, 7984425, 27),
     holds("three-ballots-1-F1", { participants: 1, F: 1 }, asynchronous({ ballots: 3 }), 899542, 6029597, 29),
@@ -255,7 +258,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     holds("ends-1-F1", { participants: 1, F: 1 }, ending(["l1", "a1"]), 23457, 59565, 25),
     holds("ballot-given-up-2-F0", { participants: 2, F: 0 }, givingUp("p1", 3), 2028, 3799, 18),
     long(holds("ballot-given-up-1-F1", { participants: 1, F: 1 }, givingUp("l1", 4), 4578349, 13213679, 36)),
-    // Whoever asks too early is not answered, and may be blocked.
+    // A request that arrives too early gets no response, so its sender can block.
     holds("ballot-given-up-by-other-fifo-1-F1", { participants: 1, F: 1 }, givingUpSafely, 359549, 1675859, 34),
     holds("ballot-given-up-fifo-1-F1", { participants: 1, F: 1 }, givingUp("p1", 5, fifo()), 92422, 492048, 29),
     violated("leader-stops-2-F0", { participants: 2, F: 0 }, failing(["l1"]), "nonBlocking", 7),
@@ -276,41 +279,41 @@ export const paxosCommitProcessesSuite: Suite = suite({
       ...untrustworthy,
       faults: recovery("a1"),
     }),
-    // A leader proposes to abort, whatever the acceptors report.
+    // A leader proposes to abort regardless of the acceptors' reports.
     broken("sabotage-ignored-reports", { participants: 1, F: 1 }, "truthful", 15, "l", {
       receive: { Phase1b: (usual, state, message) => usual(state, { ...message, accepted: {} }) },
     }),
-    // A leader proposes to commit where nothing has been accepted.
+    // A leader proposes *prepared* in an instance with no accepted value.
     broken("sabotage-presumed-prepared", { participants: 1, F: 1 }, "validity", 10, "l", {
       receive: {
         Phase1b: (usual, state, message) =>
           usual(state, { ...message, accepted: { p1: { ballot: 0, value: "prepared" }, ...message.accepted } }),
       },
     }),
-    // An acceptor votes in a ballot that it has not joined, and so may vote in a lower one afterwards.
+    // An acceptor votes in a ballot without joining it, and so can later vote in a lower one.
     said.broken("sabotage-voting-unjoined", { participants: 1, F: 1 }, "asSpecified", 6, "a", {
       receive: { Phase2a: (usual, { promised }) => andThen(usual(), (after) => next({ ...after, promised })) },
     }),
-    // A leader adds up votes that were cast in different ballots.
+    // A leader counts votes from different ballots together.
     said.broken("sabotage-votes-added-up", { participants: 1, F: 1 }, "decidedIsChosen", 10, "l", {
       receive: { Phase2b: (usual, state, message) => usual(state, { ...message, ballot: 0 }) },
     }, { ...untrustworthy, ballots: 3 }),
-    // A leader proposes when one acceptor has promised.
+    // A leader proposes after only one acceptor has promised.
     said.broken("sabotage-promise-missing", { participants: 2, F: 1 }, "votes of p1", 4, "l", {
       receive: { Phase1b: (usual, state) => usual({ ...state, promises: { ...state.promises, nobody: {} } }) },
     }),
-    // A leader decides when one acceptor has accepted.
+    // A leader decides after only one acceptor has accepted.
     broken("sabotage-no-majority", { participants: 1, F: 1 }, "truthful", 11, "l", {
       receive: {
         Phase2b: (usual, state, { ballot, values }) =>
           usual({ ...state, accepts: { ...state.accepts, somebody: inBallot(ballot, values) } }),
       },
     }),
-    // A participant that is prepared aborts when it does not hear the decision.
+    // A prepared participant aborts when it times out waiting for the decision.
     broken("sabotage-impatient-abort", { participants: 1, F: 1 }, "truthful", 7, "p", {
       timers: { l1: (usual, state) => usual({ ...state, vote: "none" }) },
     }, { ...untrustworthy, asks: 1 }),
-    // A leader that gives up its ballot decides to commit.
+    // A leader that abandons its ballot decides to commit.
     broken("sabotage-hopeful-leader", { participants: 2, F: 0 }, "truthful", 5, "l", ({ receive, timers }, from) => ({
       timers: { ...timers, ballot: (state) => receive["Commit"]!(state, { _tag: "Commit" }, { now: 0, from }) },
     }), outbidding("p1", 3)),
@@ -322,11 +325,11 @@ export const paxosCommitProcessesSuite: Suite = suite({
     broken("sabotage-unasked-vote", { participants: 1, F: 0 }, "votedWhenAsked", 1, "p", {
       inputs: { vote: (usual, state) => usual({ ...state, asked: true }) },
     }),
-    // A participant that recovers with a yes proposes to abort.
+    // A participant that voted yes proposes to abort after recovering.
     broken("sabotage-changed-mind", { participants: 1, F: 1 }, "oneValuePerBallot", 6, "p", {
       restart: (usual, state) => andThen(usual({ ...state, vote: "none" }), () => next(state)),
     }, { ...untrustworthy, faults: recovery("p1") }),
-    // A participant that has voted no, and crashed before it said so, tells nobody when it recovers.
+    // A participant that crashed before sending its no vote does not resend it on recovery.
     broken("sabotage-silent-restart", { participants: 2, F: 0 }, "nonBlocking", 6, "p", {
       restart: (usual, state) => state.decision === "none" ? usual() : next(state),
     }, { faults: recovery("p1"), timers: failStop }),
@@ -334,7 +337,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     broken("sabotage-idle-successor", { participants: 1, F: 1 }, "terminates", 9, "l2", {
       timers: { l1: () => ignore },
     }, endless(["l1"])),
-    // The leader that decides tells the participants, and no other leader.
+    // The deciding leader notifies the participants but not the other leaders.
     broken("sabotage-untold-leaders", { participants: 1, F: 1 }, "everybodyDecides", 10, "l", {
       receive: { Commit: () => ignore, Abort: () => ignore },
     }, { asks: 0, timers: failStop }),

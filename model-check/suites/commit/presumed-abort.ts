@@ -1,6 +1,6 @@
 /**
- * Presumed abort among processes that crash and lose what they have not forced: safe whatever happens, and everybody forgets; and
- * ways to break it.
+ * The suite for presumed abort, with crashes that lose unforced log records. The protocol is safe under all faults, and
+ * every process eventually forgets the transaction. Seeded bugs follow.
  *
  * @module
  */
@@ -63,7 +63,10 @@ const three = { participants: 3 }
 interface Circumstances extends Timing {
   readonly network?: Network
   readonly faults?: Faults
-  /** How often a participant asks for the decision, and the coordinator announces it again, since it last recovered: once, unless given. */
+  /**
+   * How often a participant asks for the decision, and the coordinator announces it again, since it last recovered:
+   * once, unless given.
+   */
   readonly asks?: Budget
   readonly announces?: Budget
 }
@@ -93,8 +96,8 @@ type QuietVariables = {
 }
 
 /**
- * Timers that are long enough: none fires while something is on its way or somebody has yet to vote, and none of a participant before
- * the coordinator has given up waiting for votes.
+ * Timers that are long enough: none fires while something is on its way or somebody has yet to vote, and none of a
+ * participant before the coordinator has given up waiting for votes.
  */
 const whenQuiet = (model: Model<any>): Model<any> =>
   variant(model, `${model.name}, timers when it is quiet`, () => ({
@@ -116,8 +119,8 @@ const whenQuiet = (model: Model<any>): Model<any> =>
   }))
 
 /**
- * Processes that ask and announce until they are answered, over a network in which messages are duplicated, reordered and late, any
- * number of them; those that are never delivered are lost. Processes crash and recover so many times.
+ * Processes that ask and announce until they are answered, over a network in which messages are duplicated, reordered
+ * and late, any number of them; those that are never delivered are lost. Processes crash and recover so many times.
  */
 const patient = (crashRecovery: Budget): Circumstances => ({
   asks: "unbounded",
@@ -221,7 +224,7 @@ export const presumedAbortSuite: Suite = suite({
   name: "commit/presumed-abort",
   page: presumedAbortPage,
   aliases: ["presumed-abort"],
-  description: "Presumed abort among processes that crash and lose what they have not forced to the disk",
+  description: "Presumed abort with crashes that lose unforced log records",
   source:
     "Mohan, Lindsay and Obermarck, Transaction Management in the R* Distributed Database Management System (1986)",
   constants,
@@ -235,7 +238,8 @@ export const presumedAbortSuite: Suite = suite({
     holds("no-crash-3", three, crashesEnd(0), 42839, 383263, 28),
     holds("two-crashes-2", two, crashesEnd(2), 113878, 672334, 24),
     holds("crash-3", three, crashEndsWithRepeats, 140195, 893772, 30),
-    // A process crashes, and nobody asks: whoever has committed is told, and has acknowledged.
+    // One process crashes and participants never send requests. Each participant still receives and acknowledges a
+    // commit.
     holds(
       "nobody-asks-2",
       two,
@@ -252,9 +256,9 @@ export const presumedAbortSuite: Suite = suite({
       55035,
       19,
     ),
-    // The coordinator announces nothing again: whoever asks is answered, and decides.
+    // The coordinator never retransmits. A participant that requests the decision receives it.
     holds("asks-2", two, claiming(losesTwo(2, 0), atomicCommitment, { nonBlocking }), 541, 845, 17),
-    // Nobody asks: whoever has committed is told, and has acknowledged.
+    // Participants never send requests. Each still receives and acknowledges a commit.
     holds("announces-2", two, claiming(losesTwo(0, 2), atomicCommitment, { commitsAreForgotten }), 435, 739, 15),
     holds("ends-2", two, ends({ crashRecovery: { total: 1, of: ["coordinator"] } }), 15383, 87838, 23),
     holds("ends-lossy-1", one, ends({ crashRecovery: 1 }, "unbounded"), 4720, 27374, 17),
@@ -270,11 +274,11 @@ export const presumedAbortSuite: Suite = suite({
       265427,
       21,
     ),
-    // The coordinator stops, and the claim is that nobody is blocked.
+    // The coordinator crashes permanently, which blocks the participants.
     violated("blocked-2", two, claiming(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),
     violated("blocked-forever-2", two, undecided({ crashStop: { total: 1, of: ["coordinator"] } }), "terminates", 4),
     violated("never-heard-1", one, undecided(neverStaying, "unbounded"), "terminates", 8),
-    // A coordinator announces a commit again only once.
+    // The coordinator retransmits a commit only once.
     violated(
       "too-few-announcements-2",
       two,
@@ -282,9 +286,9 @@ export const presumedAbortSuite: Suite = suite({
       "commitsAreForgotten",
       11,
     ),
-    // A participant that is not told asks once, and not again.
+    // A participant requests the decision once and never retries.
     broken("sabotage-asked-once", one, "terminates", 5, "everybody", tryingOnce, patientOf({}, "unbounded")),
-    // A coordinator that is committing does not answer who asks.
+    // A committing coordinator ignores decision requests.
     broken("sabotage-silent-coordinator", two, "nonBlocking", 13, "coordinator", {
       receive: { DecisionRequest: (usual, state) => state.phase === "committing" ? next(state) : usual() },
     }, losesTwo(2, 0)),
@@ -294,9 +298,9 @@ export const presumedAbortSuite: Suite = suite({
     broken("sabotage-unforced-prepare", two, "agreement", 10, "p", unforcing("prepareRecord")),
     // A participant acknowledges before its commit record is forced.
     broken("sabotage-unforced-acknowledgement", two, "nobodyCanAsk", 8, "p", unforcing("commitRecord")),
-    // The same: a participant that has committed asks again, and aborts.
+    // With the same bug, a participant that has committed requests the decision again, and aborts.
     broken("sabotage-committed-then-aborted", two, "stability", 13, "p", unforcing("commitRecord")),
-    // The coordinator forgets a commit when the first has acknowledged it.
+    // The coordinator forgets a commit after the first acknowledgement.
     broken("sabotage-one-ack-missing", two, "nobodyCanAsk", 8, "coordinator", {
       receive: { Ack: (usual, state, _, { from }) => usual({ ...state, awaited: [from] }) },
     }, patient(0)),
@@ -307,45 +311,45 @@ export const presumedAbortSuite: Suite = suite({
           andThen(usual(), (state) => next(state.commitRecord === null ? state : { ...state, endRecord: true })),
       },
     }),
-    // A participant that commits acknowledges nothing.
+    // A participant does not acknowledge a commit.
     broken("sabotage-no-acknowledgement", two, "allForget", 7, "p", {
       receive: { Commit: (usual) => without(usual(), ({ _tag }) => _tag === "Send") },
     }, patient(0)),
-    // A participant that has forgotten a commit does not acknowledge it when it is told again.
+    // A participant that has forgotten a commit does not acknowledge its retransmission.
     broken("sabotage-only-once", two, "allForget", 8, "p", {
       receive: { Commit: (usual, state) => state.phase === "forgotten" ? next(state) : usual() },
     }),
-    // A coordinator that recovers with a commit does not announce it, but awaits acknowledgements.
+    // A coordinator that recovers with a commit record waits for acknowledgements without announcing the commit.
     broken("sabotage-silent-recovery", two, "nobodyGivesUp", 10, "coordinator", {
       restart: (usual) => without(usual(), () => true),
     }, { faults: { crashRecovery: 1 } }),
-    // Whoever has only read is told to commit, and must acknowledge.
+    // The coordinator sends the commit to read-only participants, and waits for their acknowledgements.
     broken("sabotage-readers-commit", two, "onlyUpdatesCommit", 6, "coordinator", {
       receive: { ReadOnly: (usual, state) => usual(state, { _tag: "Yes" }) },
     }, patient(0)),
-    // Whoever has voted yes is taken for one that only reads, and is told nothing.
+    // The coordinator treats a yes vote as read-only, and sends that participant no decision.
     broken("sabotage-forgotten-update", two, "nobodyCanAsk", 8, "coordinator", {
       receive: { Yes: (usual, state) => state.prepared.length > 0 ? usual(state, { _tag: "ReadOnly" }) : usual() },
     }, patient(0)),
-    // A coordinator that knows nothing tells those who ask to commit.
+    // A coordinator with no record answers decision requests with a commit.
     broken("sabotage-presumed-commit", two, "validity", 6, "coordinator", {
       receive: {
         DecisionRequest: (usual, state, _, { from }) =>
           state.phase === "forgotten" ? next(state, send(from, { _tag: "Commit" })) : usual(),
       },
     }),
-    // A coordinator that knows nothing answers nobody.
+    // A coordinator with no record ignores decision requests.
     broken("sabotage-no-presumption", two, "nonBlocking", 6, "coordinator", {
       receive: { DecisionRequest: (usual, state) => state.phase === "forgotten" ? next(state) : usual() },
     }),
-    // A coordinator that waits for votes presumes that it has aborted.
+    // A coordinator that is still collecting votes answers decision requests with an abort.
     broken("sabotage-hasty-presumption", two, "agreement", 10, "coordinator", {
       receive: {
         DecisionRequest: (usual, state, _, { from }) =>
           state.phase === "voting" ? next(state, send(from, { _tag: "Abort" })) : usual(),
       },
     }, patient(0)),
-    // A participant that is prepared aborts when the coordinator does not answer.
+    // A prepared participant aborts when the coordinator does not respond.
     broken("sabotage-impatient-abort", two, "agreement", 8, "p", {
       timers: { coordinator: (usual, state) => usual({ ...state, phase: "working" }) },
     }, patient(0)),
@@ -353,11 +357,11 @@ export const presumedAbortSuite: Suite = suite({
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
       inputs: { vote: (usual, state) => usual(state.phase === "working" ? { ...state, phase: "asked" } : state) },
     }, patient(0)),
-    // The coordinator takes the last yes for a no, although nothing fails.
+    // The coordinator treats the last yes vote as a no, although nothing has failed.
     broken("sabotage-misheard-vote", two, "abortsForCause", 7, "coordinator", {
       receive: { Yes: (usual, state) => state.awaited.length === 1 ? usual(state, { _tag: "No" }) : usual() },
     }, undisturbed),
-    // The coordinator tells the client of an abort that it has committed.
+    // The coordinator reports an aborted transaction to the client as committed.
     broken("sabotage-wrong-answer", two, "truthful", 2, "coordinator", {
       receive: {
         No: (usual) =>
@@ -376,11 +380,11 @@ export const presumedAbortSuite: Suite = suite({
         forget: (usual, state) => usual(state.phase === "prepared" ? { ...state, phase: "forgotten" } : state),
       },
     }),
-    // A participant that has erased a commit ignores its repetition, as after `end` in the runtime.
+    // A participant that has erased a commit ignores its retransmission, as after `end` in the runtime.
     erased.broken("sabotage-erased-silent", one, "allErase", 8, "p", {
       receive: (usual, state) => state.life === "forgotten" ? next(state) : usual(),
     }, patientOf({}, "unbounded")),
-    // The application uses the name of a transaction a second time.
+    // The application reuses the name of a transaction.
     erased.broken("sabotage-name-reused", one, "truthful", 8, "coordinator", {
       inputs: { open: (usual, state) => usual(state.life === "forgotten" ? { ...state, life: "unopened" } : state) },
     }),

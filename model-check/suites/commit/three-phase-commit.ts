@@ -1,7 +1,7 @@
 /**
- * Three-phase commit: it does not block as long as processes are fail-stop and the network is whole; without either, two
- * participants may decide differently. Who has failed takes no part any more, and learns what the others have decided. And ways to
- * break it.
+ * The suite for three-phase commit. The protocol does not block if processes are fail-stop and the network is not
+ * partitioned. Without either assumption, two participants can decide differently. A recovered process takes no further
+ * part, and learns the decision from the others. Seeded bugs follow.
  *
  * @module
  */
@@ -95,16 +95,16 @@ const stopping = (crashStop: number, network?: Network) =>
   }), { abortsForCause, nonBlocking })
 
 /**
- * Processes are fail-stop, and recover after so many crashes; those who wait for one that recovers unnoticed may block. It is the
- * model that is made fail-stop, and not the system: so the timer `inquiry`, which is named after nobody, never fires, and who
- * recovers asks once.
+ * Processes are fail-stop, and recover after so many crashes; those who wait for one that recovers unnoticed may block.
+ * It is the model that is made fail-stop, and not the system: so the timer `inquiry`, which is named after nobody,
+ * never fires, and who recovers asks once.
  */
 const recovering = (crashRecovery: number) =>
   claiming({ faults: { crashRecovery }, timers: failStop }, safety, { abortsForCause }, learning)
 
 /**
- * So many processes crash and recover, each once, and all others find out which of them have ever failed. Who recovers asks as
- * often as it may; a question that comes too early waits for its answer.
+ * So many processes crash and recover, each once, and all others find out which of them have ever failed. Who recovers
+ * asks as often as it may; a question that comes too early waits for its answer.
  */
 const fails = (total: number, maxDecisionRequests: Budget = 1): Circumstances => ({
   maxDecisionRequests,
@@ -125,7 +125,10 @@ const afterRecovery = [safety, learning, { abortsForCause }, blockedAtMost]
 /** So many processes fail and recover, and nobody waits for them to come back. */
 const failed = (total: number, asks = 1) => claiming(fails(total, asks), ...afterRecovery, told, asking)
 
-/** A question that comes too early is dropped, and asked once: so the coordinator may never learn what to tell the client. */
+/**
+ * A question that comes too early is dropped, and asked once: so the coordinator may never learn what to tell the
+ * client.
+ */
 const failedFifo = claiming({ ...fails(1), network: fifo() }, ...afterRecovery)
 
 /** All fail: they are safe, and may be blocked. */
@@ -148,11 +151,11 @@ export const threePhaseCommitSuite: Suite = suite({
   page: threePhaseCommitPage,
   aliases: ["three-phase-commit"],
   description:
-    "Three-phase commit with its termination protocol among fail-stop processes, and without its assumptions",
+    "Three-phase commit and its termination protocol, with fail-stop processes and with its assumptions violated",
   unreachable: {
-    "p1 receives FallBack": "the coordinator alone is before p1 in line, and never lets anybody fall back",
-    "p3 receives Ack": "behind the last in line there is nobody to lead",
-    "p3 receives TakeOver": "behind the last in line there is nobody who follows it",
+    "p1 receives FallBack": "only the coordinator precedes p1, and the coordinator never sends FallBack",
+    "p3 receives Ack": "the last participant has no successors to lead",
+    "p3 receives TakeOver": "the last participant has no successor that could follow it",
   },
   source: "Skeen, Nonblocking Commit Protocols (1981); Bernstein, Hadzilacos and Goodman (1987), section 7.5",
   constants,
@@ -171,26 +174,26 @@ export const threePhaseCommitSuite: Suite = suite({
     holds("failed-once-2", two, failed(1, 2), 6807, 15464, 23),
     holds("failed-once-3", three, failed(1), 119489, 322131, 31),
     holds("failed-once-asking-again-3", three, failed(1, 2), 327862, 1074662, 34),
-    // Who recovers waits to be told, and asks nobody: so the coordinator may have nothing to tell the client.
+    // A recovered process sends no decision requests, so the coordinator may never reply to the client.
     holds("failed-never-asking-1", one, claiming(fails(1, 0), safety, asking), 97, 135, 9),
     holds("failed-once-fifo-2", two, failedFifo, 4825, 12983, 21),
     holds("failed-twice-2", two, failed(2), 59093, 151069, 24),
     holds("total-failure-1", one, totalFailure, 472, 851, 12),
     holds("total-failure-2", two, totalFailure, 263910, 860976, 28),
-    // Whether everybody decides in the end depends on who fails, and on what the network and the detector promise.
+    // Termination depends on which processes fail, and on the guarantees of the network and the failure detector.
     holds("ends-2", two, claiming(stops(2), { terminates }), 1784, 4236, 20),
     holds("ends-after-recovery-2", two, claiming(fails(1), { terminates }), 3087, 6008, 20),
-    // The detector knows who is down, and not who has failed: whoever waits for one that has recovered unnoticed is blocked.
+    // The detector reports only which processes are down, so a process that waits for a quickly recovered one blocks.
     violated("recovered-unnoticed-2", two, unnoticed, "blocksOnlyAfterTotalFailure", 4),
     violated("message-lost-2", two, claiming(stops(0, unordered({ loss: 1 })), { terminates }), "terminates", 4),
-    // A participant that has waited in vain for somebody does not wait for whoever comes next.
+    // After one timeout, a participant sets no timer for the next leader.
     broken("sabotage-unwatched-leader", two, "terminates", 5, "everybody", tryingOnce),
-    // The network falls apart, and each part believes that the processes in the other have stopped.
+    // The network is partitioned, and each side suspects the processes on the other.
     violated("partition-2", two, partitioned(unordered({ partitions: 1 })), "agreement", 13),
     violated("partition-fifo-2", two, partitioned(fifo({ partitions: 1 })), "agreement", 13),
     // Nothing fails, but timers may fire at any time.
     violated("impatient-2", two, claiming({}, agreement), "agreement", 11),
-    // The coordinator commits when it has all votes: the phase in between is missing.
+    // The coordinator skips the pre-commit phase, and commits as soon as it has all votes.
     broken("sabotage-no-pre-commit", two, "agreement", 12, "coordinator", ({ receive, restart }) => ({
       receive: {
         ...receive,
@@ -200,13 +203,13 @@ export const threePhaseCommitSuite: Suite = suite({
             : receive["Yes"]!(state, message, context),
       },
     })),
-    // The coordinator commits when one acknowledgement has arrived.
+    // The coordinator commits after the first acknowledgement.
     broken("sabotage-one-ack-missing", two, "agreement", 15, "coordinator", {
       receive: {
         Ack: (usual, state, _, { from }) => state.awaited.length === 2 ? usual({ ...state, awaited: [from] }) : usual(),
       },
     }),
-    // A backup decides at once, without moving those behind it to its own state.
+    // A backup decides immediately, without first moving its successors to its own state.
     broken(
       "sabotage-hasty-backup",
       two,
@@ -215,11 +218,11 @@ export const threePhaseCommitSuite: Suite = suite({
       "p1",
       () => threePhaseParticipant("coordinator", names("p", 1), "p1"),
     ),
-    // A participant acknowledges that it falls back, and does not.
+    // A participant acknowledges `FallBack` but stays pre-committed.
     broken("sabotage-no-fall-back", two, "agreement", 13, "p", {
       receive: { FallBack: (usual, state) => state.preCommitted ? usual(state, { _tag: "PreCommit" }) : usual() },
     }),
-    // A participant that leads hopes for the best: it commits, pre-committed or not.
+    // A backup commits even if it is not pre-committed.
     broken("sabotage-optimist", two, "validity", 6, "p", {
       timers: (usual, state) => usual({ ...state, preCommitted: true }),
     }),
@@ -227,19 +230,19 @@ export const threePhaseCommitSuite: Suite = suite({
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
       inputs: { vote: (usual, state) => usual({ ...state, asked: true }) },
     }, { detector: "failStop" }),
-    // The coordinator tells the client that all is well when it has all votes.
+    // The coordinator reports a commit to the client as soon as it has all votes.
     broken("sabotage-hasty-answer", two, "truthful", 11, "coordinator", {
       receive: {
         Yes: (usual) =>
           andThen(usual(), (state) => state.phase === "preCommitted" ? next(state, reply("committed")) : ignore),
       },
     }),
-    // A coordinator that has recovered and learns the decision does not tell the client.
+    // A recovered coordinator that learns the decision does not reply to the client.
     broken("sabotage-mute-coordinator", two, "clientIsTold", 5, "coordinator", {
       receive: { Commit: mute, Abort: mute },
       restart: (usual) => without(usual(), ({ _tag }) => _tag === "SendReply"),
     }, fails(1)),
-    // The coordinator forgets in a crash what it has decided. That matters when all have failed: then nobody knows what the client was told.
+    // The coordinator does not persist its decision. After a total failure, no process knows what the client received.
     broken(
       "sabotage-forgetful-coordinator",
       two,
@@ -249,17 +252,17 @@ export const threePhaseCommitSuite: Suite = suite({
       { forgets: ["decision"] },
       allFail,
     ),
-    // Who has decided and crashes tells nobody when it recovers.
+    // A process that decided and then crashed does not announce the decision on recovery.
     broken("sabotage-silent-restart", two, "blocksOnlyAfterTotalFailure", 10, "everybody", {
       restart: (usual, state) => state.decision === "none" ? usual() : next(state),
     }, fails(3)),
-    // A process that has recovered and is not answered aborts.
+    // A recovered process aborts when its request times out.
     broken("sabotage-impatient-inquiry", two, "agreement", 13, "p", {
       timers: {
         inquiry: (usual, state) => state.decision === "none" ? next({ ...state, decision: "aborted" }) : usual(),
       },
     }, fails(1, 2)),
-    // A participant that recovers takes part as if it had not been away.
+    // A recovered participant rejoins the protocol as if it had not crashed.
     broken("sabotage-unaware-of-crash", two, "agreement", 15, "p", {
       restart: (_, state) =>
         next(state, state.vote === "yes" && state.decision === "none" ? [setTimer("coordinator")] : []),

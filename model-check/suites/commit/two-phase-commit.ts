@@ -1,6 +1,6 @@
 /**
- * Two-phase commit among processes: safe whatever happens, blocked when the coordinator stays down and nobody can tell, and
- * ways to break it.
+ * The suite for two-phase commit. The protocol is safe under all faults. It blocks if the coordinator stays down and no
+ * participant knows the decision. Seeded bugs follow.
  *
  * @module
  */
@@ -66,8 +66,8 @@ const nothingFails = claiming({ timers: failStop }, safety, { abortsForCause, no
 const impatient = claiming({}, safety, { nonBlocking })
 
 /**
- * Messages are duplicated, reordered and late, any number of them; those that are never delivered are lost. Processes crash
- * and recover any number of times.
+ * Messages are duplicated, reordered and late, any number of them; those that are never delivered are lost. Processes
+ * crash and recover any number of times.
  */
 const allRecover = claiming(
   { network: unordered({ duplication: "unbounded" }), faults: { crashRecovery: "unbounded" } },
@@ -77,7 +77,9 @@ const allRecover = claiming(
 /** Messages keep their order; one is lost, one process crashes and recovers. */
 const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety)
 
-/** An inquiry that comes too early waits. So a participant that asks once stands for one that asks until it is answered. */
+/**
+ * An inquiry that comes too early waits. So a participant that asks once stands for one that asks until it is answered.
+ */
 const waiting = ({ duplication = 0, loss = 0 } = {}) => unordered({ loss, duplication, ignored: "kept" })
 
 /** A process that crashes will restart. */
@@ -117,8 +119,8 @@ const uncertain = claiming(stopping("coordinator", waiting()), safety, onlyUncer
 const coordinatorStopsForEver = claiming(stopping("coordinator"), safety, { nonBlocking })
 
 /**
- * Who waits for the decision asks until it is told. Whatever is sent may arrive again, and so much of it is lost. Whether everybody decides in
- * the end depends on who comes back, and for how long.
+ * Who waits for the decision asks until it is told. Whatever is sent may arrive again, and so much of it is lost.
+ * Whether everybody decides in the end depends on who comes back, and for how long.
  */
 const askingOn = (faults: Faults, loss: Budget = 0): Circumstances => ({
   network: unordered({ loss, duplication: "unbounded" }),
@@ -133,7 +135,7 @@ const coordinatorReturns: Faults = { crashRecovery: { total: "unbounded", of: ["
 export const twoPhaseCommitSuite: Suite = suite({
   name: "commit/two-phase-commit",
   aliases: ["two-phase-commit"],
-  description: "Two-phase commit among processes that crash, over a network that loses and duplicates",
+  description: "Two-phase commit with process crashes, message loss and duplication",
   source: "Gray, Notes on Data Base Operating Systems (1978); Bernstein, Hadzilacos and Goodman (1987), chapter 7",
   page: twoPhaseCommitPage,
   constants,
@@ -167,7 +169,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     holds("uncertain-3", three, uncertain, 5821, 14932, 22),
     holds("ends-2", two, claiming(askingOn(coordinatorReturns), { terminates }), 2767, 13834, 16),
     holds("ends-lossy-1", one, claiming(askingOn(coordinatorReturns, "unbounded"), { terminates }), 374, 1619, 10),
-    // The coordinator stops, and the claim is that nobody is blocked.
+    // The coordinator crashes permanently, which blocks the participants.
     violated("blocked-2", two, coordinatorStopsForEver, "nonBlocking", 9),
     violated("blocked-3", three, coordinatorStopsForEver, "nonBlocking", 16),
     violated(
@@ -186,7 +188,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     ),
     violated("asked-too-early-2", two, recovering(unordered({ loss: 1 }), 1), "nonBlocking", 11),
     violated("asked-too-seldom-2", two, recovering(waiting({ loss: 3 }), 0), "nonBlocking", 8),
-    // The coordinator commits when all votes but one have arrived.
+    // The coordinator commits while one vote is outstanding.
     broken("sabotage-one-vote-missing", two, "validity", 4, "coordinator", {
       receive: {
         Yes: (usual, state, _, { from }) => state.awaited.length === 2 ? usual({ ...state, awaited: [from] }) : usual(),
@@ -198,7 +200,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     broken("sabotage-presumed-commit", two, "validity", 3, "coordinator", {
       restart: (usual, state) => usual({ ...state, committed: true }),
     }),
-    // A coordinator that has committed answers that it has aborted.
+    // A coordinator that has committed responds that it aborted.
     broken("sabotage-second-thoughts", two, "agreement", 10, "coordinator", {
       receive: {
         DecisionRequest: (usual, state) =>
@@ -206,11 +208,11 @@ export const twoPhaseCommitSuite: Suite = suite({
       },
     }),
     broken("sabotage-forgotten-vote", two, "agreement", 9, "p", { forgets: ["vote"] }),
-    // A participant that has voted yes aborts when the coordinator does not answer.
+    // A participant that voted yes aborts when the coordinator does not respond.
     broken("sabotage-impatient-abort", two, "agreement", 8, "p", {
       timers: { coordinator: (usual, state) => usual({ ...state, vote: "none" }) },
     }),
-    // A participant that is uncertain tells the others to abort.
+    // An uncertain participant answers decision requests with an abort.
     broken("sabotage-bad-advice", two, "agreement", 10, "p", {
       receive: {
         DecisionRequest: (usual, state, _, { from }) =>
@@ -218,29 +220,29 @@ export const twoPhaseCommitSuite: Suite = suite({
       },
     }),
     broken("sabotage-forgotten-decision", two, "stability", 2, "p", { forgets: ["decision"] }),
-    // The coordinator tells the client that all is well before it has asked anybody.
+    // The coordinator reports a commit to the client before any participant has voted.
     broken("sabotage-hasty-answer", two, "truthful", 1, "coordinator", {
       start: (usual) => andThen(usual(), (state) => next(state, reply("committed"))),
     }),
-    // A participant does not answer those who ask, although it has decided.
+    // A participant that has decided ignores decision requests.
     broken("sabotage-silent-peer", two, "blocksOnlyIfUncertain", 7, "p", {
       receive: { DecisionRequest: (_, state) => next(state) },
     }, stopping("coordinator", waiting())),
-    // A participant that has voted no, and crashed before it said so, tells nobody when it recovers.
+    // A participant that crashed before sending its no vote does not resend it on recovery.
     broken("sabotage-silent-restart", two, "nonBlocking", 6, "p", {
       restart: (usual, state) => state.decision === "none" ? usual() : next(state),
     }, participantCrashes),
-    // A coordinator that has committed, and recovers, announces it to the participants and not to the client.
+    // A coordinator that recovers with a commit record notifies the participants but not the client.
     broken("sabotage-forgotten-client", two, "everybodyIsTold", 6, "coordinator", {
       restart: (usual) => without(usual(), ({ _tag }) => _tag === "SendReply"),
     }, { faults: { crashRecovery: { total: 1, of: ["coordinator"] } } }),
-    // A participant that is not told asks once, and not again.
+    // A participant requests the decision once and never retries.
     broken("sabotage-asked-once", one, "terminates", 5, "p", tryingOnce, askingOn({}, "unbounded")),
     // A participant votes before it is asked.
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
       inputs: { vote: (usual, state) => usual({ ...state, asked: true }) },
     }),
-    // The coordinator takes the last yes for a no, although nothing fails.
+    // The coordinator treats the last yes vote as a no, although nothing has failed.
     broken("sabotage-misheard-vote", two, "abortsForCause", 7, "coordinator", {
       receive: { Yes: (usual, state) => state.awaited.length === 1 ? usual(state, { _tag: "No" }) : usual() },
     }, { timers: failStop }),

@@ -1,5 +1,5 @@
 /**
- * The acceptor of Paxos Commit: one for all instances.
+ * The acceptor of Paxos Commit, which serves all instances.
  *
  * @module
  */
@@ -9,13 +9,14 @@ import { ignore } from "../../system/process.ts"
 import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
 
 /**
- * An acceptor of Paxos Commit: one for all instances. Its log holds the ballot that it has `promised` to go not below, and what
- * it has `accepted` in each instance.
+ * An acceptor of Paxos Commit, which serves all instances. Its log holds the highest ballot that it has `promised`, and
+ * the value that it has `accepted` in each instance.
  *
- * In ballot 0 it collects in memory who is prepared, and accepts when all are: so it forces its log once for all instances, and
- * tells the first leader in one message. Where one aborts it accepts that at once, and nothing else.
+ * In ballot 0 it buffers *prepared* votes in memory and accepts them when all have arrived. It thus forces its log
+ * once, and sends the first leader one message for all instances. It accepts an *aborted* vote immediately, and no
+ * other vote with it.
  *
- * @param roles - who takes part.
+ * @param roles - the names of the processes.
  *
  * @example
  * ```ts
@@ -33,7 +34,7 @@ export const paxosCommitAcceptor = ({ leaders, participants }: PaxosCommitRoles)
   const { next, process, send } = machine({
     durable: { promised: Schema.Int, accepted: Acceptances },
     volatile: {
-      /** What has been proposed to it in ballot 0, and it has yet to accept. */
+      /** Proposals of ballot 0 that are buffered and not yet accepted. */
       proposed: Values,
     },
     messages: PaxosCommitMessage,

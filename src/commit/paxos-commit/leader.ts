@@ -1,5 +1,5 @@
 /**
- * The leader of Paxos Commit: the proposer of single-decree Paxos, in all instances at once.
+ * The leader of Paxos Commit: a single-decree Paxos proposer that acts in all instances together.
  *
  * @module
  */
@@ -18,13 +18,13 @@ import {
 } from "./message.ts"
 
 /**
- * A leader of Paxos Commit. The first one starts by asking all participants to vote, and collects what the acceptors have accepted in
- * ballot 0; the others wait until their timers fire. A leader that knows the decision tells the client `committed` or `aborted`.
+ * A leader of Paxos Commit. The first leader requests all votes and collects the acceptors' results for ballot 0; the
+ * others wait for a timeout. A leader that learns the decision replies `committed` or `aborted` to the client.
  *
- * Its log holds the `ballot` that it has started last, so that it starts none twice.
+ * Its log holds the last `ballot` that it started, so that it never reuses one.
  *
- * @param roles - who takes part.
- * @param ballots - it starts no ballot of this number or higher; there is no end unless given.
+ * @param roles - the names of the processes.
+ * @param ballots - an exclusive upper bound on ballot numbers. Default: unbounded.
  *
  * @example
  * ```ts
@@ -51,9 +51,9 @@ export const paxosCommitLeader = (
     volatile: {
       decision: Decision,
       phase: Schema.Literals(["asking", "proposed"]),
-      /** In its ballot: what the acceptors have reported until it proposed. */
+      /** The acceptors' phase 1 reports in the current ballot, until the leader proposes. */
       promises: Schema.Record(Schema.String, Acceptances),
-      /** What each acceptor has told that it has accepted, in whatever ballots. */
+      /** The values that each acceptor has reported as accepted, in any ballot. */
       accepts: Schema.Record(Schema.String, Acceptances),
     },
     messages: PaxosCommitMessage,

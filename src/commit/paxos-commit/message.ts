@@ -1,38 +1,38 @@
 /**
- * What the processes of Paxos Commit say to each other, and who they are.
+ * The messages and roles of Paxos Commit.
  *
  * @module
  */
 import { Schema } from "effect"
 import { commitmentMessages } from "../message.ts"
 
-/** Who takes part in Paxos Commit, by name. The first leader is the one that starts. */
+/** The names of the processes of Paxos Commit. The first leader starts the protocol. */
 export interface PaxosCommitRoles {
   readonly leaders: ReadonlyArray<string>
   readonly acceptors: ReadonlyArray<string>
   readonly participants: ReadonlyArray<string>
 }
 
-/** What an instance of Paxos chooses. */
+/** The value that an instance of Paxos chooses. */
 export const Value = Schema.Literals(["prepared", "aborted"])
 /** The type of {@link Value}. */
 export type Value = typeof Value.Type
 
-/** What an acceptor has accepted in an instance, and in which ballot. */
+/** The value that an acceptor has accepted in an instance, with its ballot. */
 export const Accepted = Schema.Struct({ ballot: Schema.Int, value: Value })
 /** The type of {@link Accepted}. */
 export type Accepted = typeof Accepted.Type
 
-/** Per participant, that is per instance, a value. */
+/** One value per instance, keyed by participant. */
 export const Values = Schema.Record(Schema.String, Value)
 /** The type of {@link Values}. */
 export type Values = typeof Values.Type
-/** Per participant, what an acceptor has accepted. */
+/** An acceptor's accepted values, keyed by participant. */
 export const Acceptances = Schema.Record(Schema.String, Accepted)
 /** The type of {@link Acceptances}. */
 export type Acceptances = typeof Acceptances.Type
 
-/** Values that are accepted in a ballot. */
+/** Marks values as accepted in a ballot. */
 export const inBallot = (ballot: number, values: Values): Acceptances =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { ballot, value }]))
 
@@ -41,9 +41,9 @@ export const PaxosCommitMessage = Schema.TaggedUnion({
   ...commitmentMessages,
   /** A leader starts a ballot, in all instances. */
   Phase1a: { ballot: Schema.Int },
-  /** An acceptor promises to take part in no lower ballot, and reports what it has accepted. */
+  /** An acceptor promises to reject lower ballots, and reports its accepted values. */
   Phase1b: { ballot: Schema.Int, accepted: Acceptances },
-  /** The leader of a ballot proposes; in ballot 0 each participant for its own instance. */
+  /** The leader of a ballot proposes values. In ballot 0, each participant proposes for its own instance. */
   Phase2a: { ballot: Schema.Int, values: Values },
   /** An acceptor has accepted values. */
   Phase2b: { ballot: Schema.Int, values: Values },

@@ -1,5 +1,5 @@
 /**
- * The participant of Paxos Commit: that of two-phase commit, which proposes its vote to the acceptors.
+ * The participant of Paxos Commit: a two-phase commit participant that proposes its vote to the acceptors.
  *
  * @module
  */
@@ -9,14 +9,14 @@ import { participantBehaviour, participantLog, participantMemory } from "../part
 import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message.ts"
 
 /**
- * A participant of Paxos Commit (a *resource manager* in the paper). When it is asked to prepare, its environment votes:
+ * A participant of Paxos Commit (a *resource manager* in the paper). After `Prepare`, the application votes through the
  * input `vote({ yes })`.
  *
  * Its log holds its `vote` and its `decision`.
  *
- * @param roles - who takes part.
- * @param maxDecisionRequests - how often it asks the leaders before it only waits; forever unless given. Where it is `unbounded` nothing is
- *   counted, so that there is an end to the states.
+ * @param roles - the names of the processes.
+ * @param maxDecisionRequests - the maximum number of times that it queries the leaders. Default: no limit. With
+ *   `unbounded`, requests are not counted, which keeps the state space finite.
  *
  * @example
  * ```ts

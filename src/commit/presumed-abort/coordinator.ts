@@ -14,10 +14,11 @@ import { oneLess, RetriesLeft } from "./retries-left.ts"
 /**
  * The coordinator of presumed abort. It starts by asking all participants to vote.
  *
- * In memory it is `voting`, then `committing` until all have acknowledged, and at last it has `forgotten` the transaction. It
- * tells the client `committed` or `aborted`; when it recovers with a commit it tells it again.
+ * Its volatile phase is `voting`, then `committing` until all participants have acknowledged, and finally `forgotten`.
+ * It replies `committed` or `aborted` to the client, and repeats the reply if it recovers with a commit record.
  *
- * @param maxAnnouncements - how often it announces a commit again, to whom it waits for, before it only waits; forever unless given.
+ * @param maxAnnouncements - the maximum number of times that it resends a commit to participants that have not
+ *   acknowledged. Default: no limit.
  *
  * @example
  * ```ts
@@ -42,17 +43,17 @@ export const presumedAbortCoordinator = (
 ) => {
   const coordinator = machine({
     durable: {
-      /** Who has voted yes, and so must acknowledge. */
+      /** The participants that voted yes, and so must acknowledge. */
       commitRecord: Schema.NullOr(Schema.Array(Schema.String)),
     },
     unforced: { abortRecord: Schema.Boolean, endRecord: Schema.Boolean },
     volatile: {
       phase: Schema.Literals(["voting", "committing", "forgotten"]),
-      /** Whose votes, or acknowledgements, are missing. */
+      /** The participants whose vote or acknowledgement is outstanding. */
       awaited: Schema.Array(Schema.String),
-      /** Who has voted yes. */
+      /** The participants that have voted yes. */
       prepared: Schema.Array(Schema.String),
-      /** How often it announces the commit again before it recovers. */
+      /** The remaining retransmissions of the commit. Reset on recovery. */
       patience: RetriesLeft,
     },
     messages: PresumedAbortMessage,

@@ -12,8 +12,8 @@ export const PresumedAbortMessage = Schema.TaggedUnion({
   /** A participant votes. */
   Yes: {},
   No: {},
-  /** A participant has changed nothing, and wants to hear no more. */
+  /** A participant has made no changes, and leaves the protocol. */
   ReadOnly: {},
-  /** A participant has committed, and will never ask. */
+  /** A participant has committed, and will not request the decision. */
   Ack: {},
 })

@@ -10,24 +10,24 @@ import { ignore } from "../../system/process.ts"
 import { PresumedAbortMessage } from "./message.ts"
 import { oneLess, RetriesLeft } from "./retries-left.ts"
 
-/** What a participant of presumed abort has voted. */
+/** The vote of a presumed-abort participant. */
 export const PresumedAbortVote = Schema.Literals(["yes", "no", "readOnly"])
 /** The type of {@link PresumedAbortVote}. */
 export type PresumedAbortVote = typeof PresumedAbortVote.Type
 
 /**
- * What a participant of presumed abort has in memory of the transaction: it is `working` until it is `asked` to prepare; it is
- * `prepared` when it has voted yes; in the end it has `forgotten` all of it.
+ * The volatile phase of a presumed-abort participant: `working` until it is `asked` to prepare, `prepared` after voting
+ * yes, and finally `forgotten`.
  */
 export const PresumedAbortPhase = Schema.Literals(["working", "asked", "prepared", "forgotten"])
 /** The type of {@link PresumedAbortPhase}. */
 export type PresumedAbortPhase = typeof PresumedAbortPhase.Type
 
 /**
- * A participant of presumed abort. When it is asked to prepare, its environment votes: input `vote({ vote })`, which is `readOnly`
- * if it has changed nothing.
+ * A participant of presumed abort. After `Prepare`, the application votes through the input `vote({ vote })`, with
+ * `readOnly` if it made no changes.
  *
- * @param maxDecisionRequests - how often it asks for the decision before it only waits; forever unless given.
+ * @param maxDecisionRequests - the maximum number of decision requests. Default: no limit.
  *
  * @example
  * ```ts
@@ -53,7 +53,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
     unforced: { abortRecord: Schema.Boolean },
     volatile: {
       phase: PresumedAbortPhase,
-      /** How often it asks for the decision before it recovers. */
+      /** The remaining decision requests. Reset on recovery. */
       patience: RetriesLeft,
     },
     messages: PresumedAbortMessage,

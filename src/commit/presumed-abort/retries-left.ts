@@ -1,14 +1,14 @@
 /**
- * Retries left: how often a process asks or announces again before it only waits. Without a bound nothing is counted, so that
- * there is an end to the states.
+ * The retry counter for decision requests and commit announcements. Unbounded retries are not counted, which keeps the
+ * state space finite.
  *
  * @module
  */
 import { Schema } from "effect"
 import type { Budget } from "../../system/budget.ts"
 
-/** How often it will do so yet. */
+/** The number of remaining retries. */
 export const RetriesLeft = Schema.Union([Schema.Int, Schema.Literal("unbounded")])
 
-/** What is left when it has done so once. */
+/** The counter after one retry. */
 export const oneLess = (left: Budget): Budget => left === "unbounded" ? left : left - 1

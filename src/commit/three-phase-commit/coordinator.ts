@@ -12,14 +12,14 @@ import { announcement } from "../message.ts"
 import { ThreePhaseCommitMessage } from "./message.ts"
 
 /**
- * The coordinator of three-phase commit. It starts by asking all participants to vote, and tells the client `committed` or
- * `aborted`.
+ * The coordinator of three-phase commit. It starts by asking all participants to vote, and replies `committed` or
+ * `aborted` to the client.
  *
  * Its log holds its `decision`.
  *
- * @param participants - the names of the participants, in line.
- * @param maxDecisionRequests - how often it asks for the decision after a recovery before it only waits; forever unless given. Where it is
- *   `unbounded` nothing is counted, so that there is an end to the states.
+ * @param participants - the names of the participants, in order of succession.
+ * @param maxDecisionRequests - the maximum number of decision requests after a recovery. Default: no limit. With
+ *   `unbounded`, requests are not counted, which keeps the state space finite.
  *
  * @example
  * ```ts
@@ -45,9 +45,9 @@ export const threePhaseCoordinator = (
     durable: { decision: Decision },
     volatile: {
       phase: Schema.Literals(["voting", "preCommitted", "recovering"]),
-      /** Whose votes or acknowledgements are missing. */
+      /** The participants whose vote or acknowledgement is outstanding. */
       awaited: Schema.Array(Schema.String),
-      /** How often it has asked for the decision since it last recovered; not counted where there is no bound. */
+      /** The number of decision requests since the last recovery. Stays 0 if they are unbounded. */
       decisionRequests: Schema.Int,
     },
     messages: ThreePhaseCommitMessage,

@@ -1,5 +1,5 @@
 /**
- * What the processes of three-phase commit say to each other.
+ * The messages of three-phase commit.
  *
  * @module
  */
@@ -14,10 +14,10 @@ export const ThreePhaseCommitMessage = Schema.TaggedUnion({
   No: {},
   /** All have voted yes. */
   PreCommit: {},
-  /** A backup that is not pre-committed lets the others fall back to where it is. */
+  /** A backup that is not pre-committed moves the others back to the uncertain state. */
   FallBack: {},
-  /** A participant is where it was moved to. */
+  /** A participant acknowledges `PreCommit` or `FallBack`. */
   Ack: {},
-  /** All before the receiver in line have stopped. */
+  /** All of the receiver's predecessors have failed, so it must lead. */
   TakeOver: {},
 })

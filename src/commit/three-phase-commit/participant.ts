@@ -1,5 +1,5 @@
 /**
- * The participant of three-phase commit, and the backup that it becomes when all before it in line have stopped.
+ * The participant of three-phase commit, which becomes the backup coordinator when all its predecessors have failed.
  *
  * @module
  */
@@ -12,13 +12,14 @@ import { announcement } from "../message.ts"
 import { ThreePhaseCommitMessage } from "./message.ts"
 
 /**
- * A participant of three-phase commit. When it is asked to prepare, its environment votes: input `vote({ yes })`.
+ * A participant of three-phase commit. After `Prepare`, the application votes through the input `vote({ yes })`.
  *
  * Its log holds its `vote` and its `decision`.
  *
- * @param participants - the names of all participants, in line: who stands first leads if the coordinator stops.
- * @param maxDecisionRequests - how often it asks for the decision after a recovery before it only waits; forever unless given. Where it is
- *   `unbounded` nothing is counted, so that there is an end to the states.
+ * @param participants - the names of all participants, in order of succession: the first leads if the coordinator
+ *   fails.
+ * @param maxDecisionRequests - the maximum number of decision requests after a recovery. Default: no limit. With
+ *   `unbounded`, requests are not counted, which keeps the state space finite.
  *
  * @example
  * ```ts
@@ -49,12 +50,12 @@ export const threePhaseParticipant = (
       /** Whether it has been asked to prepare. */
       asked: Schema.Boolean,
       preCommitted: Schema.Boolean,
-      /** Whom it follows, by the position in line. */
+      /** The current leader, as a position in the order of succession. */
       leader: Schema.Int,
-      /** While it leads: whose acknowledgements are missing. */
+      /** While it leads: the participants whose acknowledgement is outstanding. */
       awaited: Schema.Array(Schema.String),
       recovering: Schema.Boolean,
-      /** How often it has asked for the decision since it last recovered; not counted where there is no bound. */
+      /** The number of decision requests since the last recovery. Stays 0 if they are unbounded. */
       decisionRequests: Schema.Int,
     },
     messages: ThreePhaseCommitMessage,

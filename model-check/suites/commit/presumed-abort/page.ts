@@ -1,5 +1,5 @@
 /**
- * What the page of presumed abort says first.
+ * The text of the specification page for presumed abort.
  *
  * @module
  */
@@ -16,165 +16,166 @@ const RECORDS = { prepareRecord: "prepare", commitRecord: "commit", abortRecord:
 
 /** The coordinator has a vote, and perhaps all. */
 const counted = (told: string) => ({ after, before }: { readonly after: any; readonly before: any }): string =>
-  decided(after, COORDINATOR) === decided(before, COORDINATOR) ? told : "No vote is missing. The coordinator commits."
+  decided(after, COORDINATOR) === decided(before, COORDINATOR) ? told : "All votes are in. The coordinator commits."
 
 /** The page of presumed abort. */
 export const presumedAbortPage: ProtocolPage = {
   group: "commit",
-  purpose: "Several databases commit one transaction or none does. No process remembers it for longer than necessary.",
+  keywords: ["read-only optimisation", "R*"],
+  purpose: "Presumed abort is the optimisation of two-phase commit that saves forced log writes and acknowledgements, and lets processes forget finished transactions.",
   idea:
-    "It is two-phase commit with one rule more. If a participant asks about a transaction without a record, the coordinator answers that it was aborted.",
-  surprise: "A coordinator that finds no record of a transaction may say that it was aborted.",
+    "It adds one rule to two-phase commit: if a participant asks about a transaction that is not in the log, the coordinator answers that it aborted.",
+  surprise: "A coordinator with no record of a transaction can safely answer that it aborted.",
   promises:
-    "No process commits while another aborts, and a decision is never taken back. In the end, every process has forgotten the transaction.",
+    "No process commits while another aborts, and a decision is irrevocable. Every process eventually forgets the transaction.",
   assumes:
-    "What is forced to the disk survives a crash. Messages may be lost, late or repeated, and everybody may crash.",
+    "Forced log records survive a crash. Messages may be lost, delayed or duplicated, and any process may crash.",
   doesNotPromise:
-    "That any participant decides while the coordinator is down. A participant that has voted yes must wait, as in two-phase commit.",
+    "As in two-phase commit, a participant that voted yes blocks while the coordinator is down.",
   costs:
-    "A commit takes 4 messages for each participant that writes, and 2 for one that only reads. An abort forces nothing to the disk but the votes.",
+    "A commit takes 4 messages per updating participant and 2 per read-only participant. An abort forces only the votes to disk.",
   good: {
     configuration: "nothing-fails-2",
-    title: "When nothing fails: in the end, all is forgotten",
+    title: "A run without failures: every process forgets the transaction",
     reaches: (s) =>
       s.decision.p1 === "committed" && s.decision.p2 === "committed" && s.state.coordinator.phase === "forgotten",
   },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
   look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
-  looks: { waits: "must wait, holds its locks", done: "committed", undone: "aborted" },
+  looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
     records: (s, process) =>
       Object.entries(RECORDS).flatMap(([record, name]) => s.state[process][record] ? [name] : []).join(", ") || "none",
     decision: decided,
   },
-  labels: { DecisionRequest: "Decision?", ReadOnly: "Only read" },
+  labels: { DecisionRequest: "Decision?", ReadOnly: "Read-only" },
   words: {
-    start: "The coordinator asks all to vote.",
+    start: "The coordinator requests all votes.",
     vote: ({ args: { vote }, process }) =>
       vote === "yes"
-        ? `${process} votes yes. Now it must wait.`
+        ? `${process} votes yes, and is now uncertain.`
         : vote === "no"
         ? `${process} votes no, and aborts.`
-        : `${process} has only read, and is done.`,
+        : `${process} is read-only, and is done.`,
     open: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} opens the transaction.`,
     forget: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} erases its records.`,
-    Prepare: ({ process }) => `${process} is asked.`,
-    Yes: (happening) => counted(`The coordinator has the yes of ${happening.from}.`)(happening),
-    ReadOnly: (happening) => counted(`The coordinator hears that ${happening.from} is done.`)(happening),
-    No: ({ from }) => `The coordinator has the no of ${from}, and aborts.`,
+    Prepare: ({ process }) => `${process} receives the request.`,
+    Yes: (happening) => counted(`The coordinator receives a yes from ${happening.from}.`)(happening),
+    ReadOnly: (happening) => counted(`The coordinator learns that ${happening.from} is read-only.`)(happening),
+    No: ({ from }) => `The coordinator receives a no from ${from}, and aborts.`,
     Commit: ({ before, process }) =>
       decided(before, process) === "committed"
-        ? `${process} has committed, and says so again.`
-        : `${process} commits, and says so.`,
+        ? `${process} acknowledges the commit again.`
+        : `${process} commits and acknowledges.`,
     Abort: ({ process }) => `${process} aborts.`,
     Ack: ({ after, from }) =>
       after.state.coordinator.phase === "forgotten"
         ? "The coordinator forgets the transaction."
-        : `The coordinator hears that ${from} has it.`,
+        : `The coordinator receives the ack from ${from}.`,
     DecisionRequest: ({ after }) =>
-      ({ voting: "Nothing is decided yet.", committing: "The coordinator says: committed." } as any)[
+      ({ voting: "Nothing is decided yet.", committing: "The coordinator responds: committed." } as any)[
         after.state.coordinator.phase
       ] ??
         "The coordinator has no record: aborted.",
     timeout: ({ after, before, process }) => {
       if (process === COORDINATOR) {
         return decided(before, process) === "committed"
-          ? "The coordinator tells it once more."
-          : "The coordinator misses a vote, and aborts."
+          ? "The coordinator resends the commit."
+          : "The coordinator times out on a vote, and aborts."
       }
-      if (decided(after, process) === "aborted") return `${process} has waited long, and aborts.`
+      if (decided(after, process) === "aborted") return `${process} times out and aborts.`
       return after.state[process].patience === 0 && before.state[process].patience === 0
-        ? `${process} asks no more.`
-        : `${process} has waited long, and asks.`
+        ? `${process} has no retries left.`
+        : `${process} times out and requests the decision.`
     },
     lose: ({ message, process }) => `“${message._tag}” to ${called(process)} is lost.`,
-    loseUnforced: ({ args }) => `What ${called(args["write"].process)} had not forced is lost.`,
-    stop: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} stops for ever.`,
+    loseUnforced: ({ args }) => `The unforced records of ${called(args["write"].process)} are lost.`,
+    stop: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} crashes permanently.`,
     crash: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} crashes.`,
     restart: ({ after, process }) =>
       process !== COORDINATOR
-        ? `${process} is back, and reads its records.`
+        ? `${process} restarts and reads its log.`
         : decided(after, process) === "committed"
-        ? "It is back, and tells the commit once more."
-        : "It is back, and finds no record.",
+        ? "It restarts and resends the commit."
+        : "It restarts and finds no record.",
   },
   claims: {
-    agreement: "all decide alike",
+    agreement: "all participants reach the same decision",
     validity: "commit only if all vote yes",
-    stability: "a decision is never taken back",
-    truthful: "the client never hears a wrong decision",
+    stability: "a decision is irrevocable",
+    truthful: "the client never receives a wrong decision",
     votedWhenAsked: "vote only when asked",
-    abortsForCause: "abort only for a reason",
-    nonBlocking: "everybody decides",
-    terminates: "everybody decides in the end",
-    allForget: "everybody forgets",
-    forgets: "everybody forgets in the end",
-    nobodyCanAsk: "a commit is remembered while a participant may ask",
+    abortsForCause: "abort only after a no vote or a failure",
+    nonBlocking: "every live leader and participant decides",
+    terminates: "every participant eventually decides",
+    allForget: "every process forgets the transaction",
+    forgets: "every process eventually forgets the transaction",
+    nobodyCanAsk: "a commit is remembered while a participant can query it",
     commitsAreForgotten: "a commit is forgotten",
-    nobodyGivesUp: "the commit is repeated until all have it",
+    nobodyGivesUp: "a commit is retransmitted until acknowledged",
     erasesOnlyDecided: "a participant erases only what it has decided",
     allErase: "every process eventually erases its records",
-    onlyUpdatesCommit: "a participant that only reads is done after its vote",
+    onlyUpdatesCommit: "a read-only participant skips the second phase",
   },
   configurations: {
-    "nothing-fails-2": { fails: "Nothing" },
-    "nothing-fails-3": { fails: "Nothing" },
-    "impatient-2": { fails: "Timers fire too early" },
-    "impatient-3": { fails: "Timers fire too early" },
-    "all-recover-2": { fails: "Any number of crashes; messages late or repeated" },
-    "no-crash-2": { fails: "Messages are late or repeated" },
-    "no-crash-3": { fails: "Messages are late or repeated" },
-    "two-crashes-2": { fails: "Two crashes; messages late or repeated" },
-    "crash-3": { fails: "One crash; messages late or repeated" },
-    "nobody-asks-2": { fails: "One crash, and no participant asks" },
+    "nothing-fails-2": { fails: "No faults" },
+    "nothing-fails-3": { fails: "No faults" },
+    "impatient-2": { fails: "Premature timeouts" },
+    "impatient-3": { fails: "Premature timeouts" },
+    "all-recover-2": { fails: "Unbounded crashes; delayed and duplicated messages" },
+    "no-crash-2": { fails: "Delayed and duplicated messages" },
+    "no-crash-3": { fails: "Delayed and duplicated messages" },
+    "two-crashes-2": { fails: "Two crashes; delayed and duplicated messages" },
+    "crash-3": { fails: "One crash; delayed and duplicated messages" },
+    "nobody-asks-2": { fails: "One crash; participants never request the decision" },
     "loses-2": { fails: "A message is lost" },
-    "asks-2": { fails: "Two messages are lost, and participants that wait ask" },
-    "announces-2": { fails: "Two messages are lost, and the coordinator repeats the commit" },
-    "ends-2": { fails: "The coordinator crashes, and comes back" },
-    "ends-lossy-1": { fails: "The same, and messages are lost again and again" },
-    "fifo-2": { fails: "One crash, one message lost; messages stay in order" },
-    "participant-stops-2": { fails: "A participant stops for ever" },
-    "coordinator-stops-2": { fails: "The coordinator stops for ever" },
+    "asks-2": { fails: "Two messages are lost; waiting participants retry" },
+    "announces-2": { fails: "Two messages are lost; the coordinator retransmits the commit" },
+    "ends-2": { fails: "The coordinator crashes and recovers" },
+    "ends-lossy-1": { fails: "Crashes with recovery; unbounded message loss" },
+    "fifo-2": { fails: "One crash and one lost message on FIFO channels" },
+    "participant-stops-2": { fails: "A participant crashes permanently" },
+    "coordinator-stops-2": { fails: "The coordinator crashes permanently" },
     "erases-2": { fails: "One crash; messages arrive after the records are erased" },
-    "erases-lossy-1": { fails: "The same with two crashes, and any number of lost messages" },
+    "erases-lossy-1": { fails: "Records are erased; two crashes and unbounded message loss" },
     "sabotage-one-ack-missing": {
       story: {
         id: "forgets-too-early",
         title: "The coordinator forgets a commit too early",
-        why: "Without a record it says: aborted. So it must remember a commit until everybody has it.",
-        end: "p1 will ask, and hear that it was aborted. But p2 has committed.",
-        rule: "Forget a commit only when all have said that they have it.",
+        why: "With no record, the coordinator answers “aborted”. It must therefore remember a commit until every participant has acknowledged it.",
+        end: "p1 will request the decision and receive “aborted”, but p2 has committed.",
+        rule: "Forget a commit only after all participants have acknowledged it.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-unforced-commit": {
       story: {
         id: "not-forced",
-        title: "A record is lost, and the data disagree",
-        why: "The coordinator tells the commit before the record is safe on its disk. Then it crashes.",
+        title: "An unforced commit record breaks atomicity",
+        why: "The coordinator announces the commit before the record is on disk, and then crashes.",
         end: "p1 has committed, and p2 has aborted.",
-        rule: "Force the commit record to the disk. Only then tell anybody.",
+        rule: "Force the commit record to disk before announcing it.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "blocked-2": {
-      fails: "The coordinator stops for ever",
+      fails: "The coordinator crashes permanently",
       story: {
         id: "coordinator-dies",
-        title: "The coordinator dies, and a participant waits",
-        why: "p2 has voted yes, so it may not decide alone. Its questions get no answer.",
-        end: "p2 waits for ever, and holds its locks.",
-        helps: "Start the coordinator again. Or use [Paxos Commit](commit/paxos-commit), which goes on without it.",
+        title: "The coordinator crashes, and a participant blocks",
+        why: "p2 voted yes, so it may not decide alone, and its requests get no response.",
+        end: "p2 waits forever, holding its locks.",
+        helps: "Restart the coordinator, or use [Paxos Commit](commit/paxos-commit), which makes progress without it.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "blocked-forever-2": { fails: "The coordinator stops, and they ask again and again" },
-    "never-heard-1": { fails: "The coordinator is always down when a question comes" },
-    "too-few-announcements-2": { fails: "The commit is sent once more, and lost again" },
+    "blocked-forever-2": { fails: "The coordinator crashes permanently, and participants keep retrying" },
+    "never-heard-1": { fails: "The coordinator is down whenever a request arrives" },
+    "too-few-announcements-2": { fails: "The commit and its only retransmission are lost" },
   },
   next: {
-    "commit/two-phase-commit": "the same without forgetting",
-    "commit/paxos-commit": "goes on when the coordinator dies",
+    "commit/two-phase-commit": "the basic protocol, which never forgets",
+    "commit/paxos-commit": "makes progress when the coordinator crashes",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of three-phase commit says first.
+ * The text of the specification page for three-phase commit.
  *
  * @module
  */
@@ -21,109 +21,110 @@ const afterTimeout = (
       decision === "committed" ? "commits" : "aborts"
     } without ${called(timer)}.`
   }
-  return `${process === COORDINATOR ? "The coordinator" : process} believes that ${called(timer)} is dead.`
+  return `${process === COORDINATOR ? "The coordinator" : process} suspects ${called(timer)}.`
 }
 
 /** The page of three-phase commit. */
 export const threePhaseCommitPage: ProtocolPage = {
   group: "commit",
-  purpose: "Several databases commit one transaction or none does. None of them waits for a coordinator that has died.",
+  keywords: ["3PC", "pre-commit"],
+  purpose: "Three-phase commit (3PC) is a non-blocking atomic commit protocol: participants finish a distributed transaction without waiting for a crashed coordinator.",
   idea:
-    "Before any participant commits, all learn that all have voted yes. So the processes that are left can decide without the coordinator.",
-  surprise: "No participant waits. But if the network splits, one side may commit and the other abort.",
+    "A pre-commit phase tells every participant that all voted yes before any of them commits. The surviving processes can then decide without the coordinator.",
+  surprise: "Participants do not block, but under a network partition one side can commit while the other aborts.",
   promises:
-    "No process commits while another aborts. Each process that is up decides, as long as one participant has never failed.",
+    "No process commits while another aborts. Every live process decides, provided that one participant has never failed.",
   assumes:
-    "No message is lost, and the network never splits. A process that is taken for dead is dead: one that is only slow breaks the protocol.",
-  doesNotPromise: "Anything where the network splits. Two-phase commit and Paxos Commit are safe there.",
-  costs: "With n participants: 5n messages. The client waits for 4 rounds of messages, and n + 1 writes to disk.",
-  good: { configuration: "nothing-fails-2", reaches: "mayCommit", title: "When nothing fails, with two participants" },
+    "No message is lost, and the network is never partitioned. Failure detection is perfect: suspecting a process that is only slow breaks the protocol.",
+  doesNotPromise: "Nothing is guaranteed under a network partition. Two-phase commit and Paxos Commit remain safe there.",
+  costs: "With n participants: 5n messages. The client waits for 4 rounds of messages and n + 1 disk writes.",
+  good: { configuration: "nothing-fails-2", reaches: "mayCommit", title: "A run without failures, with two participants" },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
   look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
-  looks: { waits: "has voted yes", done: "committed", undone: "aborted" },
+  looks: { waits: "voted yes", done: "committed", undone: "aborted" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    "all are ready": (s, process) => isReady(s, process) ? "knows it" : "–",
+    "pre-committed": (s, process) => isReady(s, process) ? "yes" : "–",
     decision: decided,
   },
-  labels: { PreCommit: "Ready", FallBack: "Back", TakeOver: "Lead" },
+  labels: { PreCommit: "Pre-commit", FallBack: "Fall back", TakeOver: "Take over" },
   words: {
-    start: "The coordinator asks all to vote.",
+    start: "The coordinator requests all votes.",
     vote: ({ args, process }) => `${process} votes ${args["yes"] ? "yes" : "no, and aborts"}.`,
-    Prepare: ({ process }) => `${process} is asked.`,
+    Prepare: ({ process }) => `${process} receives the request.`,
     Yes: ({ after, before, from }) =>
       isReady(after, COORDINATOR) && !isReady(before, COORDINATOR)
-        ? "All votes are yes. Everybody shall know."
-        : `The coordinator has the yes of ${from}.`,
-    PreCommit: ({ process }) => `${process} knows that all have voted yes.`,
+        ? "All votes are yes. The coordinator pre-commits."
+        : `The coordinator receives a yes from ${from}.`,
+    PreCommit: ({ process }) => `${process} pre-commits.`,
     Ack: ({ after, from, process }) =>
       decided(after, process) === "committed"
-        ? "Everybody knows. It commits."
+        ? "All have acknowledged. It commits."
         : decided(after, process) === "aborted"
-        ? `${process} has heard from ${from}, and aborts.`
-        : `${called(process)} hears that ${from} knows.`.replace(/^t/, "T"),
-    FallBack: ({ from, process }) => `${process} follows ${from}, which does not know.`,
+        ? `${process} receives the ack from ${from}, and aborts.`
+        : `${called(process)} receives the ack from ${from}.`.replace(/^t/, "T"),
+    FallBack: ({ from, process }) => `${process} follows ${from}, which is not pre-committed.`,
     Commit: ({ process }) => `${called(process)} commits.`.replace(/^t/, "T"),
     Abort: ({ process }) => `${called(process)} aborts.`.replace(/^t/, "T"),
     timeout: afterTimeout,
-    cut: ({ args }) => `The network splits: ${args["side"].join(", ")} is cut off.`,
-    stop: ({ process }) => `${called(process)} stops for ever.`.replace(/^t/, "T"),
+    cut: ({ args }) => `A partition isolates ${args["side"].join(", ")}.`,
+    stop: ({ process }) => `${called(process)} crashes permanently.`.replace(/^t/, "T"),
     lose: ({ message, process }) => `“${message._tag}” to ${called(process)} is lost.`,
-    loseUnsent: ({ message, process }) => `So “${message._tag}” is never sent to ${called(process)}.`,
+    loseUnsent: ({ message, process }) => `“${message._tag}” is never sent to ${called(process)}.`,
   },
   claims: {
-    agreement: "all decide alike",
+    agreement: "all participants reach the same decision",
     validity: "commit only if all vote yes",
-    truthful: "the client never hears a wrong decision",
-    clientIsTold: "the client hears the decision",
+    truthful: "the client never receives a wrong decision",
+    clientIsTold: "the client receives the decision",
     votedWhenAsked: "vote only when asked",
-    blocksOnlyAfterTotalFailure: "wait only if all have failed",
-    terminates: "everybody decides in the end",
+    blocksOnlyAfterTotalFailure: "block only after a total failure",
+    terminates: "every participant eventually decides",
   },
   configurations: {
-    "failed-once-asking-again-3": { fails: "One process crashes, comes back, and asks twice" },
-    "failed-never-asking-1": { fails: "One process crashes, comes back, and asks no other process" },
-    "failed-once-fifo-2": { fails: "One process crashes and comes back; messages stay in order" },
-    "failed-twice-2": { fails: "Two processes crash and come back" },
-    "total-failure-1": { fails: "All crash and come back" },
-    "total-failure-2": { fails: "All crash and come back" },
-    "ends-2": { fails: "Two processes stop, and the others decide in the end" },
-    "ends-after-recovery-2": { fails: "One process crashes and comes back, and all decide in the end" },
-    "partition-fifo-2": { fails: "The network splits; messages stay in order" },
-    "all-failed-1": { fails: "All have crashed, and are back" },
-    "nothing-fails-2": { fails: "Nothing" },
-    "nothing-fails-3": { fails: "Nothing" },
-    "one-stops-2": { fails: "One process stops for ever" },
-    "one-stops-3": { fails: "One process stops for ever" },
-    "one-stops-fifo-3": { fails: "The same, and messages stay in order" },
-    "one-stops-duplicated-2": { fails: "The same, and messages are repeated" },
-    "two-stop-2": { fails: "Two processes stop for ever" },
-    "two-stop-3": { fails: "Two processes stop for ever" },
-    "three-stop-3": { fails: "Three processes stop for ever" },
-    "failed-once-2": { fails: "One process crashes and comes back" },
-    "failed-once-3": { fails: "One process crashes and comes back" },
-    "recover-2": { fails: "Any process crashes and comes back" },
-    "recover-3": { fails: "Any process crashes and comes back" },
+    "failed-once-asking-again-3": { fails: "One process crashes, recovers and requests the decision twice" },
+    "failed-never-asking-1": { fails: "One process crashes, recovers and sends no request" },
+    "failed-once-fifo-2": { fails: "One process crashes and recovers; FIFO channels" },
+    "failed-twice-2": { fails: "Two processes crash and recover" },
+    "total-failure-1": { fails: "All processes crash and recover" },
+    "total-failure-2": { fails: "All processes crash and recover" },
+    "ends-2": { fails: "Two processes crash permanently; the others eventually decide" },
+    "ends-after-recovery-2": { fails: "One process crashes and recovers; all eventually decide" },
+    "partition-fifo-2": { fails: "A network partition on FIFO channels" },
+    "all-failed-1": { fails: "All processes have crashed and recovered" },
+    "nothing-fails-2": { fails: "No faults" },
+    "nothing-fails-3": { fails: "No faults" },
+    "one-stops-2": { fails: "One process crashes permanently" },
+    "one-stops-3": { fails: "One process crashes permanently" },
+    "one-stops-fifo-3": { fails: "One process crashes permanently; FIFO channels" },
+    "one-stops-duplicated-2": { fails: "One process crashes permanently; one message is duplicated" },
+    "two-stop-2": { fails: "Two processes crash permanently" },
+    "two-stop-3": { fails: "Two processes crash permanently" },
+    "three-stop-3": { fails: "Three processes crash permanently" },
+    "failed-once-2": { fails: "One process crashes and recovers" },
+    "failed-once-3": { fails: "One process crashes and recovers" },
+    "recover-2": { fails: "Any process crashes and recovers" },
+    "recover-3": { fails: "Any process crashes and recovers" },
     "partition-2": {
-      fails: "The network splits",
+      fails: "A network partition",
       story: {
         id: "split-brain",
-        title: "The network splits, and the data disagree",
-        why: "Each side takes the other for dead. One knows that all have voted yes, and the other does not.",
+        title: "A network partition breaks atomicity",
+        why: "Each side suspects the other. One side is pre-committed and the other is not.",
         end: "One side has committed, and the other has aborted.",
         helps:
-          "Decide only with a majority, as [Paxos Commit](commit/paxos-commit) does. [Two-phase commit](commit/two-phase-commit) waits instead.",
+          "Decide only with a majority, as [Paxos Commit](commit/paxos-commit) does. [Two-phase commit](commit/two-phase-commit) blocks instead.",
         troubles: ["Half of a transaction has happened", "There are two leaders: split brain"],
       },
     },
     "impatient-2": {
-      fails: "A process is slow, and taken for dead",
+      fails: "A slow process is wrongly suspected",
       story: {
         id: "only-slow",
-        title: "No process is dead, and the data disagree",
-        why: "Messages are slow, so two processes give each other up. Each decides by what it knows.",
-        end: "One has committed, and the other has aborted.",
-        helps: "Nothing that a timeout can do: it cannot tell a slow process from a dead one.",
+        title: "A false suspicion breaks atomicity",
+        why: "Messages are delayed, so two processes suspect each other. Each decides from its own state.",
+        end: "One participant has committed, and the other has aborted.",
+        helps: "No timeout is safe, because a timeout cannot distinguish a slow process from a crashed one.",
         troubles: ["Half of a transaction has happened"],
       },
     },
@@ -131,25 +132,25 @@ export const threePhaseCommitPage: ProtocolPage = {
       fails: "One message is lost",
       story: {
         id: "message-lost",
-        title: "One message is lost, and everybody waits",
-        why: "Its sender is alive. So no other process takes the lead, and no process sends it again.",
-        end: "One waits to be asked, and the others wait for its vote.",
-        helps: "Send again until there is an answer.",
+        title: "One lost message blocks the transaction",
+        why: "The sender is up, so no process takes over, and the message is never retransmitted.",
+        end: "One participant waits for the vote request, and the others wait for its vote.",
+        helps: "Retransmit until a response arrives.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "sabotage-no-pre-commit": {
       story: {
         id: "phase-left-out",
-        title: "Without the phase in between, the data disagree",
-        why: "The coordinator commits and dies. The participants that are left do not know that all have voted yes.",
-        end: "One has committed, and the other has aborted.",
-        rule: "Commit only when everybody knows that all have voted yes.",
+        title: "Skipping the pre-commit phase breaks atomicity",
+        why: "The coordinator commits and crashes. The surviving participants do not know that all voted yes.",
+        end: "One participant has committed, and the other has aborted.",
+        rule: "Commit only when every participant is pre-committed.",
       },
     },
   },
   next: {
-    "commit/paxos-commit": "decides with a majority, and so survives a split",
-    "commit/two-phase-commit": "waits, and is never wrong",
+    "commit/paxos-commit": "decides with a majority, and so tolerates partitions",
+    "commit/two-phase-commit": "blocks, but is always safe",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of two-phase commit says first.
+ * The text of the specification page for two-phase commit.
  *
  * @module
  */
@@ -15,22 +15,24 @@ const decided = (s: any, process: string): string => {
 /** The page of two-phase commit. */
 export const twoPhaseCommitPage: ProtocolPage = {
   group: "commit",
-  purpose: "Several databases take part in one transaction. Either all of them commit it, or none does.",
+  keywords: ["2PC", "XA", "atomic commit", "distributed transaction"],
+  usedIn: "XA transaction managers, PostgreSQL's `PREPARE TRANSACTION`, MySQL's `XA PREPARE`, and Spanner.",
+  purpose: "Two-phase commit (2PC) makes a distributed transaction atomic: either every participating database commits it, or none does.",
   idea:
-    "A coordinator asks every participant to vote. If all vote yes, it tells them to commit. If not, it tells them to abort.",
-  surprise: "One crash of the coordinator, and everybody waits.",
+    "A coordinator asks every participant to prepare and vote. If all vote yes, it tells them to commit; otherwise it tells them to abort.",
+  surprise: "One coordinator crash can block every participant.",
   promises:
-    "It never happens that one process commits and another aborts. No process commits unless all have voted yes. A decision is never taken back.",
+    "No process commits while another aborts. No process commits unless all participants voted yes. A decision is irrevocable.",
   assumes:
-    "Each process writes to its log before it sends, and reads the log when it restarts. Messages may be lost, late or repeated, and everybody may crash.",
+    "Each process writes to its log before it sends, and reads the log when it restarts. Messages may be lost, delayed or duplicated, and any process may crash.",
   doesNotPromise:
-    "That the transaction ever ends. A participant that has voted yes must wait for the decision, if necessary for ever.",
+    "Termination is not guaranteed. A participant that voted yes must wait for the decision, possibly forever.",
   costs:
-    "With n participants: 3n messages. The client waits for 2 rounds of messages and 2 writes to disk, of n + 1 in all.",
-  good: { configuration: "nothing-fails-2", reaches: "mayCommit", title: "When nothing fails, with two participants" },
+    "With n participants: 3n messages. The client waits for 2 rounds of messages and 2 sequential disk writes, of n + 1 in total.",
+  good: { configuration: "nothing-fails-2", reaches: "mayCommit", title: "A run without failures, with two participants" },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
   look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
-  looks: { waits: "must wait, holds its locks", done: "committed", undone: "aborted" },
+  looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
     vote: (s, process) => {
@@ -41,35 +43,35 @@ export const twoPhaseCommitPage: ProtocolPage = {
   },
   labels: { DecisionRequest: "Decision?" },
   words: {
-    start: "The coordinator asks all to vote.",
+    start: "The coordinator requests all votes.",
     vote: ({ args, process }) =>
-      args["yes"] ? `${process} votes yes. Now it must wait.` : `${process} votes no, and aborts.`,
-    Prepare: ({ process }) => `${process} is asked.`,
+      args["yes"] ? `${process} votes yes, and is now uncertain.` : `${process} votes no, and aborts.`,
+    Prepare: ({ process }) => `${process} receives the request.`,
     Yes: ({ after, before, from }) => {
-      if (decided(before, COORDINATOR) !== "none") return `The yes of ${from} comes too late.`
+      if (decided(before, COORDINATOR) !== "none") return `The yes from ${from} arrives too late.`
       return decided(after, COORDINATOR) === "committed"
         ? "All votes are yes. The coordinator commits."
-        : `The coordinator has the yes of ${from}.`
+        : `The coordinator receives a yes from ${from}.`
     },
-    No: ({ from }) => `The coordinator has the no of ${from}.`,
+    No: ({ from }) => `The coordinator receives a no from ${from}.`,
     Commit: ({ process }) => `${process} commits.`,
     Abort: ({ process }) => `${process} aborts.`,
     DecisionRequest: ({ after, process }) =>
       decided(after, process) === "none"
-        ? `${process} does not know either.`
-        : `${called(process)} tells what it knows.`,
+        ? `${process} is uncertain too.`
+        : `${called(process)} responds with the decision.`,
     timeout: ({ after, before, process }) => {
-      if (process === COORDINATOR) return "The coordinator misses a vote, and aborts."
-      if (after.decision[process] !== "aborted") return `${process} has waited long. It asks the others.`
+      if (process === COORDINATOR) return "The coordinator times out on a vote, and aborts."
+      if (after.decision[process] !== "aborted") return `${process} times out and asks the others.`
       return before.vote[process] === "yes"
-        ? `${process} takes back its yes, and aborts.`
-        : `${process} has not been asked, and aborts.`
+        ? `${process} aborts despite its yes vote.`
+        : `${process} times out before voting, and aborts.`
     },
     lose: ({ from, message, process }) =>
       message._tag === "DecisionRequest"
-        ? `The question of ${from} is lost.`
+        ? `The decision request from ${from} is lost.`
         : `“${message._tag}” to ${called(process)} is lost.`,
-    stop: ({ process }) => process === COORDINATOR ? "The coordinator stops for ever." : `${process} stops for ever.`,
+    stop: ({ process }) => process === COORDINATOR ? "The coordinator crashes permanently." : `${process} crashes permanently.`,
     crash: ({ process }) => process === COORDINATOR ? "The coordinator crashes." : `${process} crashes.`,
     restart: ({ after, process }) =>
       process === COORDINATOR && decided(after, process) === "aborted"
@@ -77,74 +79,74 @@ export const twoPhaseCommitPage: ProtocolPage = {
         : `${called(process)} restarts, and reads its log.`,
   },
   claims: {
-    agreement: "all decide alike",
+    agreement: "all participants reach the same decision",
     validity: "commit only if all vote yes",
-    stability: "a decision is never taken back",
-    truthful: "the client never hears a wrong decision",
+    stability: "a decision is irrevocable",
+    truthful: "the client never receives a wrong decision",
     votedWhenAsked: "vote only when asked",
-    abortsForCause: "abort only for a reason",
-    blocksOnlyIfUncertain: "wait only if no process knows",
-    nonBlocking: "everybody decides",
-    terminates: "everybody decides in the end",
-    everybodyIsTold: "everybody hears the decision",
+    abortsForCause: "abort only after a no vote or a failure",
+    blocksOnlyIfUncertain: "block only if no live process knows the decision",
+    nonBlocking: "every live leader and participant decides",
+    terminates: "every participant eventually decides",
+    everybodyIsTold: "the client and all participants receive the decision",
   },
   configurations: {
-    "nothing-fails-2": { fails: "Nothing" },
-    "nothing-fails-3": { fails: "Nothing" },
-    "impatient-2": { fails: "A timer fires too early" },
-    "impatient-3": { fails: "A timer fires too early" },
-    "all-recover-2": { fails: "Any number of crashes; messages lost, late or repeated" },
-    "all-recover-3": { fails: "Any number of crashes; messages lost, late or repeated" },
-    "participant-stops-2": { fails: "A participant stops for ever" },
-    "participant-stops-3": { fails: "A participant stops for ever" },
-    "coordinator-stops-2": { fails: "The coordinator stops for ever" },
-    "coordinator-stops-3": { fails: "The coordinator stops for ever" },
-    "uncertain-2": { fails: "The same, and early questions are kept" },
-    "uncertain-3": { fails: "The same, and early questions are kept" },
-    "participant-back-2": { fails: "A participant crashes and comes back" },
-    "never-asks-2": { fails: "One crash, and no participant asks" },
-    "recovers-1": { fails: "One crash, with only one participant" },
-    "recovers-2": { fails: "One crash, one message lost" },
-    "fifo-2": { fails: "The same, and messages stay in order" },
-    "recovers-duplicated-2": { fails: "One crash, one message repeated" },
+    "nothing-fails-2": { fails: "No faults" },
+    "nothing-fails-3": { fails: "No faults" },
+    "impatient-2": { fails: "Premature timeouts" },
+    "impatient-3": { fails: "Premature timeouts" },
+    "all-recover-2": { fails: "Unbounded crashes; lost, delayed and duplicated messages" },
+    "all-recover-3": { fails: "Unbounded crashes; lost, delayed and duplicated messages" },
+    "participant-stops-2": { fails: "A participant crashes permanently" },
+    "participant-stops-3": { fails: "A participant crashes permanently" },
+    "coordinator-stops-2": { fails: "The coordinator crashes permanently" },
+    "coordinator-stops-3": { fails: "The coordinator crashes permanently" },
+    "uncertain-2": { fails: "The coordinator crashes permanently; early requests stay pending" },
+    "uncertain-3": { fails: "The coordinator crashes permanently; early requests stay pending" },
+    "participant-back-2": { fails: "A participant crashes and recovers" },
+    "never-asks-2": { fails: "One crash; participants never request the decision" },
+    "recovers-1": { fails: "One crash, with a single participant" },
+    "recovers-2": { fails: "One crash and one lost message" },
+    "fifo-2": { fails: "One crash and one lost message on FIFO channels" },
+    "recovers-duplicated-2": { fails: "One crash and one duplicated message" },
     "two-crashes-2": { fails: "Two crashes" },
-    "asks-again-2": { fails: "Two messages lost" },
-    "ends-2": { fails: "The coordinator crashes again and again, and comes back" },
-    "ends-lossy-1": { fails: "The same, and messages are lost again and again" },
+    "asks-again-2": { fails: "Two lost messages" },
+    "ends-2": { fails: "The coordinator crashes and recovers repeatedly" },
+    "ends-lossy-1": { fails: "Repeated coordinator crashes; unbounded message loss" },
     "blocked-2": {
-      fails: "The coordinator stops for ever",
+      fails: "The coordinator crashes permanently",
       story: {
         id: "everybody-waits",
-        title: "The coordinator dies, and everybody waits",
-        why: "Both have voted yes, so neither may decide alone. Only the coordinator could tell them.",
-        end: "Nothing more can happen. Both wait, and hold their locks.",
+        title: "The coordinator crashes, and all participants block",
+        why: "Both participants voted yes, so neither may decide alone. Only the coordinator could inform them.",
+        end: "No further step is possible. Both participants wait, holding their locks.",
         helps:
-          "Start the coordinator again: its log says what to do. Or use [Paxos Commit](commit/paxos-commit), which goes on without it.",
+          "Restart the coordinator, which recovers from its log. Or use [Paxos Commit](commit/paxos-commit), which makes progress without it.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "blocked-3": { fails: "The coordinator stops for ever, 3 participants" },
-    "blocked-forever-2": { fails: "The coordinator stops, and all ask again and again" },
-    "never-up-together-1": { fails: "The process that asks and the one that knows are never up together" },
-    "asked-too-early-2": { fails: "A question comes too early, and is not kept" },
+    "blocked-3": { fails: "The coordinator crashes permanently, with 3 participants" },
+    "blocked-forever-2": { fails: "The coordinator crashes permanently, and participants keep retrying" },
+    "never-up-together-1": { fails: "The waiting process and the one that knows the decision are never up together" },
+    "asked-too-early-2": { fails: "A decision request arrives too early, and is dropped" },
     "asked-too-seldom-2": {
-      fails: "Questions are lost, and no participant asks again",
+      fails: "Decision requests are lost, and participants do not retry",
       story: {
         id: "question-lost",
-        title: "No process crashes, but one waits for ever",
-        why: "The network loses the decision, and then the question about it. Each participant asks only once.",
-        end: "Nothing more can happen. One waits, and holds its locks.",
-        helps: "Ask again until an answer comes.",
+        title: "A participant blocks although no process crashes",
+        why: "The network loses the decision, and then the request for it. Each participant sends only one request.",
+        end: "No further step is possible. One participant waits, holding its locks.",
+        helps: "Retry until a response arrives.",
       },
     },
     "sabotage-impatient-abort": {
       fails: "A participant aborts although it has voted yes",
       story: {
         id: "one-aborts-one-commits",
-        title: "One stops waiting, and the data disagree",
-        why: "It seems harmless to abort after a timeout. But the others may have committed already.",
-        end: "One has committed, and the other has aborted.",
-        rule: "After a yes, a timeout may only ask. It may never decide.",
+        title: "A unilateral abort after a timeout breaks atomicity",
+        why: "Aborting after a timeout looks harmless, but the other participants may already have committed.",
+        end: "One participant has committed, and the other has aborted.",
+        rule: "After voting yes, a participant may request the decision on a timeout, but never decide.",
         troubles: ["Half of a transaction has happened"],
       },
     },
@@ -152,29 +154,29 @@ export const twoPhaseCommitPage: ProtocolPage = {
       fails: "The coordinator sends the commit before it logs it",
       story: {
         id: "speaks-before-it-writes",
-        title: "The coordinator speaks before it writes",
-        why: "It announces the commit, crashes, and remembers nothing. After the restart it says the opposite.",
-        end: "One has committed, and the other has aborted.",
-        rule: "Write the decision to the disk first. Only then send it.",
+        title: "The coordinator announces a commit before logging it",
+        why: "It announces the commit and crashes with nothing on disk. After the restart, it announces an abort.",
+        end: "One participant has committed, and the other has aborted.",
+        rule: "Write the decision to disk before sending it.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-one-vote-missing": { fails: "The coordinator commits with one vote missing" },
     "sabotage-presumed-commit": { fails: "A coordinator without a record commits" },
-    "sabotage-second-thoughts": { fails: "The coordinator changes its mind" },
+    "sabotage-second-thoughts": { fails: "The coordinator reverses its decision" },
     "sabotage-forgotten-vote": { fails: "A participant forgets its vote in a crash" },
-    "sabotage-bad-advice": { fails: "A participant that does not know answers “Abort”" },
+    "sabotage-bad-advice": { fails: "An uncertain participant responds “Abort”" },
     "sabotage-forgotten-decision": { fails: "A participant forgets its decision in a crash" },
-    "sabotage-hasty-answer": { fails: "The client gets its answer before any participant has voted" },
-    "sabotage-silent-peer": { fails: "A participant that knows does not answer" },
-    "sabotage-silent-restart": { fails: "After a crash, a no is not said again" },
-    "sabotage-forgotten-client": { fails: "After a crash, the client gets no answer" },
-    "sabotage-asked-once": { fails: "A participant asks once, and not again" },
+    "sabotage-hasty-answer": { fails: "The client receives a reply before any participant has voted" },
+    "sabotage-silent-peer": { fails: "A participant that knows the decision does not respond" },
+    "sabotage-silent-restart": { fails: "A no vote is not resent after a crash" },
+    "sabotage-forgotten-client": { fails: "The client receives no reply after a crash" },
+    "sabotage-asked-once": { fails: "A participant requests the decision only once" },
     "sabotage-unasked-vote": { fails: "A participant votes before it is asked" },
-    "sabotage-misheard-vote": { fails: "The coordinator takes a yes for a no" },
+    "sabotage-misheard-vote": { fails: "The coordinator treats a yes vote as a no" },
   },
   next: {
-    "commit/three-phase-commit": "no participant waits, unless the network splits",
-    "commit/paxos-commit": "goes on without its coordinator",
+    "commit/three-phase-commit": "does not block, but is unsafe under partitions",
+    "commit/paxos-commit": "makes progress without its coordinator",
   },
 }
