@@ -7,7 +7,7 @@ import type { Model } from "../../src/model/model.ts"
 import type { CheckFailed } from "../check/check.ts"
 import type { Report, Verdict } from "../engine/report.ts"
 import type { ConstantsOf } from "../suite-definition/constant.ts"
-import type { Expected } from "../suite-definition/suite.ts"
+import { type Expected, isFuzzed } from "../suite-definition/suite.ts"
 import { ExitStatus } from "./exit-status.ts"
 
 /** What came of one configuration. */
@@ -28,6 +28,7 @@ export interface Judged
 {
   readonly properties: ReadonlyArray<{
     readonly name: string
+    readonly kind?: string
     readonly verdict: Verdict
     readonly trace?: { readonly steps: { readonly length: number } }
   }>
@@ -63,7 +64,11 @@ const verdictOf = (verdict: Verdict, details: ReadonlyArray<string>): string =>
  * ```
  */
 export const differences = (report: Judged, expected: Expected): ReadonlyArray<string> => {
-  if (report.stopped === "max-walks" && report.verdict === "incomplete" && expected.verdict === "holds") return []
+  if (report.stopped === "max-walks" && report.verdict === "incomplete" && expected.verdict === "holds") {
+    return expected.fuzz === undefined ? [] : report.properties
+      .filter(({ kind, verdict }) => kind === "reachable" && verdict !== "holds")
+      .map(({ name }) => `no walk reached ${name}`)
+  }
   if (report.verdict !== expected.verdict) {
     const stopped = report.stopped === undefined || report.stopped === "violation" ? [] : [`stopped: ${report.stopped}`]
     const wanted = expected.verdict === "holds" ? [] : [expected.property]
@@ -114,10 +119,13 @@ export const differences = (report: Judged, expected: Expected): ReadonlyArray<s
 export const isAsExpected = ({ error, expected, report }: JudgedOutcome): boolean =>
   error === undefined && differences(report, expected).length === 0
 
+const isFullyFuzzed = ({ expected, report }: JudgedOutcome): boolean =>
+  isFuzzed(expected) && report.stopped === "max-walks"
+
 /** What came of one configuration, as an exit status. */
 export const statusOf = (outcome: JudgedOutcome): number =>
   isAsExpected(outcome)
     ? ExitStatus.asExpected
-    : outcome.error === undefined && outcome.report.verdict !== "incomplete"
+    : outcome.error === undefined && (outcome.report.verdict !== "incomplete" || isFullyFuzzed(outcome))
     ? ExitStatus.notAsExpected
     : ExitStatus.notCarriedOut

@@ -161,7 +161,7 @@ export const showConstants = (constants: ConstantsOf): string =>
 
 const showExpected = (expected: Expected): string =>
   expected.verdict === "holds"
-    ? "holds"
+    ? expected.fuzz === undefined ? "holds" : `fuzzed: no violation in ${count(expected.fuzz.walks)} walks`
     : `violates ${expected.property}${expected.steps === undefined ? "" : ` in ${steps(expected.steps)}`}`
 
 /** `suite/configuration`; of a model that is in no suite, its own name. */

@@ -9,14 +9,16 @@ import type { Report, Vacuous } from "../engine/report.ts"
 import type { Suite } from "../suite-definition/suite.ts"
 
 /** What is looked at of the report of a configuration that holds. */
-export type Tested = Pick<Report, "coverage" | "reached" | "vacuous"> & {
+export type Tested = Pick<Report, "coverage" | "reached" | "vacuous" | "walks"> & {
   readonly properties: ReadonlyArray<Pick<Report["properties"][number], "name">>
 }
 
 const keyOf = ({ kind, name }: Pick<Vacuous, "kind" | "name">): string => `${kind} ${name}`
 
 /** What a configuration puts to the test. */
-const testedBy = ({ coverage, properties, reached = [], vacuous = [] }: Tested): ReadonlyArray<string> => {
+const testedBy = ({ coverage, properties, reached = [], vacuous = [], walks }: Tested): ReadonlyArray<string> => {
+  // Fuzzing does not detect vacuous properties, so it is no evidence that one was exercised.
+  if (walks !== undefined) return []
   const says = new Set(vacuous.filter(({ kind }) => kind === "property").map(({ name }) => name))
   return [
     ...properties.filter(({ name }) => !says.has(name)).map(({ name }) => keyOf({ kind: "property", name })),

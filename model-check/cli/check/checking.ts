@@ -9,6 +9,7 @@ import { findPackageJSON } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { check, type CheckOptions, nothingFound } from "../../check/check.ts"
+import { optionsFor } from "../../check/configured-search.ts"
 import type { ClusterOptions } from "../../cluster/join.ts"
 import type { Report } from "../../engine/report.ts"
 import { watchNondeterminism } from "../../engine/threads/nondeterminism.ts"
@@ -249,7 +250,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     const outcome = yield* outcomeOf(
       configuration,
       {
-        ...how,
+        ...optionsFor(expected, how),
         ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
         threads: { count, module: THREAD_MODEL, given },
         ...(Option.isSome(flags.checkpoint) && {

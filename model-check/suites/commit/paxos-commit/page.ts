@@ -14,16 +14,22 @@ const decided = (s: any, process: string): string => s.state[process].decision ?
 export const paxosCommitPage: ProtocolPage = {
   group: "commit",
   keywords: ["non-blocking commit", "replicated coordinator"],
-  purpose: "Paxos Commit is a fault-tolerant atomic commit protocol: a distributed transaction commits or aborts everywhere, even if the coordinator crashes.",
+  purpose:
+    "Paxos Commit is a fault-tolerant atomic commit protocol: a distributed transaction commits or aborts everywhere, even if the coordinator crashes.",
   idea:
     "Participants send their votes to 2F + 1 Paxos acceptors instead of one coordinator, so any leader can recover the votes and finish the transaction.",
   surprise: "The transaction completes even if the coordinator crashes.",
   promises:
     "No process commits while another aborts. Every process decides, provided that a majority of the acceptors and one leader are up.",
   assumes: "Promises and votes are persisted across crashes. Messages may be lost, delayed or duplicated.",
-  doesNotPromise: "There is no progress while a majority of the acceptors is down, or while leaders keep preempting each other.",
+  doesNotPromise:
+    "There is no progress while a majority of the acceptors is down, or while leaders keep preempting each other.",
   costs: "One more round than two-phase commit, and more messages, since each vote goes to every acceptor.",
-  good: { configuration: "nothing-fails-2-F0", title: "A run without failures, with one acceptor", reaches: "mayCommit" },
+  good: {
+    configuration: "nothing-fails-2-F0",
+    title: "A run without failures, with one acceptor",
+    reaches: "mayCommit",
+  },
   look: (s, process) => transactionLook(decided(s, process), isParticipant(process) && s.state[process].vote === "yes"),
   looks: { waits: "voted yes", done: "committed", undone: "aborted" },
   state: {

@@ -22,7 +22,8 @@ const counted = (told: string) => ({ after, before }: { readonly after: any; rea
 export const presumedAbortPage: ProtocolPage = {
   group: "commit",
   keywords: ["read-only optimisation", "R*"],
-  purpose: "Presumed abort is the optimisation of two-phase commit that saves forced log writes and acknowledgements, and lets processes forget finished transactions.",
+  purpose:
+    "Presumed abort is the optimisation of two-phase commit that saves forced log writes and acknowledgements, and lets processes forget finished transactions.",
   idea:
     "It adds one rule to two-phase commit: if a participant asks about a transaction that is not in the log, the coordinator answers that it aborted.",
   surprise: "A coordinator with no record of a transaction can safely answer that it aborted.",
@@ -30,8 +31,7 @@ export const presumedAbortPage: ProtocolPage = {
     "No process commits while another aborts, and a decision is irrevocable. Every process eventually forgets the transaction.",
   assumes:
     "Forced log records survive a crash. Messages may be lost, delayed or duplicated, and any process may crash.",
-  doesNotPromise:
-    "As in two-phase commit, a participant that voted yes blocks while the coordinator is down.",
+  doesNotPromise: "As in two-phase commit, a participant that voted yes blocks while the coordinator is down.",
   costs:
     "A commit takes 4 messages per updating participant and 2 per read-only participant. An abort forces only the votes to disk.",
   good: {
@@ -143,7 +143,8 @@ export const presumedAbortPage: ProtocolPage = {
       story: {
         id: "forgets-too-early",
         title: "The coordinator forgets a commit too early",
-        why: "With no record, the coordinator answers “aborted”. It must therefore remember a commit until every participant has acknowledged it.",
+        why:
+          "With no record, the coordinator answers “aborted”. It must therefore remember a commit until every participant has acknowledged it.",
         end: "p1 will request the decision and receive “aborted”, but p2 has committed.",
         rule: "Forget a commit only after all participants have acknowledged it.",
         troubles: ["Half of a transaction has happened"],

@@ -28,7 +28,8 @@ const afterTimeout = (
 export const threePhaseCommitPage: ProtocolPage = {
   group: "commit",
   keywords: ["3PC", "pre-commit"],
-  purpose: "Three-phase commit (3PC) is a non-blocking atomic commit protocol: participants finish a distributed transaction without waiting for a crashed coordinator.",
+  purpose:
+    "Three-phase commit (3PC) is a non-blocking atomic commit protocol: participants finish a distributed transaction without waiting for a crashed coordinator.",
   idea:
     "A pre-commit phase tells every participant that all voted yes before any of them commits. The surviving processes can then decide without the coordinator.",
   surprise: "Participants do not block, but under a network partition one side can commit while the other aborts.",
@@ -36,9 +37,14 @@ export const threePhaseCommitPage: ProtocolPage = {
     "No process commits while another aborts. Every live process decides, provided that one participant has never failed.",
   assumes:
     "No message is lost, and the network is never partitioned. Failure detection is perfect: suspecting a process that is only slow breaks the protocol.",
-  doesNotPromise: "Nothing is guaranteed under a network partition. Two-phase commit and Paxos Commit remain safe there.",
+  doesNotPromise:
+    "Nothing is guaranteed under a network partition. Two-phase commit and Paxos Commit remain safe there.",
   costs: "With n participants: 5n messages. The client waits for 4 rounds of messages and n + 1 disk writes.",
-  good: { configuration: "nothing-fails-2", reaches: "mayCommit", title: "A run without failures, with two participants" },
+  good: {
+    configuration: "nothing-fails-2",
+    reaches: "mayCommit",
+    title: "A run without failures, with two participants",
+  },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
   look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "voted yes", done: "committed", undone: "aborted" },

@@ -17,7 +17,8 @@ export const twoPhaseCommitPage: ProtocolPage = {
   group: "commit",
   keywords: ["2PC", "XA", "atomic commit", "distributed transaction"],
   usedIn: "XA transaction managers, PostgreSQL's `PREPARE TRANSACTION`, MySQL's `XA PREPARE`, and Spanner.",
-  purpose: "Two-phase commit (2PC) makes a distributed transaction atomic: either every participating database commits it, or none does.",
+  purpose:
+    "Two-phase commit (2PC) makes a distributed transaction atomic: either every participating database commits it, or none does.",
   idea:
     "A coordinator asks every participant to prepare and vote. If all vote yes, it tells them to commit; otherwise it tells them to abort.",
   surprise: "One coordinator crash can block every participant.",
@@ -29,7 +30,11 @@ export const twoPhaseCommitPage: ProtocolPage = {
     "Termination is not guaranteed. A participant that voted yes must wait for the decision, possibly forever.",
   costs:
     "With n participants: 3n messages. The client waits for 2 rounds of messages and 2 sequential disk writes, of n + 1 in total.",
-  good: { configuration: "nothing-fails-2", reaches: "mayCommit", title: "A run without failures, with two participants" },
+  good: {
+    configuration: "nothing-fails-2",
+    reaches: "mayCommit",
+    title: "A run without failures, with two participants",
+  },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
   look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
@@ -71,7 +76,8 @@ export const twoPhaseCommitPage: ProtocolPage = {
       message._tag === "DecisionRequest"
         ? `The decision request from ${from} is lost.`
         : `“${message._tag}” to ${called(process)} is lost.`,
-    stop: ({ process }) => process === COORDINATOR ? "The coordinator crashes permanently." : `${process} crashes permanently.`,
+    stop: ({ process }) =>
+      process === COORDINATOR ? "The coordinator crashes permanently." : `${process} crashes permanently.`,
     crash: ({ process }) => process === COORDINATOR ? "The coordinator crashes." : `${process} crashes.`,
     restart: ({ after, process }) =>
       process === COORDINATOR && decided(after, process) === "aborted"
