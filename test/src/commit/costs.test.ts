@@ -54,7 +54,7 @@ const protocols: ReadonlyArray<{
       "`3n` messages in 3 rounds",
       "decision after 2 rounds and `n + 1` forced writes",
       "`n` more",
-      "An abort takes as many messages, and forces what each participant has voted and decided",
+      "An abort takes the same number of messages, and forces each participant's vote and decision",
     ],
     commit: (n) => ({ sent: 3 * n, rounds: 3, forced: 2 * n + 1, untilReply: { rounds: 2, forced: n + 1 } }),
     // Who votes no has decided in the same write.
@@ -86,10 +86,10 @@ const protocols: ReadonlyArray<{
       }).definition,
     says: [
       "`n(2F + 3) + 2F + 1` messages in 4 rounds",
-      "one more to each other leader",
+      "plus one to each other leader",
       "decision after 3 rounds and `n + 2F + 1` forced writes",
       "`n` more",
-      "An abort takes as many messages and rounds",
+      "An abort takes the same messages and rounds",
     ],
     commit: (n, F) => ({
       sent: n * (2 * F + 3) + 2 * F + 1 + F,
@@ -124,7 +124,7 @@ describe.each(protocols)("$protocol costs what its page says", ({ F, abort, comm
 
 describe("paxos-commit", () => {
   it.each([[2, 0], [3, 1], [4, 2]])("costs 2F + 1 messages more for each further no: n = %i, F = %i", (n, F) => {
-    expect(said("paxos-commit")).toContain("`2F + 1` messages more for each further *no*")
+    expect(said("paxos-commit")).toContain("plus `2F + 1` messages for each further *no*")
     const paxos = protocols.find(({ protocol }) => protocol === "paxos-commit")
     const sent = range(1, n).map((noes) =>
       voted(paxos!.definition(n, F), range(1, n).map((index) => index > noes)).sent
