@@ -374,7 +374,7 @@ describe("installed into an empty folder", () => {
     writeFileSync(join(project, "model.js"), model)
     const command = join(folder, "node_modules/.bin/touchstone")
     const { output, status } = await execute(command, ["check", "model.js"], project)
-    expect(output).toMatch(/the variable n cannot be used: its Schema comes from another copy of effect/)
+    expect(output).toMatch(/the variable n cannot be used: its Schema comes from a different copy of effect/)
     expect(status).toBe(2)
   })
 

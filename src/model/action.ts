@@ -1,31 +1,31 @@
 /**
- * Actions: named, parameterised, atomic steps. Guard and effect stand together in one pure function of the state.
+ * Actions: named, parameterised, atomic steps. One pure function of the state holds both the guard and the effect.
  *
  * @module
  */
 import type { Schema } from "effect"
 
-/** A state whose variables are not known to the compiler. */
+/** An untyped state, for code that does not know the model's variables. */
 export type AnyState = any
 
-/** A parameter that ranges over the elements of a set or a bag: the action can only be taken for a member. */
+/** A parameter that ranges over the current members of a set or a bag. Created by {@link Language.each}. */
 export interface Each<A> {
   readonly kind: "each"
   readonly variable: string
-  /** Where the variable is a record or a struct, the keys that lead to the set or the bag in it. */
+  /** The path to the set or bag, if it is nested in a record or struct variable. */
   readonly keys?: ReadonlyArray<string | number>
   readonly pattern: unknown
-  /** The type of an element; there is no value. */
+  /** The element type. It exists only at the type level. */
   readonly Type?: A
 }
 
-/** What a parameter ranges over: the values of an array, of a finite Schema, or the members of a set or a bag. */
+/** The domain of a parameter: an array of values, a finite Schema, or the members of a set or a bag. */
 export type Parameter = ReadonlyArray<unknown> | Schema.Top | Each<any>
 
-/** Parameters by name, each of which has a domain of its own. */
+/** Independent parameters, by name. */
 export type Parameters = { readonly [name: string]: Parameter }
 
-/** What a dependent parameter ranges over, given the arguments of those that have a domain of their own. */
+/** A dependent parameter: computes its domain from the arguments of the independent parameters. */
 export type Dependent = (others: AnyState) => Parameter
 
 /** The parameters of an action or a property, by name. */
@@ -35,8 +35,8 @@ export type DependentParameters = { readonly [name: string]: Parameter | Depende
 type IsUnknown<A> = unknown extends A ? (0 extends 1 & A ? false : true) : false
 
 /**
- * Parameters of which those with a domain of their own have the values `E`: a dependent parameter is a function of these.
- * A dependent one knows no other dependent one.
+ * Types the parameters of an action, where `E` has the values of the independent ones. A dependent parameter is a
+ * function of those values, and cannot refer to another dependent parameter.
  */
 export type ParametersOf<E> = {
   readonly [name in keyof E]:
@@ -53,50 +53,51 @@ type ArgumentOf<P> = P extends ReadonlyArray<infer A> ? A
   : P extends { readonly Type: infer A } ? A
   : never
 
-/** One argument per parameter. */
+/** The arguments for the parameters `P`: one value per parameter. */
 export type Arguments<P> =
   & {
     readonly [name in keyof P]: P[name] extends (others: any) => infer D ? ArgumentOf<D> : ArgumentOf<P[name]>
   }
   & {}
 
-/** How long an action may be put off: see `fair`. */
+/** The strength of a fairness assumption. See {@link fair}. */
 export type Fairness = "weak" | "strong"
 
 /**
- * An action of a model with the variables `V`, and with the arguments `P`.
+ * An action of a model with the variables `V`, taking the arguments `P`. Created by {@link Language.action}.
  *
- * `run` is pure and total: it returns what changes, or `false` when the action is not enabled. An action whose effect
- * changes nothing is enabled, and its step a *stutter*.
+ * `run` must be pure and total. An action whose update changes nothing is still enabled, and takes a *stuttering* step.
  */
 export interface Action<V, P = any> {
   readonly parameters: DependentParameters
-  /** What changes in a state, or `false`. */
+  /** Returns the update for a state, or `false` if the action is disabled there. */
   readonly run: (state: AnyState, args: any) => unknown
-  /** Whether something goes wrong when it is taken: that alone, or in the middle of a step that happens without it too. */
+  /** Marks a fault: a step of its own (`alone`), or a failure during a step that can also succeed (`in a step`). */
   readonly fault?: "alone" | "in a step"
-  /** Whether it may be put off for ever, and for which parameters that is promised one by one; it may, unless given. */
+  /** The fairness assumption, and the parameters that it applies to separately. By default an action is not fair. */
   readonly fairness?: { readonly strength: Fairness; readonly each: ReadonlyArray<string> }
-  /** The variables' types; there is no value. */
+  /** The types of the variables. It exists only at the type level. */
   readonly Variables?: V
-  /** The arguments' types; there is no value. */
+  /** The types of the arguments. It exists only at the type level. */
   readonly Arguments?: P
 }
 
 /** The actions of a model, by name. */
 export type Actions<V> = { readonly [name: string]: Action<V> }
 
-/** What each of some actions is called with. */
+/** The argument types of the actions `A`, by action name. */
 export type ArgumentsByAction<A> =
   & { readonly [name in keyof A]: A[name] extends Action<any, infer P> ? P : never }
   & {}
 
 /**
- * An action by which something goes wrong. It may happen, and need not: so it is no way out of a deadlock. And of two shortest
- * counterexamples, the one with fewer faults is shown.
+ * Marks an action as a fault, such as a crash or a lost message.
  *
- * @param how - whether it is a fault `alone`, or goes wrong `in a step` that may be taken without it too. Of counterexamples with
- *   equally many faults, one whose faults are all `alone` is shown, if there is one.
+ * Faults are optional, so a state that only a fault can leave is a deadlock. Among the shortest counterexamples, the
+ * checker reports one with the fewest faults.
+ *
+ * @param how - `alone` if the fault is a step of its own; `in a step` if it happens during a step that can also
+ *   succeed. Among counterexamples with equally many faults, one whose faults are all `alone` is preferred.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Assumptions: everything that a verdict rests on, besides the actions of the model.
+ * Assumptions: everything that a verdict depends on, besides the actions of the model.
  *
  * @module
  */
@@ -55,7 +55,10 @@ export const assumptionsOf = (model: Model<any>): ReadonlyArray<Assumption> => {
     ...of("fairness", relyingOnFaults.map((name) => `${name} counts a fault as a way out of a deadlock`)),
     ...assumptions.filter(({ kind }) => kind !== "bound"),
     ...of("view", numbers === undefined ? [] : [viewOf(numbers)]),
-    ...of("view", isRenumbered ? ["strong fairness treats arguments that are renumbered alike as the same"] : []),
+    ...of(
+      "view",
+      isRenumbered ? ["strong fairness does not distinguish arguments that are equal after renumbering"] : [],
+    ),
     ...of("constraint", constraint === undefined ? [] : ["only states within the model's constraint are explored"]),
     ...assumptions.filter(({ kind }) => kind === "bound"),
   ]

@@ -1,6 +1,5 @@
 /**
- * Children: to which number another one leads by a value, where there may be very many. These are the nodes and answers of trees, or the states of
- * an object.
+ * A hash table from (node, value) to child node, for trees and transition tables with a very large fan-out.
  *
  * @module
  */

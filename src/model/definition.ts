@@ -1,5 +1,5 @@
 /**
- * Definitions: what is refused wherever something is defined, since it would go unnoticed otherwise.
+ * Validation shared by all definitions. It rejects mistakes that would otherwise be ignored silently.
  *
  * @module
  */
@@ -8,17 +8,17 @@ import type { Each, Parameter } from "./action.ts"
 import { InvalidDefinition } from "./errors.ts"
 import { show } from "./show.ts"
 
-/** The mark of a model, whichever copy of the library has made it. */
+/** Brands a model, across copies of the library. */
 export const ModelTypeId = Symbol.for("touchstone/Model")
 
-/** Whether a value is an object with names for what it holds. */
+/** Whether a value is an object other than an array or a Schema. */
 export const isRecord = (value: unknown): value is { readonly [key: string]: unknown } =>
   typeof value === "object" && value !== null && !Array.isArray(value) && !Schema.isSchema(value)
 
 /**
- * Names, each of which is given once: of two things of one name, the second would take the place of the first.
+ * Rejects duplicate names, since the second definition would silently replace the first.
  *
- * @param of - what is named, and what to do about a name that is given twice, for the error.
+ * @param of - what the names refer to, and how to fix a duplicate, for the error message.
  * @throws {@link InvalidDefinition}
  */
 export const distinctNames = (
@@ -31,9 +31,9 @@ export const distinctNames = (
 }
 
 /**
- * A definition that has no keys but those that are known: any other would silently have no effect.
+ * Rejects unknown keys in a definition, since they would silently have no effect.
  *
- * @param of - what is defined, for the error.
+ * @param of - what is being defined, for the error message.
  * @throws {@link InvalidDefinition}
  */
 export const withKnownKeys = <A extends object>(
@@ -42,49 +42,51 @@ export const withKnownKeys = <A extends object>(
   known: ReadonlyArray<keyof A & string>,
 ): A => {
   if (!isRecord(definition)) {
-    throw new InvalidDefinition({ reason: `${of} is ${show(definition)}; give an object with ${known.join(", ")}` })
+    throw new InvalidDefinition({ reason: `${of} is ${show(definition)}; expected an object with ${known.join(", ")}` })
   }
   const unknown = Object.keys(definition).find((key) => !known.some((name) => name === key))
   if (unknown === undefined) return definition
-  throw new InvalidDefinition({ reason: `there is no ${unknown} in ${of}; there are: ${known.join(", ")}` })
+  throw new InvalidDefinition({ reason: `unknown key ${unknown} in ${of}; expected one of: ${known.join(", ")}` })
 }
 
 /**
- * One of some names: who misspells it must not get something else.
+ * Rejects a name that is not in `known`, so that a typo cannot select something else.
  *
- * @param what - what is named, for the error.
+ * @param what - what the name refers to, for the error message.
  * @throws {@link InvalidDefinition}
  */
 export const oneOf = <A extends string>(what: string, name: A, known: ReadonlyArray<A>): A => {
   if (known.includes(name)) return name
-  throw new InvalidDefinition({ reason: `there is no ${what} ${show(name)}; there are: ${known.join(", ")}` })
+  throw new InvalidDefinition({ reason: `unknown ${what} ${show(name)}; expected one of: ${known.join(", ")}` })
 }
 
 /** Whether a parameter ranges over the members of a set or a bag. */
 export const isEach = (parameter: unknown): parameter is Each<unknown> =>
   isRecord(parameter) && parameter["kind"] === "each"
 
-/** Whether a value is a domain that a parameter may have. */
+/** Whether a value is a valid parameter domain. */
 export const isParameter = (domain: unknown): domain is Parameter =>
   Array.isArray(domain) || Schema.isSchema(domain) || isEach(domain)
 
 /**
- * Refuses parameters without a domain.
+ * Rejects parameters that lack a valid domain.
  *
- * @param of - whose parameters they are, for the error.
+ * @param of - the owner of the parameters, for the error message.
  * @param dependent - whether a domain may be a function of the other arguments.
  * @throws {@link InvalidDefinition}
  */
 export const refuseWithoutDomain = (of: string, parameters: unknown, dependent = false): void => {
   if (!isRecord(parameters)) {
-    const reason = `the parameters of ${of} are ${show(parameters)}; give an object with a domain for each`
+    const reason = `the parameters of ${of} are ${
+      show(parameters)
+    }; expected an object with a domain for each parameter`
     throw new InvalidDefinition({ reason })
   }
   for (const [name, domain] of Object.entries(parameters)) {
     if (isParameter(domain) || (dependent && typeof domain === "function")) continue
     const reason = `the parameter ${name} of ${of} is ${
       show(domain)
-    }; give a list of values, a finite Schema, or each(…)`
+    }; expected an array of values, a finite Schema, or each(…)`
     throw new InvalidDefinition({ reason })
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Finite domains: which values a Schema has.
+ * Finite domains: enumerates the values of a Schema, and builds ranges, subsets and functions.
  *
  * @module
  */
@@ -14,15 +14,17 @@ import { show } from "./show.ts"
 /** No domain larger than this is enumerated, unless somebody asks for it. */
 const LIMIT = 65_536
 
-/** How many values a domain may have that is enumerated. */
+/** The size limit for enumerating a domain. */
 export interface Largest {
-  /** The most values. 65,536 unless given: a larger domain takes longer wherever all of its values are tried. */
+  /** The maximum number of values; 65,536 by default. A larger domain slows down everything that iterates over it. */
   readonly most?: number
 }
 
 const limitOf = ({ most = LIMIT }: Largest): number => {
   if (Number.isSafeInteger(most) && most >= 0) return most
-  throw new InvalidDefinition({ reason: `the most values of a domain are ${show(most)}; give a whole number from 0` })
+  throw new InvalidDefinition({
+    reason: `the size limit of a domain (most) is ${show(most)}; expected a non-negative integer`,
+  })
 }
 
 /** No more suspended schemas are unfolded within one another: there may be no end to them. */
@@ -55,7 +57,9 @@ const bounds = (checks: ReadonlyArray<Check>): { minimum: number; maximum: numbe
 
 /** Says that a domain is too large, if it is. */
 const tooLarge = (size: number, most: number): string | undefined =>
-  size > most ? `it has ${size} values, more than ${most}; ask for so many by { most: ${size} }` : undefined
+  size > most
+    ? `it has ${size} values, more than the limit of ${most}; raise the limit with { most: ${size} }`
+    : undefined
 
 const product = <A>(
   factors: ReadonlyArray<ReadonlyArray<A>>,
@@ -100,17 +104,17 @@ const all = (
 
 /** The instances of a declared class: one for each value of what they are made of, where it makes one. */
 const instances = (ast: SchemaAST.Declaration, most: number, unfolded: number): ReadonlyArray<unknown> | string => {
-  const name = String(ast.annotations?.["identifier"] ?? ast.annotations?.["expected"] ?? "a class without a name")
+  const name = String(ast.annotations?.["identifier"] ?? ast.annotations?.["expected"] ?? "an anonymous class")
   const making = makingOf(ast)
-  if (making === undefined) return `it is ${name}, of which no codec says what it is made of`
+  if (making === undefined) return `it is ${name}, which has no codec to describe its contents`
   const parts = candidates(making.from, most, unfolded)
   // What has no parts of its own is known by its name, not by what it is encoded as.
-  if (typeof parts === "string") return ast.typeParameters.length === 0 ? `it is ${name}, which has no end` : parts
+  if (typeof parts === "string") return ast.typeParameters.length === 0 ? `it is ${name}, which is infinite` : parts
   const made = Result.try(() => parts.map(making.make).filter(Result.isSuccess).map(({ success }) => success))
   // Nothing at all would pass for a domain without values.
   return Result.isSuccess(made) && made.success.length >= Math.min(1, parts.length)
     ? made.success
-    : `no instances of ${name} can be made`
+    : `no instances of ${name} can be constructed`
 }
 
 /** A part of a template literal that is a number is written in many ways: `1`, `01`, `1e0`. */
@@ -143,7 +147,9 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
     case "Number": {
       const { integer, maximum, minimum } = bounds((ast.checks ?? []) as ReadonlyArray<Check>)
       const size = Math.floor(maximum) - Math.ceil(minimum) + 1
-      if (!integer || !Number.isFinite(size)) return "a number has no end unless it is an integer between two bounds"
+      if (!integer || !Number.isFinite(size)) {
+        return "a number is finite only if it is an integer with a lower and an upper bound"
+      }
       return tooLarge(size, most) ?? Array.from({ length: Math.max(0, size) }, (_, index) => Math.ceil(minimum) + index)
     }
     case "Union": {
@@ -151,12 +157,12 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
       return typeof members === "string" ? members : members.flat()
     }
     case "Suspend": {
-      if (unfolded === UNFOLDED) return "it contains itself, or is nested too deeply"
+      if (unfolded === UNFOLDED) return "it is recursive, or nested too deeply"
       const it = ast.thunk()
       return foreign(Schema.make(it)) ?? candidates(it, most, unfolded + 1)
     }
     case "TemplateLiteral": {
-      if (isNumeric(ast)) return "a number in a template literal may be written in many ways"
+      if (isNumeric(ast)) return "a number in a template literal has many spellings"
       const domains = all(ast.parts, most, unfolded)
       const rows = typeof domains === "string" ? domains : product(domains, most)
       return typeof rows === "string" ? rows : rows.map((row) => row.join(""))
@@ -164,7 +170,7 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
     case "Declaration":
       return instances(ast, most, unfolded)
     case "Arrays": {
-      if (ast.rest.length > 0) return "an array has no greatest length"
+      if (ast.rest.length > 0) return "an array has no maximum length"
       const domains = all(ast.elements, most, unfolded)
       if (typeof domains === "string") return domains
       // Where one optional element is absent, so are those behind it.
@@ -172,7 +178,7 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
       return sum(range(required, domains.length).map((length) => product(domains.slice(0, length), most)), most)
     }
     case "Objects": {
-      if (ast.indexSignatures.length > 0) return "a record has no greatest set of keys"
+      if (ast.indexSignatures.length > 0) return "a record has an unbounded set of keys"
       const domains = all(ast.propertySignatures.map((property) => property.type), most, unfolded)
       if (typeof domains === "string") return domains
       const rows = product(
@@ -193,22 +199,27 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
         )
     }
     default:
-      return `it is ${ast._tag}, which has no end`
+      return `it is ${ast._tag}, which is infinite`
   }
 }
 
 /**
- * The values of a finite Schema, in the order in which it is written.
+ * Enumerates the values of a finite Schema, in declaration order.
  *
- * Finite are literals, booleans, enums, `null`, `undefined`, integers between two bounds, and the unions, tuples, structs,
- * tagged structs, classes (`Schema.Class`, `Schema.TaggedClass`), `Schema.Option` and `Schema.Result` of these; template
- * literals of finite parts without numbers, of which there are several spellings; and what is suspended, unless it contains
- * itself. Checks are respected. An optional key or element has its values, and may be absent.
+ * These Schemas are finite:
+ *
+ * - literals, booleans, enums, `null`, `undefined`, and integers with both bounds;
+ * - unions, tuples, structs, tagged structs, classes (`Schema.Class`, `Schema.TaggedClass`), `Schema.Option` and
+ *   `Schema.Result` of finite Schemas;
+ * - template literals of finite parts, except numbers, which have several spellings;
+ * - suspended Schemas that are finite and not recursive.
+ *
+ * Values that fail the Schema's checks are omitted. An optional key or element may also be absent.
  *
  * @param schema - the domain.
- * @param largest - how many values there may be.
- * @returns its values, or (as the failure) the reason why there is no list of at most so many.
- * @throws {@link InvalidDefinition} when `most` is not a whole number from 0.
+ * @param largest - the size limit.
+ * @returns the values, or a failure that says why the domain is infinite or too large.
+ * @throws {@link InvalidDefinition} if `most` is not a non-negative integer.
  *
  * @example
  * ```ts
@@ -244,12 +255,12 @@ const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> => [
 ]
 
 /**
- * The values of a domain that must be finite, each once: those of an array, or a Schema enumerated.
+ * Returns the distinct values of an array or a finite Schema. Unlike {@link values}, it throws on failure.
  *
  * @param domain - an array of plain data, or a finite Schema.
- * @param of - what the domain belongs to, for the error.
- * @throws {@link DomainNotEnumerable} when there is no list of at most 65,536 values.
- * @throws InvalidDefinition when the Schema comes from another copy of `effect`.
+ * @param of - the owner of the domain, for the error message.
+ * @throws {@link DomainNotEnumerable} if the Schema is infinite or has more than 65,536 values.
+ * @throws {@link InvalidDefinition} if the Schema comes from another copy of `effect`.
  *
  * @example
  * ```ts
@@ -272,12 +283,12 @@ export const enumerate = (
 }
 
 /**
- * The integers from `from` to `to`, both included; none when `to` is smaller.
+ * Returns the integers from `from` to `to` inclusive, like `from..to` in TLA+. It is empty if `to < from`.
  *
- * To TypeScript each is a `number`, as `n + 1` is one. So a variable of `range(0, 3)` may be given 7 in a file that compiles; the check
- * then says which action gives it.
+ * The elements have the type `number`, so that `n + 1` type-checks. Assigning 7 to a variable of `range(0, 3)`
+ * therefore compiles; the model checker reports it and names the action.
  *
- * @throws {@link DomainNotEnumerable} when there are more than 65,536, or than were asked for.
+ * @throws {@link DomainNotEnumerable} if the result exceeds the size limit (65,536 by default).
  *
  * @example
  * ```ts
@@ -296,7 +307,9 @@ export const range = (from: number, to: number, largest: Largest = {}): Readonly
 /** The compiler counts no more names than this. */
 type Counted = 64
 
-/** The names `prefix1`, `prefix2`, …: a tuple where the compiler knows how many there are, and they are not too many. */
+/**
+ * The type of {@link names}: the tuple `[prefix1, prefix2, …]` if the count is a literal up to 64, otherwise an array.
+ */
 export type Names<Prefix extends string, Count extends number, Known extends ReadonlyArray<string> = readonly []> =
   Count extends unknown ? number extends Count ? ReadonlyArray<`${Prefix}${number}`>
     : Known["length"] extends Count ? Known
@@ -305,7 +318,7 @@ export type Names<Prefix extends string, Count extends number, Known extends Rea
     : never
 
 /**
- * `count` names: the prefix with 1, 2, … behind it. Where the compiler knows the count, it knows each of them.
+ * Generates `count` numbered names, such as process IDs. If `count` is a literal, each name has a literal type.
  *
  * @example
  * ```ts
@@ -321,7 +334,7 @@ export const names = <const Prefix extends string, const Count extends number>(
   range(1, count).map((index) => `${prefix}${index}`) as ReadonlyArray<string> as Names<Prefix, Count>
 
 /**
- * A record with an entry for each of some names: what a function makes of it. Its type knows the names, as that of `Object.fromEntries` does not.
+ * Builds an object with one entry per name. Unlike `Object.fromEntries`, it preserves the names in the result type.
  *
  * @example
  * ```ts
@@ -337,9 +350,9 @@ export const byName = <const N extends string, A>(
   Object.fromEntries(names.map((name) => [name, entry(name)])) as { readonly [name in N]: A }
 
 /**
- * The subsets of `members` that have `size` elements.
+ * Returns all subsets of `members` that have exactly `size` elements.
  *
- * @throws {@link DomainNotEnumerable} when there are more than 65,536, or than were asked for.
+ * @throws {@link DomainNotEnumerable} if the result exceeds the size limit (65,536 by default).
  *
  * @example
  * ```ts
@@ -368,10 +381,9 @@ export const subsets = <A>(
 }
 
 /**
- * The minimal majorities of `members`: the subsets with more than half of them, and no element more than that takes. They are the
- * usual quorums.
+ * Returns the majority quorums of `members`: the smallest subsets that contain more than half of them.
  *
- * @throws {@link DomainNotEnumerable} when there are more than 65,536, or than were asked for.
+ * @throws {@link DomainNotEnumerable} if the result exceeds the size limit (65,536 by default).
  *
  * @example
  * ```ts
@@ -386,13 +398,14 @@ export const majorities = <A>(
 ): ReadonlyArray<ReadonlyArray<A>> => subsets(members, Math.floor(members.length / 2) + 1, largest)
 
 /**
- * All total functions from keys to the values of a domain, as records: `[K -> V]` in TLA+. A list for parameters, for the
- * values of a variable, or to make initial states of.
+ * Returns all total functions from `keys` to `domain` as records, like `[K -> V]` in TLA+. Use the result as the domain
+ * of a parameter or a variable, or to build initial states.
  *
- * @param keys - what each function is defined for.
- * @param domain - a list of values, or a finite Schema.
- * @throws {@link DomainNotEnumerable} when there are more than 65,536, or than were asked for, or the domain is not finite.
- * @throws {@link InvalidDefinition} when a key is given twice.
+ * @param keys - the keys of each record.
+ * @param domain - an array of values, or a finite Schema.
+ * @throws {@link DomainNotEnumerable} if the domain is infinite, or the result exceeds the size limit (65,536 by
+ *   default).
+ * @throws {@link InvalidDefinition} if a key is repeated.
  *
  * @example
  * ```ts
@@ -409,7 +422,7 @@ export const functions = <const K extends string | number, const A>(
   largest: Largest = {},
 ): ReadonlyArray<{ readonly [key in K]: A }> => {
   const of = `functions of ${keys.length} keys`
-  distinctNames({ named: `keys of ${of}`, remedy: "give each key once" }, keys.map(String))
+  distinctNames({ named: `keys of ${of}`, remedy: "list each key once" }, keys.map(String))
   const rows = product(keys.map(() => enumerate(domain, of) as ReadonlyArray<A>), limitOf(largest))
   if (typeof rows === "string") throw new DomainNotEnumerable({ of, reason: rows })
   return rows.map((row) =>

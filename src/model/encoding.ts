@@ -1,9 +1,9 @@
 /**
  * The canonical encoding of values.
  *
- * Two values have the same encoding exactly if they are structurally equal, and no encoding is a prefix of another, so
- * that encodings can be concatenated without separators: `[{1}, {}]` and `[{}, {1}]` never collide. Interning,
- * fingerprints and every comparison of values rest on it. A value is refused if a part of it would not be encoded.
+ * Two values have the same encoding if and only if they are structurally equal. The encoding is prefix-free, so
+ * encodings can be concatenated without separators: `[{1}, {}]` and `[{}, {1}]` never collide. Interning, fingerprints
+ * and all value comparisons rely on this. A value that cannot be encoded completely is rejected.
  *
  * @module
  */
@@ -13,9 +13,9 @@ import { encodingOf } from "./lasting.ts"
 import { show } from "./show.ts"
 import { isView } from "./view.ts"
 
-const SYMBOLS = "has a symbol as a key"
-const HIDDEN = "has properties that are not seen when it is listed"
-const MORE = "has properties of its own besides what it holds"
+const SYMBOLS = "has a symbol key"
+const HIDDEN = "has non-enumerable properties"
+const MORE = "has own properties besides its contents"
 
 /** Whether a date, a map or a set has more than that. A method of its own in place of an inherited one is no data. */
 const hasOwn = (value: object): boolean =>
@@ -26,9 +26,9 @@ const refuse = (value: string, reason: string): never => {
 }
 
 /**
- * The encoding of values in which there may be instances of classes.
+ * Creates an encoder for values that may contain class instances.
  *
- * @param instances - says what they stand for.
+ * @param instances - converts an instance to plain data.
  */
 export const encoder = (instances: Instances): (value: unknown) => string => {
   const encodeAnew = (value: object): string => {
@@ -93,22 +93,22 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
     } catch (cause) {
       // The stack is used up: this costs nothing where a value is as it should be.
       if (!(cause instanceof RangeError)) throw cause
-      return refuse(show(value), "contains itself, or is nested too deeply")
+      return refuse(show(value), "is circular, or nested too deeply")
     }
   }
 }
 
 /**
- * Encodes a value as a string: canonical (structurally equal values, and only those, encode alike; the order of an
- * object's keys, of a `Set` and of a `Map` does not count) and prefix-free.
+ * Encodes a value as a canonical, prefix-free string, for use as a map key or to test structural equality.
  *
- * `0` and `-0` are one value, and `NaN` equals itself. `{ a: undefined }` differs from `{}`. An instance of a class is encoded
- * through its Schema, if it is one of Effect's data types or of a `Schema.Class`.
+ * Two values have the same encoding if and only if they are structurally equal. The order of object keys, `Set` members
+ * and `Map` entries is ignored. `0` equals `-0`, `NaN` equals itself, and `{ a: undefined }` differs from `{}`.
+ * Instances of a `Schema.Class` and of Effect's data types are encoded through their Schema.
  *
- * @param value - strings, numbers, bigints, booleans, `null`, `undefined`, dates, and arrays, objects, sets and maps of
- *   these, and such instances.
- * @throws {@link UnencodableValue} for a function, a symbol, an instance of another class, for keys that are symbols and
- *   properties of arrays, dates, sets and maps, at any depth, and for what contains itself.
+ * @param value - a string, number, bigint, boolean, `null`, `undefined`, date or supported class instance, or an array,
+ *   object, set or map of these.
+ * @throws {@link UnencodableValue} if the value is circular, or contains a function, a symbol, an instance of another
+ *   class, a symbol key, or an array, date, set or map with extra properties.
  *
  * @function
  *
@@ -122,7 +122,7 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
  */
 export const encode: (value: unknown) => string = encoder(knownInstances)
 
-/** Whether two values are known to be equal, be they one object or two. Of what cannot be encoded, that is not known: whoever stores it says what is wrong. */
+/** Whether two values are structurally equal. Returns false for unencodable values; storing one reports the error. */
 export const isSameValue = (one: unknown, other: unknown): boolean => {
   if (one === other || typeof one !== "object") return one === other
   try {

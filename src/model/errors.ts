@@ -1,6 +1,6 @@
 /**
- * What can be wrong with a model. Each error names the place (the action and its arguments, the property, the variable),
- * carries the path that led there where there is one, and says what to do.
+ * Model errors. Each names its location (action and arguments, property or variable), carries the trace that led to it
+ * if there is one, and says how to fix it.
  *
  * @module
  */
@@ -8,14 +8,14 @@ import { Data } from "effect"
 import { show } from "./show.ts"
 import type { Trace } from "./trace.ts"
 
-/** The function of a model that was being asked when something went wrong. */
+/** Identifies the model function that was running when an error occurred. */
 export interface Asked {
-  /** What it is: an action, a property, the initial states, the mapping of a refinement, the constraint of a model, or what is shown along a trace. */
+  /** The kind of function. A `mapping` belongs to a refinement; an `expression` is displayed along a trace. */
   readonly kind: "action" | "property" | "initial state" | "mapping" | "constraint" | "expression" | "view"
   readonly name: string
   /** Its arguments, by name. */
   readonly parameters: { readonly [name: string]: unknown }
-  /** Which of several initial states it is, the first being 1. */
+  /** The 1-based index of the initial state, if there are several. */
   readonly number?: number
 }
 
@@ -33,20 +33,20 @@ const place = (asked: Asked): string => {
 }
 
 /**
- * A function, a symbol, or an object of which not everything is known, somewhere in what should be plain data or an instance
- * that a Schema encodes.
+ * A state, message or parameter contains a value that is neither plain data nor an instance that a Schema can encode,
+ * such as a function or a symbol.
  */
 export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
   readonly value: string
-  /** Why it cannot be encoded, unless because it is not plain data. */
+  /** Why the value cannot be encoded. If absent, it is not plain data. */
   readonly reason?: string
-  /** The variable that it was given to, or in which it was looked for, where it is known. */
+  /** The variable that the value was assigned to or looked up in, if known. */
   readonly variable?: string
-  /** Who gave it, where it is known. */
+  /** The function that produced the value, if known. */
   readonly asked?: Asked
-  /** Whether it was only looked for. */
+  /** Whether the value was looked up rather than assigned. */
   readonly isSought?: boolean
-  /** Where in the user's own files, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
   readonly trace?: Trace
 }> {
@@ -55,10 +55,10 @@ export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
     const given = variable === undefined
       ? ""
       : asked === undefined
-      ? `${variable} cannot be given this value: `
+      ? `invalid value for ${variable}: `
       : this.isSought === true
-      ? `${place(asked)} looks in ${variable} for what cannot be there: `
-      : `${place(asked)} gives ${variable} what it cannot hold: `
+      ? `${place(asked)} searches ${variable} for an invalid value: `
+      : `${place(asked)} assigns an invalid value to ${variable}: `
     return `${given}${this.value} ${
       this.reason ?? "is not plain data"
     }, so it cannot be part of a state, a message or a parameter`
@@ -66,19 +66,19 @@ export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
 }
 
 /**
- * An action or an initial state gave a variable a value that its domain does not hold, or a function looked in a set or a bag
- * for an element that can never be there.
+ * An action or an initial state assigned a value outside a variable's domain, or a function searched a set or a bag for
+ * an element outside its domain.
  */
 export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
   readonly asked: Asked
-  /** The variable, with the keys that lead to the part concerned: `rmState.rm1`. Empty where it is the whole update, or the whole state. */
+  /** The path of the variable, such as `rmState.rm1`. Empty if the whole update or state is invalid. */
   readonly variable: string
   readonly value: unknown
-  /** Whether it was only looked for. */
+  /** Whether the value was looked up rather than assigned. */
   readonly isSought: boolean
-  /** What the domain expects. */
+  /** A description of the domain. */
   readonly expected: string
-  /** Where in the user's own files, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
   readonly trace: Trace
 }> {
@@ -89,41 +89,41 @@ export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
       return `${place(this.asked)} ${is} ${value} where ${this.expected} is expected`
     }
     return this.isSought
-      ? `${place(this.asked)} looks in ${this.variable} for ${value}, which is outside its domain: ${this.expected}`
-      : `${place(this.asked)} gives ${this.variable} the value ${value}, which is outside its domain: ${this.expected}`
+      ? `${place(this.asked)} searches ${this.variable} for ${value}, which is outside its domain: ${this.expected}`
+      : `${place(this.asked)} sets ${this.variable} to ${value}, which is outside its domain: ${this.expected}`
   }
 }
 
-/** An action or an initial state gives a variable, a key or a field that the model does not declare. */
+/** An action or an initial state assigns to a variable, key or field that the model does not declare. */
 export class UnknownVariable extends Data.TaggedError("UnknownVariable")<{
   readonly asked: Asked
   readonly variable: string
-  /** The names that exist there. */
+  /** The names that are declared at that position. */
   readonly known: ReadonlyArray<string>
   readonly trace: Trace
 }> {
   override get message(): string {
     return `${place(this.asked)} ${
       returns(this.asked)
-    } ${this.variable}, which the model does not declare; there are: ${this.known.join(", ")}`
+    } ${this.variable}, which the model does not declare; expected one of: ${this.known.join(", ")}`
   }
 }
 
-/** In a sequence of updates, a plain value would take the place of what an earlier update has written. */
+/** In a `sequence`, a plain value overwrites the result of an earlier update. */
 export class LostUpdate extends Data.TaggedError("LostUpdate")<{
   readonly asked: Asked
-  /** The variable, with the keys that lead to the part concerned: `balance.alice`. */
+  /** The path of the variable, such as `balance.alice`. */
   readonly variable: string
   readonly trace: Trace
 }> {
   override get message(): string {
     return `${
       place(this.asked)
-    } writes ${this.variable} twice in a sequence, so the first value is lost; let the second be a function of it`
+    } writes ${this.variable} twice in a sequence, so the first value is lost; make the second update a function of the current value`
   }
 }
 
-/** A sequence was spread into an object, where it loses what stands beside it, or is lost to another sequence. */
+/** A `sequence` was spread into an object, which drops either the sequence or the updates next to it. */
 export class SpreadSequence extends Data.TaggedError("SpreadSequence")<{
   readonly asked: Asked
   readonly trace: Trace
@@ -131,25 +131,25 @@ export class SpreadSequence extends Data.TaggedError("SpreadSequence")<{
   override get message(): string {
     return `${
       place(this.asked)
-    } spreads a sequence into an object, where some of the updates are lost; make a sequence of both: sequence(one, other)`
+    } spreads a sequence into an object, which loses updates; combine them with sequence(one, other)`
   }
 }
 
-/** An initial state gives no value to a variable. */
+/** An initial state omits a variable. */
 export class MissingVariable extends Data.TaggedError("MissingVariable")<{
   readonly asked: Asked
   readonly variable: string
 }> {
   override get message(): string {
-    return `${place(this.asked)} gives no value to ${this.variable}; every variable needs one`
+    return `${place(this.asked)} has no value for ${this.variable}; every variable needs one`
   }
 }
 
-/** An action, a property or a mapping threw. */
+/** An action, a property or a refinement mapping threw an exception. */
 export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
   readonly asked: Asked
   readonly cause: unknown
-  /** Where in the user's own files, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
   readonly trace: Trace
 }> {
@@ -160,43 +160,45 @@ export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
   }
 }
 
-/** A property, or a constraint, answered with something else than true or false. */
+/** A property or a constraint returned a value that is not a boolean. */
 export class NotBoolean extends Data.TaggedError("NotBoolean")<{
   readonly asked: Asked
   readonly value: unknown
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} answers ${show(this.value)}; let it return true or false, and no promise`
+    return `${place(this.asked)} returns ${show(this.value)}; it must return true or false, synchronously`
   }
 }
 
-/** An action, a property or a mapping read something of the state that was never declared. */
+/** An action, a property or a refinement mapping read an undeclared variable, key or field. */
 export class UndeclaredRead extends Data.TaggedError("UndeclaredRead")<{
   readonly asked: Asked
   readonly variable: string
-  /** The names that exist there. */
+  /** The names that are declared at that position. */
   readonly known: ReadonlyArray<string>
-  /** Where in the user's own files, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} reads ${this.variable}, which was never declared; there are: ${this.known.join(", ")}`
+    return `${place(this.asked)} reads ${this.variable}, which is not declared; expected one of: ${
+      this.known.join(", ")
+    }`
   }
 }
 
 /**
- * An action, a property or a mapping compared a part of the state in a way that never finds it equal to anything, whatever it holds: a
- * set or a bag as a whole, or anything by `===`. A property might hold by that.
+ * An action, a property or a refinement mapping made a comparison that can never be true: it compared a whole set or
+ * bag, or compared a part of the state by reference (`===`). A property could otherwise hold by accident.
  */
 export class NeverEqual extends Data.TaggedError("NeverEqual")<{
   readonly asked: Asked
-  /** The variable, with the keys that lead to the part concerned: `votes.p1`. */
+  /** The path of the variable, such as `votes.p1`. */
   readonly variable: string
-  /** What it was compared as, and what to write instead. */
+  /** The kind of comparison, and what to write instead. */
   readonly reason: string
-  /** Where in the user's own files, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
   readonly trace: Trace
 }> {
@@ -205,20 +207,20 @@ export class NeverEqual extends Data.TaggedError("NeverEqual")<{
   }
 }
 
-/** An action, a property or a mapping tried to change the state that it was given. */
+/** An action, a property or a refinement mapping tried to mutate the state that it received. */
 export class InputMutated extends Data.TaggedError("InputMutated")<{
   readonly asked: Asked
   readonly reason: string
-  /** Where in the user's own files, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} changes its input (${this.reason}); return what changes instead`
+    return `${place(this.asked)} mutates its input (${this.reason}); return an update instead`
   }
 }
 
-/** An action, a property or a mapping answered differently when asked twice about one state. */
+/** An action, a property or a refinement mapping returned different results for the same state. */
 export class ImpureFunction extends Data.TaggedError("ImpureFunction")<{
   readonly asked: Asked
   readonly first: string
@@ -228,71 +230,74 @@ export class ImpureFunction extends Data.TaggedError("ImpureFunction")<{
   override get message(): string {
     return `${
       place(this.asked)
-    } is not a pure function: asked twice about one state, it answered ${this.first}, then ${this.second}; make each choice a parameter`
+    } is not a pure function: for the same state it returned ${this.first}, then ${this.second}; make each nondeterministic choice a parameter`
   }
 }
 
-/** A function can tell states apart that the view of its model takes for one. */
+/** A function distinguishes states that the model's {@link view} treats as equivalent. */
 export class StatesToldApart extends Data.TaggedError("StatesToldApart")<{
   readonly asked: Asked
-  /** What comes of it where numbers are higher. */
+  /** How the function behaves differently after renumbering. */
   readonly reason: string
   readonly trace: Trace
 }> {
   override get message(): string {
     return `${
       place(this.asked)
-    } can tell states apart that the view takes for one: ${this.reason}; let more of these numbers matter, or bound them by the constraint alone`
+    } distinguishes states that the view treats as equivalent: ${this.reason}; use a finer view, or bound these numbers with a constraint instead`
   }
 }
 
-/** An initial state, or a function, treats one of some names otherwise than the others, which are declared to be alike. */
+/**
+ * An initial state or a function breaks a declared symmetry: it treats one {@link symmetric} name differently from the
+ * others.
+ */
 export class NotSymmetric extends Data.TaggedError("NotSymmetric")<{
   readonly asked: Asked
-  /** The names that were given out anew when it made a difference. */
+  /** The names whose permutation exposed the asymmetry. */
   readonly names: ReadonlyArray<string>
-  /** What comes of it then. */
+  /** How the result differs under that permutation. */
   readonly reason: string
   readonly trace: Trace
 }> {
   override get message(): string {
     const among = this.names.length === 0 ? "names" : this.names.join(", ")
-    return `${place(this.asked)} does not treat ${among} alike, which are declared symmetric: ${this.reason}`
+    return `${place(this.asked)} is not symmetric in ${among}, which are declared symmetric: ${this.reason}`
   }
 }
 
-/** A model without initial states has no behaviour, and so satisfies everything: it is refused. */
+/** A model has no initial state. It is rejected because every property would hold vacuously. */
 export class NoInitialState extends Data.TaggedError("NoInitialState")<{ readonly model: string }> {
   override get message(): string {
     return `the model ${this.model} has no initial state`
   }
 }
 
-/** An initial state outside of the constraint: nothing would be explored from it. */
+/** An initial state violates the model's constraint, so nothing would be explored from it. */
 export class InitialStateOutside extends Data.TaggedError("InitialStateOutside")<{
   readonly model: string
-  /** Which of the initial states it is, the first being 1. */
+  /** The 1-based index of the initial state. */
   readonly number: number
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `the constraint of the model ${this.model} is false in initial state ${this.number}, from which nothing would be explored; let it be true there`
+    return `the constraint of the model ${this.model} is false in initial state ${this.number}, so nothing would be explored from it; the constraint must hold in every initial state`
   }
 }
 
-/** A domain that must be enumerated (a parameter's, a record's keys) is infinite or too large. */
+/** A domain that must be enumerated, such as that of a parameter or of a record's keys, is infinite or too large. */
 export class DomainNotEnumerable extends Data.TaggedError("DomainNotEnumerable")<{
-  /** What the domain belongs to: `parameter m of action receive`. */
+  /** The owner of the domain, such as `parameter m of action receive`. */
   readonly of: string
-  /** Why: the part of the schema that has no end, or the number of its values. */
+  /** The part of the Schema that is infinite, or the number of its values. */
   readonly reason: string
 }> {
   override get message(): string {
-    return `the domain of ${this.of} cannot be enumerated: ${this.reason}; give a finite schema or an array of values`
+    return `the domain of ${this.of} cannot be enumerated: ${this.reason}; use a finite Schema or an array of values`
   }
 }
 
-/** A model's definition contradicts itself: a duplicate key, an unknown set variable, a name used twice. */
+/** A definition is malformed: for example, it has a duplicate name, an unknown key or an unknown set variable. */
 export class InvalidDefinition extends Data.TaggedError("InvalidDefinition")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
@@ -306,58 +311,58 @@ export class DurableNotEncodable extends Data.TaggedError("DurableNotEncodable")
   readonly reason: string
 }> {
   override get message(): string {
-    return `the ${this.kind} field ${this.field} cannot be encoded: ${this.reason}; give it a schema of plain data`
+    return `the ${this.kind} field ${this.field} cannot be encoded: ${this.reason}; use a Schema of plain data`
   }
 }
 
-/** A process has no reaction to an event that can happen to it. */
+/** A process has no valid reaction to a possible event: its handler threw, or did not return a reaction. */
 export class NotTotal extends Data.TaggedError("NotTotal")<{
   readonly process: string
   readonly state: unknown
   readonly event: unknown
   readonly reason: string
-  /** What its handler threw, if it threw something. */
+  /** The exception that the handler threw, if any. */
   readonly cause?: unknown
-  /** Where in the user's own files it threw that, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
 }> {
   override get message(): string {
-    return `the process ${this.process} is not total: in the state ${show(this.state)}, asked about ${
+    return `the process ${this.process} is not total: in the state ${show(this.state)}, on the event ${
       show(this.event)
-    }, ${this.reason}; let it return next(…) or ignore`
+    }, ${this.reason}; return next(…) or ignore`
   }
 }
 
 /**
- * A process reacts with something that it did not declare, or that its receiver does not understand: a state with other
- * fields or values, a timer without a handler, a message outside a Schema.
+ * A reaction does not match the declarations of the process or of the receiver: for example, a state with undeclared
+ * fields or values, a timer without a handler, or a message outside its Schema.
  */
 export class InvalidReaction extends Data.TaggedError("InvalidReaction")<{
   readonly process: string
-  /** What it was asked; nothing when it starts, or when it is a command that is wrong. */
+  /** The event being handled. Absent on start, and if the error is in a command. */
   readonly event?: unknown
   readonly reason: string
 }> {
   override get message(): string {
-    const asked = this.event === undefined ? "" : `, asked about ${show(this.event)},`
+    const asked = this.event === undefined ? "" : `, on the event ${show(this.event)},`
     return `the process ${this.process}${asked} ${this.reason}`
   }
 }
 
-/** A ghost throws, or gives a value that its Schema does not describe. */
+/** A ghost variable's update threw, or returned a value outside its Schema. */
 export class InvalidGhost extends Data.TaggedError("InvalidGhost")<{
   readonly ghost: string
-  /** The process whose step the ghost was told of. */
+  /** The process whose step the ghost was observing. */
   readonly process: string
   readonly event: unknown
   readonly reason: string
-  /** What it threw, if it threw something. */
+  /** The exception that was thrown, if any. */
   readonly cause?: unknown
-  /** Where in the user's own files it threw that, if that is known: `path:line:column`. */
+  /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
 }> {
   override get message(): string {
-    return `the ghost ${this.ghost} of ${this.process}, told of a step on ${show(this.event)}, ${this.reason}`
+    return `the ghost ${this.ghost} of ${this.process}, on the event ${show(this.event)}, ${this.reason}`
   }
 }
 
@@ -369,28 +374,28 @@ export class UnknownProcess extends Data.TaggedError("UnknownProcess")<{
   readonly known: ReadonlyArray<string>
 }> {
   override get message(): string {
-    const known = `there are: ${this.known.join(", ")}`
+    const known = `expected one of: ${this.known.join(", ")}`
     return this.sent === undefined
-      ? `${this.from}: there is no process ${this.to}; ${known}`
+      ? `${this.from}: unknown process ${this.to}; ${known}`
       : `the process ${this.from} sends ${show(this.sent)} to ${this.to}, which does not exist; ${known}`
   }
 }
 
-/** Two processes of a system have one name. */
+/** Two processes of a system have the same name. */
 export class DuplicateProcess extends Data.TaggedError("DuplicateProcess")<{ readonly process: string }> {
   override get message(): string {
-    return `two processes are named ${this.process}; give each a name of its own`
+    return `two processes are named ${this.process}; process names must be unique`
   }
 }
 
-/** A budget is neither a natural number nor `unbounded`. */
+/** A budget is neither a non-negative integer nor `unbounded`. */
 export class InvalidBudget extends Data.TaggedError("InvalidBudget")<{
-  /** What it is a budget for: `loss`, `crashRecovery`. */
+  /** The fault that the budget limits, such as `loss` or `crashRecovery`. */
   readonly of: string
   readonly value: unknown
 }> {
   override get message(): string {
-    return `the budget for ${this.of} is ${show(this.value)}; give a natural number, or "unbounded"`
+    return `the budget for ${this.of} is ${show(this.value)}; expected a non-negative integer or "unbounded"`
   }
 }
 
@@ -422,13 +427,13 @@ const modelErrors = [
   InvalidBudget,
 ] as const
 
-/** All that can be wrong with a model, found when it is built or while it is explored. */
+/** Any error in a model, raised when the model is defined or while it is explored. */
 export type ModelError = InstanceType<(typeof modelErrors)[number]>
 
 const tags: ReadonlySet<unknown> = new Set(modelErrors.map(({ name }) => name))
 
 /**
- * Whether something that was thrown is a {@link ModelError}, of this copy of the library or of another.
+ * Tests whether a thrown value is a {@link ModelError}, including one from another copy of the library.
  *
  * @example
  * ```ts

@@ -1,13 +1,14 @@
 /**
- * Fairness: which actions are not put off for ever.
+ * Weak and strong fairness.
  *
- * A behaviour may always stop, or go on with something else. What is *fair* must be taken at some time, with the meaning of TLA+
- * (Lamport, *The Temporal Logic of Actions*, TOPLAS 16(3), 1994): only steps that change the state count.
+ * By default a behaviour may stop at any point, or ignore an enabled action forever. Fairness rules such behaviours
+ * out. It has the same meaning as in TLA+ (Lamport, *The Temporal Logic of Actions*, TOPLAS 16(3), 1994): only steps
+ * that change the state count.
  *
- * | fairness | is broken by a behaviour |
+ * | fairness | excludes behaviours in which the action is |
  * |---|---|
- * | `weak` | in which the action stays enabled from some moment on, and is never taken again |
- * | `strong` | in which it is enabled again and again, and is never taken again |
+ * | `weak` | continuously enabled from some point on, but never taken again |
+ * | `strong` | enabled infinitely often, but never taken again |
  *
  * @module
  */
@@ -16,14 +17,16 @@ import { isRecord, oneOf } from "./definition.ts"
 import { InvalidDefinition } from "./errors.ts"
 
 /**
- * An action that is not put off for ever.
+ * Adds a weak or strong fairness assumption to an action (`WF` and `SF` in TLA+). Liveness properties need one: without
+ * fairness, a behaviour may stop at any point.
  *
- * @param strength - `weak`: not if it stays enabled. `strong`: not even if it is enabled only again and again.
- * @param each - the parameters for whose arguments that is promised one by one, all of them unless given. With `[]` it is promised of the
- *   action as a whole: some arguments come, and others perhaps never.
- * @throws {@link InvalidDefinition} for another strength, or a parameter that the action does not have.
+ * @param strength - `weak`: the action is eventually taken if it stays enabled. `strong`: it is eventually taken if it
+ *   is enabled infinitely often.
+ * @param each - the parameters for which fairness applies to each argument separately; all by default. With `[]` it
+ *   applies to the action as a whole, so some arguments may starve.
+ * @throws {@link InvalidDefinition} for an unknown strength or parameter.
  *
- * @example A lamp that is switched on in the end, since it is not put off for ever.
+ * @example With weak fairness, the lamp is eventually switched on.
  * ```ts
  * import { check, fair, variables } from "touchstone"
  * import { Effect, Schema } from "effect"
@@ -43,7 +46,9 @@ export const fair = <V, P>(
   each?: ReadonlyArray<keyof P & string>,
 ): Action<V, P> => {
   if (!isRecord(action) || typeof action.run !== "function") {
-    throw new InvalidDefinition({ reason: "what is to be fair is no action; give fair(action(…), \"weak\")" })
+    throw new InvalidDefinition({
+      reason: "the first argument of fair is not an action; write fair(action(…), \"weak\")",
+    })
   }
   const parameters = Object.keys(action.parameters)
   return {

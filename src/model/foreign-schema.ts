@@ -1,13 +1,13 @@
 /**
- * Schemas of another copy of `effect`: they look like ours, but our parser does not know them. So a domain would seem to have no
- * values: an action with such a parameter would never happen, and properties would hold for that reason alone.
+ * Detects Schemas from another copy of `effect`. Our parser does not recognise them, so a domain would appear empty: an
+ * action with such a parameter would never be enabled, and properties would hold vacuously.
  *
  * @module
  */
 import { type Schema, SchemaAST } from "effect"
 import { InvalidDefinition } from "./errors.ts"
 
-/** The parts of a schema, which may come from elsewhere than the whole. A suspended one is not unfolded: it has no end. */
+/** The children of a Schema, which may come from another copy than their parent. Suspended Schemas are not unfolded. */
 export const parts = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
   switch (ast._tag) {
     case "Declaration":
@@ -36,17 +36,17 @@ const isForeign = (ast: SchemaAST.AST): boolean => {
   return !(typeof kind === "function" && ast instanceof kind) || parts(ast).some(isForeign)
 }
 
-/** Why there are no values of a Schema of another copy of `effect`; nothing for our own. */
+/** The reason to reject a Schema from another copy of `effect`, or undefined if it is from ours. */
 export const foreign = (schema: Schema.Top): string | undefined =>
   isForeign(schema.ast) ?
-    "its Schema comes from another copy of effect than Touchstone's; install one copy for both (npm ls effect shows them)" :
+    "its Schema comes from a different copy of effect than Touchstone's; install a single copy (npm ls effect lists them)" :
     undefined
 
 /**
- * Refuses a Schema of another copy of `effect`.
+ * Rejects a Schema from another copy of `effect`.
  *
- * @param of - what the Schema describes, for the error.
- * @throws {@link InvalidDefinition} when it is one.
+ * @param of - what the Schema describes, for the error message.
+ * @throws {@link InvalidDefinition}
  */
 export const refuseForeign = (schema: Schema.Top, of: string): void => {
   const reason = foreign(schema)

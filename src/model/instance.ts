@@ -1,12 +1,12 @@
 /**
- * Instances of classes: the plain data that they stand for.
+ * Converts class instances to and from plain data.
  *
- * What an instance holds is its class's own affair: it may cache what it has computed, hold equal values in different ways, or
- * hide what tells it apart. Its Schema knows: `toCodecJson` (or `toCodec`) of a declaration says what an instance is made of,
- * and makes one of it. One layer is taken off at a time, so what is inside, plain or not, is looked at by the code that asked.
+ * The fields of an instance are not a reliable identity: it may cache results, represent equal values differently, or
+ * hide state. So the conversion uses the `toCodecJson` (or `toCodec`) annotation of its Schema declaration. It unwraps
+ * one layer at a time, and leaves nested values to the caller.
  *
- * The declarations are those of the variable's own Schema, then that of the class itself (a `Schema.Class`), then those of
- * Effect's data types. An instance that is not the same as the one made of its plain data is refused: something would be lost.
+ * Declarations are tried in this order: those in the variable's Schema, the class itself (a `Schema.Class`), and
+ * Effect's data types. An instance that does not survive a round trip is rejected, because data would be lost.
  *
  * @module
  */
@@ -14,20 +14,20 @@ import { Equal, HashMap, HashSet, Redacted, Result, Schema, SchemaAST } from "ef
 import { UnencodableValue } from "./errors.ts"
 import { foreign, parts } from "./foreign-schema.ts"
 
-/** What an instance stands for. */
+/** The plain representation of an instance. */
 export interface Standing {
-  /** Its class, by a name that no other has among the declarations. */
+  /** A name for its class that is unique among the declarations. */
   readonly of: string
-  /** Plain data, in which there may be other instances. */
+  /** Plain data, which may contain other instances. */
   readonly plain: unknown
-  /** Makes an instance of such data. */
+  /** Rebuilds an instance from such data. */
   readonly revive: (plain: unknown) => object
 }
 
 /**
- * Says what an instance stands for.
+ * Converts an instance to its plain representation.
  *
- * @throws {@link UnencodableValue} where nothing is known of its class.
+ * @throws {@link UnencodableValue} if its class is unknown.
  */
 export type Instances = (instance: object) => Standing
 
@@ -62,17 +62,17 @@ const layerOf = (ast: SchemaAST.Declaration, link: SchemaAST.Link | undefined): 
     ? Schema.make(ast)
     : undefined
 
-/** How the instances of a declaration are made. */
+/** How to construct the instances of a declaration. */
 export interface Making {
-  /** The schema of the plain data that they are made of, in which there may be other instances. */
+  /** The Schema of their plain data, which may contain other instances. */
   readonly from: SchemaAST.AST
-  /** Makes an instance, or fails where the declaration does not take such data. Throws what a constructor throws. */
+  /** Constructs an instance, or fails if the declaration rejects the data. Exceptions of the constructor propagate. */
   readonly make: (plain: unknown) => Result.Result<unknown, unknown>
 }
 
 /**
- * How the instances of a declaration are made, or nothing where it has no codec. Whatever instance can be part of a state is
- * made so, since it is refused unless it is the same as the one made of its plain data.
+ * How to construct the instances of a declaration, or undefined if it has no codec. This covers every instance that a
+ * state can contain, since those must survive a round trip.
  */
 export const makingOf = (ast: SchemaAST.Declaration): Making | undefined => {
   const link = linkOf(ast)
@@ -159,7 +159,7 @@ const labelOf = (value: unknown): unknown => Redacted.isRedacted(value) ? value.
 const named = (instance: object): string => {
   const { name } = (instance.constructor ?? {}) as { readonly name?: string }
   const tag = "_tag" in instance ? String(instance._tag) : ""
-  return `an instance of ${(name === "Object" ? tag : name) || "a class without a name"}`
+  return `an instance of ${(name === "Object" ? tag : name) || "an anonymous class"}`
 }
 
 type Properties = { readonly [key: PropertyKey]: unknown }
@@ -190,10 +190,14 @@ const isWhole = (instance: object, copy: object): boolean =>
 const revive = ({ put }: Declared) => (plain: unknown): object =>
   put(plain instanceof Map || plain instanceof Set ? [...plain] : plain)
 
-/** How instances are made again by the name of their class, as a {@link Standing} has it; nothing where only the class itself says how. */
+/**
+ * Looks up how to rebuild instances by the class name in a {@link Standing}. Undefined if the class itself is needed.
+ */
 export type Revival = (of: string) => ((plain: unknown) => object) | undefined
 
-/** How the instances of a schema's values are made again, where nobody has one. Without a schema, it is what is known everywhere. */
+/**
+ * Rebuilds the instances in a Schema's values from plain data alone. Without a Schema, it covers Effect's data types.
+ */
 export const revivalOf = (schema?: Schema.Top): Revival => {
   const declared = once(() => [...schema === undefined ? [] : declarationsOf(schema), ...ofEffect()])
   return (of) => {
@@ -202,12 +206,12 @@ export const revivalOf = (schema?: Schema.Top): Revival => {
   }
 }
 
-/** What is known of the instances of a schema's values. Without a schema, it is what is known everywhere. */
+/** Converts the instances in a Schema's values. Without a Schema, it covers `Schema.Class` and Effect's data types. */
 export const instancesOf = (schema?: Schema.Top): Instances => {
   const declared = once(() => schema === undefined ? [] : declarationsOf(schema))
   return (instance) => {
     const own = declared()
-    let reason = "is not plain data, and there is no Schema that says what it stands for"
+    let reason = "is not plain data, and no Schema describes how to encode it"
     for (const [at, declaration] of [...own, ...ofClass(instance.constructor), ...ofEffect()].entries()) {
       const taken = declaration.take(instance)
       if (Result.isFailure(taken)) {
@@ -217,7 +221,7 @@ export const instancesOf = (schema?: Schema.Top): Instances => {
       const plain = unordered(instance, taken.success)
       const again = revive(declaration)
       if (isWhole(instance, again(taken.success))) return { of: `${at} ${declaration.name}`, plain, revive: again }
-      reason = "is more than what its Schema encodes: made of that, it would be another value"
+      reason = "does not survive a round trip through its Schema"
     }
     throw new UnencodableValue({ value: named(instance), reason })
   }
@@ -226,14 +230,14 @@ export const instancesOf = (schema?: Schema.Top): Instances => {
 /** What those instances stand for that are part of a state. */
 const standing = new WeakMap<object, unknown>()
 
-/** Remembers what an instance that is part of a state stands for, for those who know no more than the value. */
+/** Records the plain data of an instance in a state, for callers that have the value but not its Schema. */
 export const standFor = (instance: object, plain: unknown): void => {
   standing.set(instance, plain)
 }
 
 const withoutSchema = instancesOf()
 
-/** What is known of instances where no Schema says more. */
+/** Converts instances when no Schema is available. */
 export const knownInstances: Instances = (instance) => {
   try {
     return withoutSchema(instance)
@@ -243,7 +247,7 @@ export const knownInstances: Instances = (instance) => {
   }
 }
 
-/** The plain data that an instance stands for, in which there may be other instances; nothing where it is not known. */
+/** The plain data of an instance, which may contain other instances, or undefined if it is unknown. */
 export const plainOf = (instance: object): unknown => {
   if (standing.has(instance)) return standing.get(instance)
   try {

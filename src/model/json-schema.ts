@@ -1,11 +1,11 @@
 /**
- * JSON Schemas, as they are published.
+ * Generates the published JSON Schemas.
  *
  * @module
  */
 import { Schema } from "effect"
 
-/** The JSON Schema (draft 2020-12) of what a Schema describes. */
+/** Converts a Schema to JSON Schema (draft 2020-12). */
 export const jsonSchemaOf = (described: Schema.Top): object => {
   const { definitions, schema } = Schema.toJsonSchemaDocument(described)
   return {

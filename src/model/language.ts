@@ -1,5 +1,6 @@
 /**
- * The language of models: declared variables give the constructors of actions, properties and models.
+ * The modelling language: `variables` declares the state, and returns typed constructors for actions, properties and
+ * models.
  *
  * @module
  */
@@ -43,11 +44,26 @@ type Several<A> = Iterable<A> & { readonly [index: number]: A }
 /** What may stand in a sequence. */
 type InSequence<V, R> = (Exact<V, R> & Update<V>) | Sequence<V>
 
-/** What {@link variables} gives: the constructors of actions, properties and models over these variables. */
+/** The constructors of actions, properties and models that {@link variables} returns, typed for the variables `V`. */
 export interface Language<V extends Variables> extends LivenessLanguage<V> {
   /**
-   * An action: a pure function of the state (and of its arguments) that returns what changes, or `false` when the action
-   * is not enabled. The checker tries it for every combination of arguments.
+   * Defines an action: an atomic state transition, with its guard and its effect in one pure function.
+   *
+   * The function receives the state and returns only the variables that change, or `false` if the action is disabled.
+   * Optional parameters come first and express nondeterminism: the checker tries every combination of arguments.
+   *
+   * @example
+   * ```ts
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, model } = variables({ count: range(0, 3) })
+   * const add = action({ n: [1, 2] }, (s, { n }) => s.count + n <= 3 && { count: s.count + n })
+   * const reset = action((s) => s.count === 3 && { count: 0 })
+   *
+   * const counter = model({ name: "counter", initial: { count: 0 }, actions: { add, reset } })
+   * Effect.runSync(check(counter)).distinct // => 4
+   * ```
    */
   readonly action: {
     <const R extends Returnable<V>>(run: (state: State<V>) => Returned<V, R>): Action<V, {}>
@@ -58,13 +74,32 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
   }
 
   /**
-   * Updates that are made one after the other: a function in a later one sees what the earlier have written, and what is
-   * added and removed is added and removed in this order. Use it wherever two keys may be equal, or two additions meet.
+   * Combines several updates into one atomic step, applying them in order. Use it when two computed keys may be equal,
+   * or when two updates add to the same set: an object literal would keep only the last.
    *
-   * A plain value for what an earlier update has written would lose that, so it is an error that names it. What `s` shows is
-   * the state before the step, in a sequence too.
+   * An updater function sees the result of the earlier updates, and elements are added and removed in order. The state
+   * `s` is still the state before the step. Overwriting an earlier update with a plain value is a {@link LostUpdate}
+   * error.
    *
-   * The compiler checks the first six completely; if there are more, make a sequence of sequences.
+   * Only the first six updates are fully type-checked; nest sequences if you need more.
+   *
+   * @example
+   * ```ts
+   * import { check, record, variables } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
+   * const accounts = ["a", "b"] as const
+   * const { action, always, model, sequence } = variables({ balance: record(accounts, Schema.Int) })
+   *
+   * // Correct even if `from` and `to` are the same account.
+   * const transfer = action({ from: accounts, to: accounts }, (s, { from, to }) =>
+   *   s.balance[from] > 0 &&
+   *   sequence({ balance: { [from]: (n) => n - 1 } }, { balance: { [to]: (n) => n + 1 } }))
+   *
+   * const properties = { conserved: always((s) => s.balance.a + s.balance.b === 2) }
+   * const bank = model({ name: "bank", initial: { balance: () => 1 }, actions: { transfer }, properties })
+   * Effect.runSync(check(bank)).verdict // => "holds"
+   * ```
    */
   readonly sequence: <
     const A extends InSequence<V, A>,
@@ -76,8 +111,22 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
   >(...updates: readonly [A?, B?, C?, D?, E?, F?, ...ReadonlyArray<Update<V> | Sequence<V>>]) => Sequence<V>
 
   /**
-   * A parameter that ranges over the members of a set or a bag, or over those that match a pattern. Of a set in a record or in
-   * a struct, give the path to it: `each(["inbox", "p1"])`.
+   * Declares a parameter that ranges over the current members of a set or a bag, like `\E m \in msgs` in TLA+.
+   *
+   * An optional pattern selects members by tag and fields. For a set nested in a record or a struct, pass its path:
+   * `each(["inbox", "p1"])`.
+   *
+   * @example
+   * ```ts
+   * import { check, remove, set, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, each, model } = variables({ pending: set(["a", "b"]) })
+   * const finish = action({ job: each("pending") }, (_, { job }) => ({ pending: remove(job) }))
+   *
+   * const jobs = model({ name: "jobs", initial: { pending: ["a", "b"] }, actions: { finish } })
+   * Effect.runSync(check(jobs)).distinct // => 4
+   * ```
    */
   readonly each: {
     <const N extends keyof Sets<V> | PathToSet<StructOf<V>>>(of: N): Each<ElementOf<V, N>>
@@ -87,7 +136,26 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
     ): Each<Matching<ElementOf<V, N>, P>>
   }
 
-  /** An invariant: true in every reachable state, for all arguments. */
+  /**
+   * Defines an invariant: a safety property that must be true in every reachable state (`[]P` in TLA+).
+   *
+   * With parameters, it must hold for all arguments. A violation is reported with a counterexample trace.
+   *
+   * @example
+   * ```ts
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, always, model } = variables({ count: range(0, 3) })
+   * const counter = model({
+   *   name: "counter",
+   *   initial: { count: 0 },
+   *   actions: { increment: action((s) => s.count < 3 && { count: s.count + 1 }) },
+   *   properties: { belowThree: always((s) => s.count < 3) },
+   * })
+   * Effect.runSync(check(counter)).verdict // => "violated"
+   * ```
+   */
   readonly always: {
     (holds: (state: State<V>) => boolean): Always
     <const E, const P extends object>(
@@ -96,7 +164,27 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
     ): Always
   }
 
-  /** A predicate on the two states of every step that changes something. */
+  /**
+   * Defines a step property (an action property, `[][A]_vars` in TLA+): a predicate on the states before and after
+   * every step. Use it for monotonicity, or to say that a decision never changes.
+   *
+   * Stuttering steps are exempt. With parameters, it must hold for all arguments.
+   *
+   * @example
+   * ```ts
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, model, step } = variables({ term: range(0, 3) })
+   * const election = model({
+   *   name: "election",
+   *   initial: { term: 0 },
+   *   actions: { timeout: action((s) => s.term < 3 && { term: s.term + 1 }) },
+   *   properties: { monotonic: step((before, after) => after.term >= before.term) },
+   * })
+   * Effect.runSync(check(election)).verdict // => "holds"
+   * ```
+   */
   readonly step: {
     (holds: (before: State<V>, after: State<V>) => boolean): Step
     <const E, const P extends object>(
@@ -105,7 +193,27 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
     ): Step
   }
 
-  /** Some reachable state satisfies the predicate, for some arguments. The report shows a shortest path to it. */
+  /**
+   * Defines a reachability property: some reachable state must satisfy the predicate. Use it to show that a model
+   * reaches the case that its invariants are about.
+   *
+   * With parameters, it must hold for some arguments. The report shows a shortest trace to such a state.
+   *
+   * @example
+   * ```ts
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, model, reachable } = variables({ count: range(0, 3) })
+   * const counter = model({
+   *   name: "counter",
+   *   initial: { count: 0 },
+   *   actions: { increment: action((s) => s.count < 3 && { count: s.count + 1 }) },
+   *   properties: { fills: reachable((s) => s.count === 3) },
+   * })
+   * Effect.runSync(check(counter)).properties[0]?.trace?.steps.length // => 4
+   * ```
+   */
   readonly reachable: {
     (holds: (state: State<V>) => boolean): Reachable
     <const E, const P extends object>(
@@ -115,11 +223,28 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
   }
 
   /**
-   * No reachable state is stuck, unless `mayEnd` says that it may be final. A state is stuck if no action is enabled in it, or if
-   * all that are enabled change nothing; with `stutters: "allowed"` only if none is enabled, as in TLC.
+   * Defines deadlock freedom: no reachable state is stuck, except the final states that `mayEnd` accepts.
    *
-   * What may go wrong need not, so a `fault` is no way out of a state: one in which everybody waits for a crash is stuck. With
-   * `faults: "allowed"` it is not.
+   * A state is stuck if no enabled action changes it. With `stutters: "allowed"` it is stuck only if no action is
+   * enabled, as in TLC.
+   *
+   * Faults are optional, so a state that only a {@link fault} can leave is a deadlock, unless you pass
+   * `faults: "allowed"`.
+   *
+   * @example
+   * ```ts
+   * import { check, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, deadlockFree, model } = variables({ job: ["running", "blocked", "done"] })
+   * const worker = model({
+   *   name: "worker",
+   *   initial: { job: "running" },
+   *   actions: { run: action({ to: ["blocked", "done"] }, (s, { to }) => s.job === "running" && { job: to }) },
+   *   properties: { noDeadlock: deadlockFree((s) => s.job === "done") },
+   * })
+   * Effect.runSync(check(worker)).properties[0]?.trace?.steps.at(-1)?.state // => { job: "blocked" }
+   * ```
    */
   readonly deadlockFree: (
     mayEnd?: (state: State<V>) => boolean,
@@ -127,11 +252,32 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
   ) => DeadlockFree
 
   /**
-   * Every step of this model is, seen through the mapping, a step of `abstract` or changes nothing there; and initial
-   * states map to initial states. The mapping has a function for each variable of `abstract`; for a record it may return
-   * a function of the key.
+   * Defines a refinement property: this model implements the specification `abstract` under a refinement mapping.
    *
-   * With `liveness`, fair behaviours of this model must be fair to the abstract actions too, and do in the end what must happen there.
+   * Initial states must map to initial states, and every step to a step of `abstract` or to a stutter. The mapping has
+   * one function per abstract variable; for a record, it may return a function of the key.
+   *
+   * With `liveness: true`, every fair behaviour must also satisfy the fairness assumptions and the liveness properties
+   * of `abstract`.
+   *
+   * @example
+   * ```ts
+   * import { check, range, variables } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
+   * const spec = variables({ done: Schema.Boolean })
+   * const finish = spec.action((s) => !s.done && { done: true })
+   * const task = spec.model({ name: "task", initial: { done: false }, actions: { finish } })
+   *
+   * const { action, model, refines } = variables({ left: range(0, 3) })
+   * const countdown = model({
+   *   name: "countdown",
+   *   initial: { left: 3 },
+   *   actions: { work: action((s) => s.left > 0 && { left: s.left - 1 }) },
+   *   properties: { implementsTask: refines(task, { done: (s) => s.left === 0 }) },
+   * })
+   * Effect.runSync(check(countdown)).verdict // => "holds"
+   * ```
    */
   readonly refines: <W extends Variables>(
     abstract: Model<W>,
@@ -140,8 +286,26 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
   ) => Refines
 
   /**
-   * A model of these variables. `initial` is one initial state or an array of them. With a `constraint`, what is found out
-   * is true within it alone: see {@link Model.constraint}.
+   * Defines a model: a state machine with initial states, actions and the properties to check.
+   *
+   * `initial` is one state or an array of states. A `constraint` bounds the search, and the verdict then applies only
+   * within that bound: see {@link Model.constraint}.
+   *
+   * @example
+   * ```ts
+   * import { check, variables } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
+   * const { action, always, model } = variables({ count: Schema.Int })
+   * const counter = model({
+   *   name: "counter",
+   *   initial: [{ count: 0 }, { count: 2 }],
+   *   actions: { addTwo: action((s) => ({ count: s.count + 2 })) },
+   *   properties: { even: always((s) => s.count % 2 === 0) },
+   *   constraint: (s) => s.count < 10,
+   * })
+   * Effect.runSync(check(counter)).distinct // => 6
+   * ```
    */
   readonly model: <A extends Actions<V>>(definition: {
     readonly name: string
@@ -178,7 +342,7 @@ const parameterised = <F>(first: DependentParameters | F, second: F | undefined)
   const [parameters, run] = second === undefined ? [{}, first as F] : [first as DependentParameters, second]
   if (typeof run !== "function") {
     throw new InvalidDefinition({
-      reason: "an action or a property was made without a function of the state; give it one",
+      reason: "an action or a property is missing its function; pass a function of the state",
     })
   }
   return [parameters, run]
@@ -191,12 +355,14 @@ const validate = (name: string, actions: Actions<any>, properties: Properties): 
   for (const [of, given] of Object.entries({ actions, properties })) {
     if (isRecord(given)) continue
     throw new InvalidDefinition({
-      reason: `the ${of} of the model ${name} are ${show(given)}; give an object with a name for each`,
+      reason: `the ${of} of the model ${name} are ${show(given)}; expected an object that maps names to them`,
     })
   }
   for (const [action, given] of Object.entries(actions)) {
     if (typeof given?.run !== "function") {
-      throw new InvalidDefinition({ reason: `in the model ${name}, ${action} is no action; make it with action(…)` })
+      throw new InvalidDefinition({
+        reason: `in the model ${name}, ${action} is not an action; create it with action(…)`,
+      })
     }
     refuseWithoutDomain(`action ${action}`, given.parameters, true)
     if (Object.hasOwn(properties, action)) {
@@ -206,7 +372,7 @@ const validate = (name: string, actions: Actions<any>, properties: Properties): 
   for (const [property, given] of Object.entries(properties)) {
     if (!isProperty(given)) {
       throw new InvalidDefinition({
-        reason: `in the model ${name}, ${property} is no property; make it with always(…), for example`,
+        reason: `in the model ${name}, ${property} is not a property; create it with always(…), for example`,
       })
     }
     if ("parameters" in given) refuseWithoutDomain(`property ${property}`, given.parameters, true)
@@ -214,10 +380,13 @@ const validate = (name: string, actions: Actions<any>, properties: Properties): 
 }
 
 /**
- * Declares the variables of a model, and gives the constructors of its actions and properties, which know their types:
- * a typo in a variable, a parameter or a tag does not compile.
+ * Declares the state variables of a model, and returns the constructors for its actions and properties: `action`,
+ * `always`, `eventually`, `model` and the rest of {@link Language}.
  *
- * @param variables - the variables by name, each a list of its values, a Schema, a `record`, a `struct`, a `set` or a `bag`.
+ * The constructors are typed for these variables, so a misspelled variable, parameter or tag is a compile error.
+ *
+ * @param variables - the domain of each variable: an array of values, a Schema, or a {@link record}, {@link struct},
+ *   {@link set}, {@link bag} or {@link list}.
  *
  * @example
  * ```ts
@@ -262,7 +431,7 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
   deadlockFree: (mayEnd = () => false, { faults = "stuck", stutters = "stuck" } = {}): DeadlockFree => {
     for (const [name, given] of Object.entries({ faults, stutters })) {
       if (given === "stuck" || given === "allowed") continue
-      throw new InvalidDefinition({ reason: `${name} are ${show(given)}; let them be "stuck" or "allowed"` })
+      throw new InvalidDefinition({ reason: `the option ${name} is ${show(given)}; expected "stuck" or "allowed"` })
     }
     return { kind: "deadlockFree", about: "ends", sought: "counterexample", stutters, faults, mayEnd }
   },
@@ -271,7 +440,9 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
     withKnownKeys(`the mapping to ${abstract.name}`, mapping, Object.keys(abstract.variables))
     const missing = Object.keys(abstract.variables).find((name) => !Object.hasOwn(mapping, name))
     if (missing !== undefined) {
-      throw new InvalidDefinition({ reason: `the mapping to ${abstract.name} says nothing of its variable ${missing}` })
+      throw new InvalidDefinition({
+        reason: `the mapping to ${abstract.name} has no function for its variable ${missing}`,
+      })
     }
     return { kind: "refines", about: "behaviours", sought: "counterexample", abstract, mapping, liveness }
   },
@@ -291,7 +462,7 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
     )
     validate(name, actions, properties)
     if (constraint !== undefined && typeof constraint !== "function") {
-      const reason = `the constraint of the model ${name} is ${show(constraint)}; give a function of the state`
+      const reason = `the constraint of the model ${name} is ${show(constraint)}; expected a function of the state`
       throw new InvalidDefinition({ reason })
     }
     const states = isIterable<Initial<V>>(initial) ? [...initial] : [initial]
@@ -316,13 +487,13 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
 })
 
 /**
- * A model with some of its actions replaced, or with other initial states or properties: for example, a sabotaged variant.
+ * Derives a model from another by replacing actions, initial states or properties, for example to seed a bug.
  *
  * @param model - the model to start from.
- * @param change - given the constructors over the model's variables, returns what differs: actions to replace or add, and
- *   all properties, all initial states and the constraint, where these are given. What replaces a fault is one; what replaces a
- *   `fair` action is fair only if it says so. `assumption` says in words what the changed actions take for granted, for reports;
- *   `null` says that they assume nothing.
+ * @param change - receives the model's constructors and returns the changes. `actions` are added or replaced by name;
+ *   `properties`, `initial` and `constraint` replace the originals entirely. The replacement of a fault is still a
+ *   fault, but the replacement of a fair action must declare its own fairness. `assumption` describes what the changed
+ *   actions assume, for reports; `null` means that they assume nothing.
  *
  * @example
  * ```ts
@@ -353,7 +524,7 @@ export const variant = <V extends Variables>(
   const language = variables(model.variables)
   const { actions, assumption, constraint = model.constraint, initial = model.initial, properties = model.properties } =
     withKnownKeys(
-      `what differs in the model ${name}`,
+      `the changes of the variant ${name}`,
       change(language),
       ["actions", "properties", "initial", "constraint", "assumption"],
     )

@@ -1,6 +1,6 @@
 /**
- * Lasting data: plain data that will never change, and has no instances of classes within. So what is once known of it is noted on it,
- * where nobody else sees that.
+ * Immutable plain data without class instances. Its encoding and its interned ID are cached in private fields on the
+ * object itself.
  *
  * @module
  */
@@ -37,13 +37,13 @@ class Notes extends Given {
   }
 }
 
-/** Says of an object that it lasts. It must not be frozen yet. */
+/** Marks an object as immutable. Call it before freezing the object. */
 export const lasts = (value: object): void => void new Notes(value)
 
-/** Whether that has been said of an object. */
+/** Whether an object is marked as immutable. */
 export const isLasting = (value: object): boolean => Notes.isOn(value)
 
-/** The canonical encoding of an object that lasts, made by `encode` when it is first asked for. */
+/** The canonical encoding of an object, cached if the object is immutable. */
 export const encodingOf = (value: object, encode: (value: object) => string): string => {
   if (!Notes.isOn(value)) return encode(value)
   const known = Notes.encoding(value)
@@ -53,10 +53,10 @@ export const encodingOf = (value: object, encode: (value: object) => string): st
   return encoded
 }
 
-/** The name that an interner has noted on an object, or 0: there is room for that of the last interner alone. */
+/** The ID that an interner has cached on an object, or 0. Only the most recent interner's ID is cached. */
 export const nameOf = (value: object, interner: number): number => Notes.isOn(value) ? Notes.nameIn(value, interner) : 0
 
-/** Notes the name that an interner gives to an object, if this lasts. */
+/** Caches an interner's ID on an object, if the object is immutable. */
 export const noteName = (value: object, interner: number, name: number): void => {
   if (Notes.isOn(value)) Notes.noteName(value, interner, name)
 }

@@ -1,15 +1,15 @@
 /**
- * Liveness: what must happen in the end.
+ * Liveness properties.
  *
- * | kind | holds exactly if in every fair behaviour | in TLA+ |
+ * | kind | holds if, in every fair behaviour, | in TLA+ |
  * |---|---|---|
- * | `eventually(p)` | `p` is true at some time | `<>p` |
+ * | `eventually(p)` | `p` is true at some point | `<>p` |
  * | `leadsTo(p, q)` | whenever `p` is true, `q` is true then or later | `p ~> q` |
- * | `infinitelyOften(p)` | `p` is true again and again | `[]<>p` |
- * | `eventuallyAlways(p)` | `p` is true from some moment on | `<>[]p` |
+ * | `infinitelyOften(p)` | `p` is true infinitely often | `[]<>p` |
+ * | `eventuallyAlways(p)` | `p` is true from some point on | `<>[]p` |
  *
- * A behaviour is fair if no action that is `fair` is put off for ever. Every behaviour may stop otherwise: so without fairness, nothing
- * happens in the end.
+ * A behaviour is fair if it postpones no `fair` action forever. Without fairness a behaviour may stop at any point, so
+ * no progress is guaranteed.
  *
  * @module
  */
@@ -18,24 +18,26 @@ import { isEach, isParameter } from "./definition.ts"
 import { InvalidDefinition } from "./errors.ts"
 import type { State, Variables } from "./variable.ts"
 
-/** The kinds of liveness. */
+/** The kinds of liveness properties. */
 export type LivenessKind = "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways"
 
 type Holds = (state: AnyState, args: any) => boolean
 
-/** A claim about behaviours that go on for ever. A counterexample is one that ends in a cycle. */
+/**
+ * A liveness property: a property of infinite behaviours. Its counterexample is a lasso, a trace that ends in a cycle.
+ */
 export interface Liveness {
   readonly kind: LivenessKind
   readonly about: "cycles"
   readonly sought: "counterexample"
   readonly parameters: DependentParameters
-  /** What must happen. */
+  /** The predicate that must become true. */
   readonly holds: Holds
-  /** Of `leadsTo`: after what. */
+  /** The trigger of a `leadsTo` property. */
   readonly after?: Holds
 }
 
-/** Whether a property is judged on fair behaviours: a liveness property, or a refinement that includes liveness. */
+/** Whether a property depends on fairness: a liveness property, or a refinement that includes liveness. */
 export const isLiveness = (property: { readonly about: string; readonly liveness?: boolean }): boolean =>
   property.about === "cycles" || property.liveness === true
 
@@ -47,11 +49,58 @@ type Claim<V extends Variables> = {
   ): Liveness
 }
 
-/** The constructors of liveness properties over the variables `V`. Their parameters range over lists and finite Schemas, not over the members of a set. */
+/**
+ * The constructors of liveness properties over the variables `V`; part of {@link Language}. Their parameters range over
+ * arrays and finite Schemas, but not over the members of a set (`each`).
+ */
 export interface LivenessLanguage<V extends Variables> {
-  /** In every fair behaviour the predicate is true at some time, for all arguments. */
+  /**
+   * Defines a liveness property: in every fair behaviour, the predicate is true at some point (`<>P` in TLA+). Use it
+   * for termination.
+   *
+   * With parameters, it must hold for all arguments. Mark the actions that make progress with {@link fair}.
+   *
+   * @example
+   * ```ts
+   * import { check, fair, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, eventually, model } = variables({ left: range(0, 3) })
+   * const countdown = model({
+   *   name: "countdown",
+   *   initial: { left: 3 },
+   *   actions: { work: fair(action((s) => s.left > 0 && { left: s.left - 1 }), "weak") },
+   *   properties: { terminates: eventually((s) => s.left === 0) },
+   * })
+   * Effect.runSync(check(countdown)).verdict // => "holds"
+   * ```
+   */
   readonly eventually: Claim<V>
-  /** Whenever the first predicate is true, the second is true then or later, for all arguments. */
+  /**
+   * Defines a leads-to (response) property: in every fair behaviour, whenever the first predicate is true, the second
+   * is true then or later (`P ~> Q` in TLA+). Use it for starvation freedom, or to say that every request gets a
+   * response.
+   *
+   * With parameters, it must hold for all arguments.
+   *
+   * @example
+   * ```ts
+   * import { check, fair, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, leadsTo, model } = variables({ client: ["idle", "waiting", "served"] })
+   * const service = model({
+   *   name: "service",
+   *   initial: { client: "idle" },
+   *   actions: {
+   *     request: action((s) => s.client !== "waiting" && { client: "waiting" }),
+   *     respond: fair(action((s) => s.client === "waiting" && { client: "served" }), "weak"),
+   *   },
+   *   properties: { responds: leadsTo((s) => s.client === "waiting", (s) => s.client === "served") },
+   * })
+   * Effect.runSync(check(service)).verdict // => "holds"
+   * ```
+   */
   readonly leadsTo: {
     (after: (state: State<V>) => boolean, holds: (state: State<V>) => boolean): Liveness
     <const E, const P extends object>(
@@ -60,9 +109,52 @@ export interface LivenessLanguage<V extends Variables> {
       holds: (state: State<V>, args: Arguments<P>) => boolean,
     ): Liveness
   }
-  /** In every fair behaviour the predicate is true again and again, for all arguments. */
+  /**
+   * Defines a recurrence property: in every fair behaviour, the predicate is true infinitely often (`[]<>P` in TLA+).
+   * Use it to rule out livelock.
+   *
+   * With parameters, it must hold for all arguments.
+   *
+   * @example
+   * ```ts
+   * import { check, fair, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, infinitelyOften, model } = variables({ token: range(0, 2) })
+   * const ring = model({
+   *   name: "ring",
+   *   initial: { token: 0 },
+   *   actions: { pass: fair(action((s) => ({ token: (s.token + 1) % 3 })), "weak") },
+   *   properties: { getsTurn: infinitelyOften({ node: range(0, 2) }, (s, { node }) => s.token === node) },
+   * })
+   * Effect.runSync(check(ring)).verdict // => "holds"
+   * ```
+   */
   readonly infinitelyOften: Claim<V>
-  /** In every fair behaviour the predicate is true from some moment on, for all arguments. */
+  /**
+   * Defines a stability property: in every fair behaviour, the predicate is true from some point on (`<>[]P` in TLA+).
+   * Use it for convergence and eventual consistency.
+   *
+   * With parameters, it must hold for all arguments.
+   *
+   * @example
+   * ```ts
+   * import { check, fair, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, eventuallyAlways, model } = variables({ primary: range(0, 2), backup: range(0, 2) })
+   * const replicas = model({
+   *   name: "replicas",
+   *   initial: { primary: 0, backup: 0 },
+   *   actions: {
+   *     write: action((s) => s.primary < 2 && { primary: s.primary + 1 }),
+   *     copy: fair(action((s) => ({ backup: s.primary })), "weak"),
+   *   },
+   *   properties: { converges: eventuallyAlways((s) => s.backup === s.primary) },
+   * })
+   * Effect.runSync(check(replicas)).verdict // => "holds"
+   * ```
+   */
   readonly eventuallyAlways: Claim<V>
 }
 
@@ -72,7 +164,7 @@ const refuseEach = (kind: LivenessKind, parameters: DependentParameters): void =
   if (name === undefined) return
   throw new InvalidDefinition({
     reason:
-      `the parameter ${name} of ${kind}(…) ranges over the members of a set, which come and go; give a list of all values, and ask in the predicate whether one is there`,
+      `the parameter ${name} of ${kind}(…) ranges over the members of a set, which change over time; range over all possible values, and test membership in the predicate`,
   })
 }
 
@@ -84,7 +176,7 @@ const claim = (kind: LivenessKind, given: ReadonlyArray<unknown>): Liveness => {
   if (predicates.length !== wanted || others.length > 0 || isParameter(parameters)) {
     const functions = wanted === 1 ? "a function" : "two functions"
     throw new InvalidDefinition({
-      reason: `${kind}(…) takes ${functions} of the state, and before that, if it has any, its parameters`,
+      reason: `${kind}(…) takes ${functions} of the state, optionally preceded by its parameters`,
     })
   }
   refuseEach(kind, parameters as DependentParameters)

@@ -1,35 +1,35 @@
 /**
- * Logged clocks: what must be known of the clocks of processes, to judge a trace that tells what these have shown.
+ * The clock model that trace validation needs for traces with logged clock readings.
  *
  * @module
  */
 
 import type { AnyState } from "./action.ts"
 
-/** At least so many, and at most. */
+/** An inclusive range. */
 interface Bounds {
   readonly min: number
   readonly max: number
 }
 
-/** How the clocks of a model may run. There, a trace says what they show, and time does not pass by itself. */
+/** How the clocks of a model may run during trace validation, where time advances only with the logged readings. */
 export interface LoggedClocks {
-  /** Whether processes read them, and do not only set timers. */
+  /** Whether processes read their clocks, in addition to setting timers. */
   readonly areRead: boolean
-  /** By how many of its own ticks a clock goes on while a tick of time passes. */
+  /** The number of local ticks per tick of real time. */
   readonly rate: Bounds
-  /** How many ticks a clock may be ahead or behind. */
+  /** The maximum clock skew, in ticks. */
   readonly skew: number
-  /** How many ticks of time a message takes, where that is known. */
+  /** The message delay in ticks of real time, if it is bounded. */
   readonly delay: Bounds | undefined
-  /** Whether something may hold up a message that nobody has logged: a cut of the network, or a pause of its receiver. */
+  /** Whether an unlogged partition, or an unlogged pause of the receiver, can delay a message further. */
   readonly mayHoldUp: boolean
-  /** The variable that has, for each process, what its clock shows. */
+  /** The variable that holds each process's clock reading. */
   readonly variable: string
-  /** The process to which something happens, as far as these arguments of the action tell. */
+  /** The process that takes a step, if these arguments determine it. */
   readonly processOf: (action: string, parameters: { readonly [name: string]: unknown }) => string | undefined
-  /** Whether a process is there from this action on, and was not before. */
+  /** Whether this action starts a process that was not running before. */
   readonly isStart: (action: string) => boolean
-  /** What a process should have done before its clock showed what it does, in words. */
+  /** Describes what a process should have done before its clock reached the current reading, if anything. */
   readonly missed: (state: AnyState, process: string) => string | undefined
 }

@@ -1,5 +1,5 @@
 /**
- * Names that are not there, and what the compiler says of them.
+ * Compile-time error messages for unknown names.
  *
  * @module
  */
@@ -10,10 +10,12 @@ type Near<Names, k> = k extends `${infer A}${infer B}${string}`
   : Extract<Names, `${A}${B}${string}`>
   : never
 
-/** The end of a sentence about a name that is not there: the one that was meant, if there is one like it. */
+/** A "did you mean" suffix for an unknown name, if a similar name exists. */
 export type DidYouMean<Names, k> = [Near<Names, k>] extends [never] ? "" : `; did you mean ${Near<Names, k> & string}?`
 
-/** What nothing can be assigned to that is given for a name which is none of these. The compiler shows it, so it says what is wrong. */
+/**
+ * The expected type for an unknown key. Nothing is assignable to it, and the compiler prints it as the error message.
+ */
 export type Missing<Names, k, given> = 0 extends 1 & given ? never
   : k extends string | number ? `there is no ${k}${DidYouMean<Names, k>}`
   : never

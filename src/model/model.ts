@@ -1,6 +1,6 @@
 /**
- * Models: variables, initial states, actions, and the properties that must hold. All that the checker explores is a
- * model. `language.ts` has the constructors.
+ * The types of a model: variables, initial states, actions and properties. Everything that the checker explores is a
+ * model. The constructors are in `language.ts`.
  *
  * @module
  */
@@ -14,17 +14,17 @@ import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from ".
 import type { Numbers } from "./renumbering.ts"
 import type { Initial, Plain, Variables } from "./variable.ts"
 
-/** Something that a model should do in some behaviour. */
+/** A coverage goal: something that at least one behaviour of the model should do. */
 export interface Milestone {
-  /** Its name, which the update of a step that reaches it contains. */
+  /** The name by which a step's update marks the milestone as reached. */
   readonly name: string
-  /** What a report says if no behaviour does it. */
+  /** The message to report if no behaviour reaches it. */
   readonly otherwise: string
-  /** The action or milestone without which it cannot be reached. */
+  /** An action or a milestone that is a prerequisite for this one. */
   readonly needs?: string
 }
 
-/** Every behaviour of the model is, seen through the mapping, one of a more abstract model. */
+/** A refinement property: under the mapping, every behaviour of the model is a behaviour of the abstract model. */
 export interface Refines {
   readonly kind: "refines"
   readonly about: "behaviours"
@@ -35,30 +35,30 @@ export interface Refines {
     /** The value of the abstract variable in a state of the model. */
     readonly [variable: string]: (state: AnyState) => unknown
   }
-  /** Whether fair behaviours are fair to the abstract actions too, and do in the end what must happen there. */
+  /** Whether fair behaviours must also satisfy the abstract model's fairness and liveness properties. */
   readonly liveness?: boolean
 }
 
 /**
- * A check of another model on which a verdict rests, such as the refinement that lets a specification replace a part.
- * `check` runs it before it reports `holds`.
+ * A proof obligation: a check of another model that a verdict depends on, such as the refinement that lets a
+ * specification replace a subsystem. `check` runs it before it reports `holds`.
  */
 export interface Obligation {
   /** The model whose properties must all hold. */
   readonly model: Model<any>
-  /** Where those come from, for the report: a suite and its configuration. */
+  /** The suite and configuration that the model comes from, for the report. */
   readonly source: string
   /** The remark that reports contain until the obligation is discharged, and the one that replaces it then. */
   readonly assumed: string
   readonly checked: string
 }
 
-/** Something that a verdict takes for granted. Every report lists those of its model. */
+/** An assumption that a verdict depends on. Every report lists the assumptions of its model. */
 export interface Assumption {
   /**
    * - `fairness`: which infinite behaviours count; only liveness and deadlock freedom depend on it;
    * - `guard`: steps that were ruled out, such as premature timeouts;
-   * - `view`: which states count as one;
+   * - `view`: which states are treated as equivalent;
    * - `constraint`: which states are explored;
    * - `bound`: the network, the fault budgets, the failure detector and the clock of a system.
    */
@@ -66,13 +66,16 @@ export interface Assumption {
   readonly description: string
 }
 
-/** Any property. */
+/** A property of any kind. */
 export type Property = StateProperty | StepProperty | DeadlockFree | Refines | Liveness | GraphProperty
 
 /** The properties of a model, by name. */
 export type Properties = { readonly [name: string]: Property }
 
-/** A model with the variables `V`, whose actions have the arguments `A`, by name. Made by {@link Language.model}. */
+/**
+ * A model: a state machine over the variables `V`, with its properties. `A` has the argument types of its actions, by
+ * name. Created by {@link Language.model} or {@link system}.
+ */
 export interface Model<V extends Variables, A = any> {
   readonly [ModelTypeId]: true
   readonly name: string
@@ -81,31 +84,34 @@ export interface Model<V extends Variables, A = any> {
   readonly initial: ReadonlyArray<Initial<V>>
   readonly actions: { readonly [name in keyof A]: Action<V, A[name]> }
   readonly properties: Properties
-  /** What some behaviour should do; none unless given. */
+  /** Coverage goals; none by default. */
   readonly milestones?: ReadonlyArray<Milestone>
-  /** What a report says if some behaviour does it: an update of a step that does contains this sentence, as if it were a milestone. */
+  /** Remarks for the report. One is printed if some step's update contains it, in the same way as a milestone. */
   readonly remarks?: ReadonlyArray<string>
   /**
-   * Checks of other models on which its verdict rests: see {@link standsFor}.
+   * Checks of other models that the verdict depends on: see {@link standsFor}.
    *
    * @internal
    */
   readonly obligations?: ReadonlyArray<Obligation>
   /**
-   * Which states are explored further; all unless given. A state in which it is false is *outside*: it is counted, and what is
-   * claimed of states and of steps to them is checked there, but no step out of it is taken.
+   * A state constraint, like TLC's `CONSTRAINT`; none by default. A state that fails it is counted, and invariants and
+   * step properties are checked on it, but its successors are not explored.
    */
   readonly constraint?: (state: AnyState) => boolean
   /**
-   * Whether something follows on a state that is explored no further, such as a timer that is due after the horizon of a clock: then no
-   * behaviour ends there.
+   * Whether a state has successors beyond the bounds of the search, such as a timer that is due after the clock's
+   * horizon. Such a state is not the end of a behaviour.
    */
   readonly goesOn?: (state: AnyState) => boolean
-  /** Which bound of the model alone ends a behaviour in a state, if one does: `the horizon of the clock`, or a budget. What must happen in the end is left open there. */
+  /**
+   * The bound that is the only reason for a behaviour to end in this state, if any: `the horizon of the clock`, or a
+   * budget. Liveness is undecided for such a behaviour.
+   */
   readonly boundOf?: (state: AnyState) => string | undefined
   /**
-   * What is taken for granted where something must happen in the end: that no `fault` happens again and again, and perhaps more. In the words of a
-   * report. See {@link faultsEnd}.
+   * The report's text for the liveness assumption that faults occur only finitely often, possibly with further
+   * conditions. See {@link faultsEnd}.
    */
   readonly assumes?: string
   /** Assumptions that are built into its actions, such as guards and fault budgets. Reports list them. */
@@ -117,45 +123,48 @@ export interface Model<V extends Variables, A = any> {
    */
   readonly fairnessRules?: (model: Model<any>) => FairnessRules
   /**
-   * What timing assumptions need to know of a system: the names of its timers, and whether some message can be
-   * delivered in a state. The latter is absent with a clock, and with unbounded duplication.
+   * The inputs of timing assumptions: the timer names of a system, and whether some message can be delivered in a
+   * state. `canDeliver` is absent with a clock, and with unbounded duplication.
    *
    * @internal
    */
   readonly timing?: { readonly timers: ReadonlyArray<string>; readonly canDeliver?: (state: AnyState) => boolean }
-  /** The names of the processes, where it is a system that compiles into the model. */
+  /** The process names, if the model was compiled from a system. */
   readonly processes?: ReadonlyArray<string>
-  /** Of a system: the functions that its actions call, by name. A checkpoint is rejected if their source text differs. */
+  /** The handlers that a system's actions call, by name. A checkpoint is rejected if their source text differs. */
   readonly handlers?: { readonly [name: string]: Function }
-  /** The lists of names that it treats alike: see {@link symmetric}. */
+  /** The sets of interchangeable names, for symmetry reduction: see {@link symmetric}. */
   readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
-  /** The same of processes of a system: these count only where a check is told so, by `symmetry: true`. */
+  /** The sets of interchangeable processes of a system. They are used only with the option `symmetry: true`. */
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
   /**
-   * Where its representation of states singles out one of those names.
+   * Describes the parts of the state whose representation singles out a symmetric name.
    *
    * @internal
    */
   readonly nameEncoding?: NameEncoding
-  /** What matters of numbers that grow: see {@link view}. All does, unless given. */
+  /** The abstraction of unbounded counters, if any: see {@link view}. */
   readonly numbers?: Numbers
-  /** The same model of a system whose time-outs are too early while a message can arrive. See {@link eventuallySynchronous}. */
+  /**
+   * Returns this system without premature timeouts: no timer fires while a message can be delivered. See
+   * {@link eventuallySynchronous}.
+   */
   readonly patient?: () => Model<any>
   /**
-   * The same model of a system with clocks, for a trace that tells what these have shown; its `clocks` say how they may run. Whoever has changed the `actions` of a
-   * model has made another one, of which there is none.
+   * Returns this system prepared for validating traces with logged clock readings; its `clocks` describe how the clocks
+   * may run. Returns undefined if `actions` are no longer the system's own.
    */
   readonly withLoggedClocks?: (actions: Model<any>["actions"]) => Model<any> | undefined
   readonly clocks?: LoggedClocks
-  /** The same model for other properties, where these decide what its states must remember. */
+  /** Rebuilds the model for other properties, if the properties determine what its states record. */
   readonly withProperties?: (properties: Properties) => Model<any>
 }
 
-/** The states of a model as plain data, as traces show them. */
+/** The state type of the model `M` as plain data, as it appears in traces. */
 export type PlainStateOf<M> = M extends Model<infer V, any> ? Plain<V> : never
 
 /**
- * Whether a value is a {@link Model}, made by this copy of the library or by another.
+ * Tests whether a value is a {@link Model}, including one from another copy of the library.
  *
  * @example
  * ```ts

@@ -1,8 +1,9 @@
 /**
- * Names: equal values have one, a number, which is found by the names of their parts.
+ * Hash consing of values: structurally equal values get the same integer ID, looked up by the IDs of their parts.
  *
- * Most values that a step writes are new arrays and objects of old parts, on which their names are noted. So a long queue that loses one element
- * is known after a few look-ups, without its encoding. What is neither an array nor a record of such is known by its canonical encoding.
+ * Most written values are new arrays and objects of existing parts, whose IDs are cached on them. So a long queue that
+ * loses one element is identified by a few look-ups, without encoding it. Other values are identified by their
+ * canonical encoding.
  *
  * @module
  */
@@ -15,7 +16,7 @@ const NAME = 20
 
 let all = 0
 
-/** Names values, from 1. */
+/** Assigns IDs to values, starting at 1. */
 export class Names {
   /** By this, the names that are noted on values are known as its own. */
   readonly #number = ++all
@@ -32,10 +33,10 @@ export class Names {
   }
 
   /**
-   * The name of a value: two have the same exactly if they have the same encoding.
+   * The ID of a value. Two values have the same ID if and only if they have the same encoding.
    *
-   * @param encode - the canonical encoding of what may be in the value.
-   * @throws what `encode` throws of a value that has no encoding.
+   * @param encode - the canonical encoder for the value's domain.
+   * @throws the error of `encode` if the value cannot be encoded.
    */
   name(value: unknown, encode: (value: unknown) => string): number {
     try {

@@ -1,5 +1,5 @@
 /**
- * The names that somebody may have meant who gives one that there is not.
+ * Suggestions for a misspelled name.
  *
  * @module
  */
@@ -15,11 +15,11 @@ const distance = (name: string, other: string): number => {
   return Math.min(leven(name, other), leven(name, last)) - (other.includes(name) ? name.length : 0)
 }
 
-/** The names that are nearest to one, the nearest first. */
+/** The known names that are most similar to `name`, best first. */
 export const nearest = (name: string, known: ReadonlyArray<string>): ReadonlyArray<string> =>
   known.toSorted((one, other) => distance(name, one) - distance(name, other)).slice(0, MOST)
 
-/** The names that a few wrong letters make of one: so near that it is a slip. */
+/** The known names that are close enough to `name` for it to be a typo. */
 export const meant = (name: string, known: ReadonlyArray<string>): ReadonlyArray<string> => {
   const most = Math.max(1, Math.floor(name.length / 4))
   return nearest(name, known.filter((other) => leven(name, other, { maxDistance: most + 1 }) <= most))

@@ -1,23 +1,24 @@
 /**
- * Lists of numbers, each of which has a number itself (*hash consing*: Ershov, *On programming of arithmetic operations*, 1958).
+ * Assigns an integer ID to each distinct list of integers (*hash consing*: Ershov, *On programming of arithmetic
+ * operations*, 1958).
  *
  * @module
  */
 
-/** The memory that arrays of numbers, and maps, take. */
+/** Allocates integer arrays, and accounts for their memory and that of maps. */
 export interface NumberStore {
-  /** Enters what is about to be added to a map, with the bytes of its key and value. */
+  /** Accounts for a map entry that is about to be added, given the bytes of its key and value. */
   readonly entry: (map: { readonly size: number }, bytes: number) => void
-  /** An array. */
+  /** Allocates an array. */
   readonly words: (length: number) => Int32Array<ArrayBuffer>
-  /** An array of at least `length` numbers, which begins with those of `array`; that one is freed. */
+  /** Returns an array of at least `length` elements that starts with those of `array`, and frees the old one. */
   readonly grown: (array: Int32Array<ArrayBuffer>, length: number) => Int32Array<ArrayBuffer>
   readonly free: (array: Int32Array<ArrayBuffer>) => void
 }
 
 const SMALLEST_TABLE = 1_024
 
-/** The numbers of lists, by open addressing. */
+/** An open-addressing table from lists to their IDs. */
 export class NumberLists {
   readonly #memory: Pick<NumberStore, "words" | "grown" | "free">
   /** The lists, each as `[number, length, item₁, …]`. */
@@ -33,7 +34,7 @@ export class NumberLists {
     this.#table = memory.words(SMALLEST_TABLE)
   }
 
-  /** The number of the list of the first `length` items: `next` if it is new. */
+  /** The ID of the list of the first `length` items. A new list gets the ID `next`. */
   number(items: ReadonlyArray<number>, length: number, next: number): number {
     // What may find no room comes before anything is changed.
     if (2 * this.#count > this.#table.length) this.#grow()

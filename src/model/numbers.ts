@@ -1,5 +1,5 @@
 /**
- * Numbers that grow: a view under which states count as one that differ only in how high some numbers are.
+ * Views: an abstraction of unbounded counters that treats states as equivalent if they differ only by renumbering.
  *
  * Ballots, versions and request numbers only increase. So no state recurs, the search never ends, and an infinite
  * behaviour has no cycle. Most protocols only compare such numbers with each other. Then the state with the lowest
@@ -41,8 +41,8 @@ const kindsOf = (numbers: Numbers): KindOf => {
 }
 
 /**
- * Whether one value may be what has become of another one, under the view of a model: its numbers are the same or lower, and all else is the same. So a
- * message is renumbered on its way, when those before it are gone.
+ * Tests whether `after` can be a renumbering of `before` under the model's view: its numbers are equal or lower, and
+ * everything else is equal. A message in flight is renumbered in this way when older ones disappear.
  */
 export const becomes = ({ numbers }: Model<any>): (before: unknown, after: unknown) => boolean => {
   if (numbers === undefined) return (before, after) => encode(before) === encode(after)
@@ -65,7 +65,7 @@ export const becomes = ({ numbers }: Model<any>): (before: unknown, after: unkno
   }
 }
 
-/** A function can tell states apart that a view takes for one. The caller makes a full error of this. */
+/** Signals that a function distinguishes states that a view treats as equivalent. The caller adds the context. */
 export class ToldApart extends Error {}
 
 const FAR = 1_000_000
@@ -148,20 +148,23 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
   )
 
 /**
- * The same model, under a view: states count as one that differ only in how high some numbers are. So what goes on for ever with higher and
- * higher numbers comes back to where it was, and the search ends.
+ * Makes a model with unbounded counters (ballots, terms, versions) finite, like TLC's `VIEW`. States that differ only
+ * by a renumbering of those counters are treated as equivalent, so the search terminates and livelocks appear as
+ * cycles.
  *
- * In counterexamples, numbers are counted anew after each step, from the lowest that is left. What is fair is so for whatever counts as one:
- * a message that is sent again and again, with a higher ballot each time, arrives at some time.
+ * In a counterexample, the counters are renumbered after each step, starting from the lowest one that remains. Fairness
+ * applies to equivalence classes: a message that is resent forever, each time with a higher ballot, is eventually
+ * delivered.
  *
  * A view is your assumption: it is tested, not proved. Each call of an action or property is repeated with other
  * numbers, and `check` also runs a bounded search without the view. A difference fails the check with a
- * `StatesToldApart` that names the function. One that shows only at a number which neither test reaches is missed.
+ * {@link StatesToldApart} that names the function. A difference that appears only at a number that neither test reaches
+ * is missed.
  *
- * @param numbers - what matters of which numbers. They are sought in variables and fields of these names, at any depth.
+ * @param numbers - the abstraction for each counter. Names match variables and fields at any depth.
  * @throws {@link InvalidDefinition}
  *
- * @example Two who outbid each other, since nothing ever ends the auction.
+ * @example A livelock: two bidders outbid each other forever.
  * ```ts
  * import { check, fair, names, record, variables, view } from "touchstone"
  * import { Effect, Schema } from "effect"
@@ -192,16 +195,16 @@ export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
   const refuse = (reason: string) => new InvalidDefinition({ reason })
   const named = KINDS.flatMap((kind) => numbers[kind] ?? [])
   if (named.length === 0) {
-    throw refuse("the view says of no number what matters of it; name some under order, difference or nothing")
+    throw refuse("the view names no counters; list them under order, difference or nothing")
   }
   const twice = named.find((name, index) => named.indexOf(name) !== index)
-  if (twice !== undefined) throw refuse(`the view says twice what matters of ${twice}; say it once`)
+  if (twice !== undefined) throw refuse(`the view lists ${twice} twice; list it once`)
   if (!Number.isSafeInteger(multiplesOf) || multiplesOf < 1) {
-    throw refuse(`the view has multiples of ${multiplesOf}; give a whole number from 1`)
+    throw refuse(`multiplesOf of the view is ${multiplesOf}; expected a positive integer`)
   }
   const other = Object.entries(model.properties).find(([, { about }]) => about === "behaviours" || about === "graph")
   if (other !== undefined) {
-    throw refuse(`${other[0]} is not judged under a view; check it without one, in a model of its own`)
+    throw refuse(`${other[0]} cannot be checked under a view; check it in a separate model without one`)
   }
   const { patient, withProperties } = model
   return {
@@ -214,13 +217,13 @@ export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
   }
 }
 
-/** A model whose functions are asked once more with other numbers, and the state that stands for one. */
+/** A model whose function calls are repeated under renumberings, with a canonical representative for each state. */
 export interface Viewed extends Model<any> {
-  /** What changes in a state so that it becomes the one that stands for it; false where it does itself. */
+  /** The update that turns a state into its representative, or false if it is one already. */
   readonly represent?: (state: AnyState) => unknown
 }
 
-/** A model as it is explored: under its view, if it has one. */
+/** The model to explore: wrapped in its view, if it has one. */
 export const underView = (model: Model<any>): Viewed => {
   const { numbers, variables } = model
   if (numbers === undefined) return model
@@ -275,10 +278,10 @@ export const underView = (model: Model<any>): Viewed => {
         try {
           again = run(...given.map((one, index) => index < states ? lens.state(one) : lens.value(one)))
         } catch (cause) {
-          throw new ToldApart(`with other numbers it throws ${String(cause)}`)
+          throw new ToldApart(`after renumbering it throws ${String(cause)}`)
         }
         if (!isSame(given[0] as AnyState, answer, again, lens)) {
-          throw new ToldApart("with other numbers it comes to something else")
+          throw new ToldApart("after renumbering it returns a different result")
         }
         // A call that involves no such number would be the same in every other trial.
         if (uses === before) break

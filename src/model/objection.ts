@@ -1,14 +1,14 @@
 /**
- * Objections: what a Schema has against a value, in words.
+ * Formats Schema validation failures.
  *
  * @module
  */
 import { Result, Schema } from "effect"
 
-/** Says what is wrong with a value, or nothing. */
+/** Says why a value is invalid, or returns undefined if it is valid. */
 export type Objection = (value: unknown) => string | undefined
 
-/** What a Schema has against a value, on one line: what it expects, and at which path. Nothing where it takes it. */
+/** Validates a value against a Schema. A failure is one line: what was expected, and at which path. */
 export const objectionOf = (schema: Schema.Schema<unknown>): Objection => {
   const decode = Schema.decodeUnknownResult(Schema.toType(schema), { errors: "all", onExcessProperty: "error" })
   return (value) => {

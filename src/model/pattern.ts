@@ -1,6 +1,6 @@
 /**
- * Patterns: what a search of a set or a bag asks for. A field, a tag or a word that no element has would find nothing, always and in silence,
- * and a property might hold by it.
+ * Validates the patterns used to search a set or a bag. A pattern with an unknown field, tag or string would silently
+ * match nothing, and a property could hold by accident.
  *
  * @module
  */
@@ -90,22 +90,22 @@ const objection = (
     const having = possible.filter((shape) => shape.has(field))
     if (having.length === 0) {
       const known = possible.flatMap((shape) => [...shape.keys()]).filter((name) => name !== "_tag")
-      return `no ${which} has a field ${field}${known.length === 0 ? "" : `; there are: ${listed(known)}`}`
+      return `no ${which} has a field ${field}${known.length === 0 ? "" : `; expected one of: ${listed(known)}`}`
     }
     possible = having.filter((shape) => typeof value !== "string" || (shape.get(field)?.includes(value) ?? true))
     if (possible.length > 0) continue
     const known = listed(having.flatMap((shape) => shape.get(field) ?? []))
     return field === "_tag"
-      ? `no element has the tag ${show(value)}; there are: ${known}`
-      : `the ${field} of no ${which} is ${show(value)}; there are: ${known}`
+      ? `no element has the tag ${show(value)}; expected one of: ${known}`
+      : `no ${which} has ${field} equal to ${show(value)}; expected one of: ${known}`
   }
   return undefined
 }
 
 /**
- * What is wrong with a pattern for these elements, if none of them could ever match it. Only names and strings are looked at.
+ * Says why a pattern can never match any of these elements. Only field names and strings are checked.
  *
- * @param whole - what is wrong with a whole element.
+ * @param whole - validates a whole element.
  */
 export const patternObjection = (
   elements: Schema.Schema<unknown> | ReadonlyArray<unknown>,

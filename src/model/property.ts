@@ -1,95 +1,93 @@
 /**
- * Properties: what must hold of a model.
+ * Safety, reachability and graph properties.
  *
- * | kind | holds exactly if |
+ * | kind | holds if |
  * |---|---|
  * | `always` | the predicate is true in every reachable state, for all arguments |
- * | `step` | the predicate is true of every step from a reachable state that changes something, for all arguments |
+ * | `step` | the predicate is true of every non-stuttering step from a reachable state, for all arguments |
  * | `reachable` | the predicate is true in some reachable state, for some arguments |
- * | `deadlockFree` | in every reachable state some step that is no fault changes something, or the state may be final |
+ * | `deadlockFree` | every reachable state is final, or has a non-stuttering step that is not a fault |
  * | `refines` | the mapping takes initial states to initial states, and every step to a step or to a stutter |
- * | `eventually`, `leadsTo`, `infinitelyOften`, `eventuallyAlways` | every fair behaviour does it: see {@link Liveness} |
+ * | `eventually`, `leadsTo`, `infinitelyOften`, `eventuallyAlways` | every fair behaviour satisfies it: see {@link Liveness} |
  *
- * A property says itself what it is *about*, and what decides it. The checker needs to know no more, so a kind of one's own is an object of
- * this form: see {@link StateProperty}, {@link StepProperty} and {@link GraphProperty}.
+ * A property is plain data: `about` says what it is evaluated on, and `sought` what decides it. To define a custom
+ * kind, write an object of the same form: see {@link StateProperty}, {@link StepProperty} and {@link GraphProperty}.
  *
  * @module
  */
 import type { AnyState, DependentParameters } from "./action.ts"
 
-/** What decides a property: a case in which its predicate is false, or one in which it is true. */
+/** What the checker searches for: a case in which the predicate is false (`counterexample`) or true (`example`). */
 export type Sought = "counterexample" | "example"
 
-/** A predicate on states. */
+/** A property given by a predicate on states. */
 export interface StateProperty {
-  /** The word for it in reports. */
+  /** The name of this kind of property in reports. */
   readonly kind: string
   readonly about: "states"
   readonly sought: Sought
   readonly parameters: DependentParameters
-  /** What is asked of a state, for these arguments. */
+  /** Evaluates the predicate on a state. */
   readonly holds: (state: AnyState, args: any) => boolean
 }
 
-/** A predicate on the steps that change something. */
+/** A property given by a predicate on non-stuttering steps. */
 export interface StepProperty {
-  /** The word for it in reports. */
+  /** The name of this kind of property in reports. */
   readonly kind: string
   readonly about: "steps"
   readonly sought: Sought
   readonly parameters: DependentParameters
-  /** What is asked of a step from one state to the other, for these arguments. */
+  /** Evaluates the predicate on the states before and after a step. */
   readonly holds: (before: AnyState, after: AnyState, args: any) => boolean
 }
 
-/** An invariant. */
+/** An invariant. Created by {@link Language.always}. */
 export interface Always extends StateProperty {
   readonly kind: "always"
   readonly sought: "counterexample"
 }
 
-/** A predicate on pairs of states. */
+/** A step property (action property). Created by {@link Language.step}. */
 export interface Step extends StepProperty {
   readonly kind: "step"
   readonly sought: "counterexample"
 }
 
-/** A state that must be reachable. */
+/** A reachability property. Created by {@link Language.reachable}. */
 export interface Reachable extends StateProperty {
   readonly kind: "reachable"
   readonly sought: "example"
 }
 
-/** What `deadlockFree` says of a state in which only steps that change nothing can be taken: that it is stuck, or that it is allowed. */
+/** Whether `deadlockFree` treats a state with only stuttering steps as a deadlock (`stuck`) or not (`allowed`). */
 export type Stutters = "stuck" | "allowed"
 
-/**
- * What `deadlockFree` says of a state in which nothing changes any more unless something goes wrong: that it is stuck, or that it is
- * allowed.
- */
+/** Whether `deadlockFree` treats a state that only a fault can leave as a deadlock (`stuck`) or not (`allowed`). */
 export type FaultsOnly = "stuck" | "allowed"
 
-/** No reachable state in which nothing can change any more unless something goes wrong, apart from those that may be final. */
+/**
+ * Deadlock freedom: every reachable state is final, or can be left without a fault. Created by
+ * {@link Language.deadlockFree}.
+ */
 export interface DeadlockFree {
   readonly kind: "deadlockFree"
   readonly about: "ends"
   readonly sought: "counterexample"
   readonly stutters: Stutters
-  /** `stuck` unless given. */
+  /** `stuck` by default. */
   readonly faults?: FaultsOnly
-  /** Whether a state may be the last of a behaviour. */
+  /** Whether a state is a valid final state. */
   readonly mayEnd: (state: AnyState) => boolean
 }
 
-/**
- * Who follows an exploration, for a {@link GraphProperty}. States are numbered from 0, in the order in which they are found.
- */
+/** Observes a search on behalf of a {@link GraphProperty}. States are numbered from 0, in order of discovery. */
 export interface Follower {
-  /** A state was found, of which this is true. */
+  /** Called for each new state, with the values of the property's `labels` in it. */
   readonly state: (state: number, labels: ReadonlyArray<boolean>) => void
   /**
-   * A step leads from one state to another, or to the same. Both have been found. Whether it is a fault says whether it may happen and need
-   * not: what is to happen in the end must not rest on it.
+   * Called for each transition, including self-loops, after both states have been reported. Faults are optional, so
+   * progress must not depend on a step with `isFault`.
    */
   readonly step: (
     from: number,
@@ -98,17 +96,20 @@ export interface Follower {
     parameters: { readonly [name: string]: unknown },
     isFault?: boolean,
   ) => void
-  /** All steps out of a state are told. Of a state outside of the model's constraint, it is not known what follows: it is never expanded. */
+  /**
+   * Called after all transitions from a state. Never called for a state outside the model's constraint, whose
+   * successors are unknown.
+   */
   readonly expanded: (state: number) => void
-  /** Called when everything is explored: the state to which a counterexample leads, if there is one. */
+  /** Called when the search is complete. Returns the last state of a counterexample, if there is one. */
   readonly violatedIn: () => number | undefined
 }
 
 /**
- * A property of the whole state graph, for what no state and no step shows alone, such as what stays possible. It is decided only by a
- * search that explores everything; walks say nothing of it.
+ * A custom property of the whole state graph, such as CTL's `AG EF p` ("`p` always remains possible"). Only an
+ * exhaustive search decides it; random simulation does not.
  *
- * @example From every state the light can be switched on again, whatever happened.
+ * @example Checks that the light can be switched on again from every state.
  * ```ts
  * import { type Follower, type GraphProperty, variables } from "touchstone"
  * import { check } from "touchstone"
@@ -155,24 +156,24 @@ export interface Follower {
  * ```
  */
 export interface GraphProperty {
-  /** The word for it in reports. */
+  /** The name of this kind of property in reports. */
   readonly kind: string
   readonly about: "graph"
   readonly sought: "counterexample"
-  /** Predicates whose answers the follower is told for every state. */
+  /** State predicates whose values are passed to {@link Follower.state}. */
   readonly labels: ReadonlyArray<(state: AnyState) => boolean>
-  /** Begins to follow an exploration. */
+  /** Creates the observer for one search. */
   readonly follow: () => Follower
 }
 
-/** Where the function of an {@link implies} keeps its left side, so that a check can tell whether that was ever true. */
+/** The key under which an {@link implies} predicate stores its premise, for vacuity detection. */
 export const PREMISE: unique symbol = Symbol.for("touchstone/premise")
 
 /**
- * An implication, for properties: where the left side is true, the right one must be. Of a state (or a step, and arguments) in
- * which the left side is false it says nothing, so a report warns if it was never true.
+ * Builds the predicate "if `left`, then `right`" for a property, with vacuity detection: the report warns if `left` was
+ * never true.
  *
- * @typeParam F - the function of a property.
+ * @typeParam F - the type of the property's predicate.
  *
  * @example
  * ```ts

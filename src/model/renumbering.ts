@@ -1,5 +1,5 @@
 /**
- * Renumbering: states and values of a model in which some numbers are others.
+ * Renumbers the counters in states and values, for views.
  *
  * @module
  */
@@ -9,31 +9,36 @@ import { isPlain } from "./plain.ts"
 import type { FiniteSet, Variable, Variables } from "./variable.ts"
 import { isView, VIEW } from "./view.ts"
 
-/** What matters of the numbers in some variables and fields, which are called by their names, wherever they are. */
+/** The abstraction that a {@link view} applies to counters. Each name matches variables and fields at any depth. */
 export interface Numbers {
-  /** Which of them is higher. New ones are higher than some, and lower than others. Numbers up to 0 stay what they are. */
+  /** Counters of which only the relative order matters. Zero and negative numbers are not renumbered. */
   readonly order?: ReadonlyArray<string>
-  /** By how much they differ. A new one may be higher by 1 than one that is known. */
+  /** Counters of which only the differences matter, so a new value may be an existing one plus 1. */
   readonly difference?: ReadonlyArray<string>
-  /** Where numbers that differ by less than this are told apart all the same: ballots that are dealt out to so many. 1 unless given. */
+  /**
+   * Also preserves the `difference` counters modulo this number, as when ballots are divided among that many proposers.
+   * 1 by default.
+   */
   readonly multiplesOf?: number
-  /** Nothing. */
+  /** Numbers whose values do not matter at all. */
   readonly nothing?: ReadonlyArray<string>
 }
 
-/** What matters of a number: see {@link Numbers}. */
+/** The abstraction of one counter: see {@link Numbers}. */
 export type Kind = "order" | "difference" | "nothing"
 
-/** What matters of the numbers in variables and fields of this name, if these may be others. */
+/** The abstraction for variables and fields of this name, if they are renumbered. */
 export type KindOf = (name: string) => Kind | undefined
 
-/** A way to give numbers out anew; and back, where the number is one that was given out. What does not matter gets another number at each `place`. */
+/**
+ * A renumbering and its partial inverse. A number whose value does not matter is mapped differently at each `place`.
+ */
 export interface Renumbering {
   readonly to: (number: number, kind: Kind, place: number) => number
   readonly from: (number: number, kind: Kind, place: number) => number | undefined
 }
 
-/** A part of the state that is no record: how to get there, and what matters of its numbers. */
+/** A leaf of the state (anything but a record or a struct), with its path and the abstraction of its numbers. */
 export interface Leaf {
   readonly path: ReadonlyArray<string>
   readonly kind: Kind | undefined
@@ -47,7 +52,7 @@ const below = (place: number, name: string): number => {
   return (hash ^ (hash >>> 15)) & 0xf_ffff
 }
 
-/** The parts of the state that are no records, of these variables. */
+/** The leaves of these variables. */
 export const leavesOf = (variables: Variables, kindOf: KindOf): ReadonlyArray<Leaf> => {
   const within = (variable: Variable, leaf: Leaf): ReadonlyArray<Leaf> => {
     const { fields, keys, kind, of } = variable as {
@@ -69,7 +74,7 @@ export const leavesOf = (variables: Variables, kindOf: KindOf): ReadonlyArray<Le
   return within({ kind: "struct", fields: variables } as Variable, { path: [], kind: undefined, place: 0 })
 }
 
-/** What a part of the state holds, of a set or a bag the members. */
+/** The value of a leaf. For a set or a bag, an array of its members. */
 export const contentOf = (s: AnyState, { path }: Leaf): unknown => {
   let value: unknown = s
   for (const name of path) value = (value as { readonly [name: string]: unknown })[name]
@@ -78,7 +83,7 @@ export const contentOf = (s: AnyState, { path }: Leaf): unknown => {
     : value
 }
 
-/** Plain data with other numbers; what has none is left as it is. */
+/** Renumbers plain data. Parts that do not change keep their identity. */
 export const renumbered = (
   value: unknown,
   to: Renumbering["to"],
@@ -102,7 +107,7 @@ export const renumbered = (
   return isOther ? Object.fromEntries(parts) : value
 }
 
-/** Tells all numbers of which something matters in plain data, until this returns true. */
+/** Visits the abstracted numbers in plain data until `isWanted` returns true. */
 export const someNumber = (
   value: unknown,
   isWanted: (number: number, kind: Kind) => boolean,
@@ -127,14 +132,14 @@ const found = <A>(look: () => A, none: A): A => {
   }
 }
 
-/** Shows values and states with other numbers. */
+/** Presents values and states under a renumbering. */
 export interface Lens {
   readonly value: (value: unknown) => unknown
-  /** A state as actions see it. Only what is looked at is read. */
+  /** A lazy view of a state: it reads only the parts that are accessed. */
   readonly state: (s: AnyState) => AnyState
 }
 
-/** A lens that gives numbers out anew. */
+/** Creates the lens for a renumbering. */
 export const lens = (leaves: ReadonlyArray<Leaf>, { from, to }: Renumbering, kindOf: KindOf): Lens => {
   const back: Renumbering["to"] = (number, kind, place) => {
     const before = from(number, kind, place)

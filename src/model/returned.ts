@@ -1,6 +1,6 @@
 /**
- * What a function of the state may return, and what the compiler says of anything else: a misspelt name or a value that cannot be is an error
- * that names it.
+ * Type-checks the updates that actions return, so that a misspelled name or an invalid value is a compile error that
+ * names it.
  *
  * @module
  */
@@ -30,7 +30,7 @@ type ExactSetUpdate<A, R> = R extends Iterable<unknown> ? Iterable<A>
       readonly [k in keyof R]: k extends keyof SetUpdate<A> ? ReadonlyArray<A> : Missing<keyof SetUpdate<A>, k, R[k]>
     }
 
-/** `R`, where nothing is accepted for a variable, a key or a field that `V` does not have: a typo is a compile error. */
+/** The update `R`, with every variable, key or field that `V` lacks turned into a compile error. */
 export type Exact<V, R> =
   & object
   & {
@@ -112,14 +112,14 @@ type Wrong<V, R, Path extends string = ""> = {
 /** What a function of the state may return that is no update: nothing, if the action is not enabled, or several. */
 type Other<V> = Sequence<V> | false | undefined
 
-/** What the compiler expects before it knows what is returned, and an editor completes. Whatever is wrong is found by {@link Returned}. */
+/** The contextual return type of an action, which drives editor completion. {@link Returned} does the checking. */
 export type Returnable<V> = Update<V> | Other<V> | object
 
 /**
- * `R`, if a function of the state may return it.
+ * `R` if it is a valid result of an action; otherwise a type that makes the compiler's error readable.
  *
- * If not, the compiler shows what is here instead. It looks at the keys of an update one by one, and so finds the wrong one, but not behind
- * a guard: `s.on && { … }`. There it would compare whole types, in many lines; instead of them it gets a sentence.
+ * The compiler pinpoints a wrong key in a plain update, but behind a guard (`s.on && { … }`) it prints a long
+ * comparison of whole types. In that case this type is a one-line message instead.
  */
 export type Returned<V, R> = [Exclude<R, Other<V>>] extends [Exact<V, Exclude<R, Other<V>>>] ? R
   : IsOne<R> extends true ? Exact<V, R>

@@ -1,5 +1,5 @@
 /**
- * Samples: the few values with which a model stands for a domain that has no end.
+ * Samples: a few values that represent an infinite domain in a model.
  *
  * @module
  */
@@ -10,10 +10,10 @@ import { refuseForeign } from "./foreign-schema.ts"
 const DOMAIN = Symbol("the domain of the samples")
 
 /**
- * Some values that stand for all of a Schema. A model chooses among them, and what is found out holds for these. A process that runs for real can be given any
- * value of the Schema.
+ * Represents a large or infinite Schema by a few sample values. The checker explores only the samples, so its verdict
+ * applies to them. At run time, a process accepts any value of the Schema.
  *
- * @throws InvalidDefinition when the Schema comes from another copy of `effect`.
+ * @throws {@link InvalidDefinition} if the Schema comes from another copy of `effect`.
  *
  * @example
  * ```ts
@@ -25,15 +25,15 @@ const DOMAIN = Symbol("the domain of the samples")
  * ```
  */
 export const sampled = <const A>(schema: Schema.Schema<A>, samples: ReadonlyArray<NoInfer<A>>): ReadonlyArray<A> => {
-  refuseForeign(schema, "what samples stand for")
+  refuseForeign(schema, "the domain of sampled(…)")
   return Object.defineProperty([...samples], DOMAIN, { value: schema })
 }
 
-/** The Schema for which the values of a domain stand, if they do. */
+/** The Schema that a {@link sampled} domain represents, or undefined for any other domain. */
 export const standingFor = (domain: unknown): Schema.Schema<unknown> | undefined =>
   (domain as { readonly [DOMAIN]?: Schema.Schema<unknown> })[DOMAIN]
 
-/** Tells for which values those of a domain stand, if they stand for others. */
+/** The membership test of the Schema that a {@link sampled} domain represents, or undefined for any other domain. */
 export const standsForValue = (domain: unknown): ((value: unknown) => boolean) | undefined => {
   const schema = standingFor(domain)
   return schema && Schema.is(schema)

@@ -1,18 +1,18 @@
 /**
- * Sequences: updates that are made one after the other, where a later one must not lose an earlier one.
+ * Sequences of updates, and updates of arrays.
  *
- * An object has each key once: `{ [from]: 0, [to]: 1 }` writes one key only where `from` is `to`, and of
- * `{ ...add(x), ...add(y) }` the latter is left. Nobody can tell afterwards. A sequence keeps its updates apart.
+ * An object literal silently drops duplicate keys: `{ [from]: 0, [to]: 1 }` has one key if `from` equals `to`, and
+ * `{ ...add(x), ...add(y) }` keeps only `y`. A sequence stores its updates separately, and applies them in order.
  *
  * @module
  */
 import type { Update } from "./variable.ts"
 
-/** Where a sequence keeps its updates: no variable has this name. */
+/** The key of a sequence's updates. It is a symbol, so it cannot clash with a variable. */
 export const SEQUENCE: unique symbol = Symbol.for("touchstone/sequence")
 
 /**
- * Updates of the variables `V`, to be made one after the other. Made by {@link Language.sequence}.
+ * Updates of the variables `V` that are applied in order, within one step. Created by {@link Language.sequence}.
  *
  * @example
  * ```ts
@@ -22,7 +22,7 @@ export const SEQUENCE: unique symbol = Symbol.for("touchstone/sequence")
  * const people = names("p", 2)
  * const { action, always, model, sequence } = variables({ balance: record(people, Schema.Int) })
  *
- * // Who sends money to himself has as much as before.
+ * // A transfer from an account to itself leaves its balance unchanged.
  * const bank = model({
  *   name: "bank",
  *   initial: { balance: () => 2 },
@@ -40,27 +40,27 @@ export interface Sequence<V> {
   readonly [SEQUENCE]: ReadonlyArray<Update<V> | Sequence<V>>
 }
 
-/** A sequence of these updates. It is frozen, which a copy of it, such as spreading makes, is not. */
+/** Creates a sequence. It is frozen, so that a copy made by spreading can be detected. */
 export const sequenceOf = <V>(updates: Sequence<V>[typeof SEQUENCE]): Sequence<V> =>
   Object.freeze({ [SEQUENCE]: updates })
 
-/** Whether a sequence was spread into another object: of two of them the former is lost, and so is what stands beside one. */
+/** Whether a sequence was spread into another object, which loses an earlier sequence or the updates next to it. */
 export const isSpread = (sequence: Sequence<unknown>): boolean =>
   !Object.isFrozen(sequence) || Reflect.ownKeys(sequence).length > 1
 
-/** Whether what an action returned is a {@link Sequence}. */
+/** Whether an action's result is a {@link Sequence}. */
 export const isSequence = (update: unknown): update is Sequence<unknown> =>
   typeof update === "object" && update !== null && Object.hasOwn(update, SEQUENCE)
 
-/** Where an {@link append} says what it appends: whoever knows where a list ends need not read the rest of it. */
+/** The key of the items of an {@link append}, which lets the engine append to a list without reading its items. */
 export const APPENDED: unique symbol = Symbol.for("touchstone/appended")
 
-/** The items that an update appends, where it is an {@link append}. */
+/** The items that an update appends, if it is an {@link append}. */
 export const appended = (update: unknown): ReadonlyArray<unknown> | undefined =>
   typeof update === "function" && APPENDED in update ? update[APPENDED] as ReadonlyArray<unknown> : undefined
 
 /**
- * A change of an array, for an update: these items come behind the others.
+ * Creates an update that appends items to a list or an array.
  *
  * @example
  * ```ts
@@ -75,7 +75,7 @@ export const append = <const A extends ReadonlyArray<unknown>>(...items: A) =>
   })
 
 /**
- * A change of an array, for an update: the first item is gone, if there is one.
+ * Returns an array without its first item. Use it as an update to dequeue: `{ queue: tail }`.
  *
  * @example
  * ```ts
@@ -87,7 +87,7 @@ export const append = <const A extends ReadonlyArray<unknown>>(...items: A) =>
 export const tail = <A>(array: ReadonlyArray<A>): ReadonlyArray<A> => array.slice(1)
 
 /**
- * The first item of an array, if there is one.
+ * Returns the first item of an array, or `undefined` if it is empty.
  *
  * @example
  * ```ts

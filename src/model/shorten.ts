@@ -1,16 +1,17 @@
 /**
- * Shortening: what of a list is needed, after Zeller and Hildebrandt, *Simplifying and Isolating Failure-Inducing Input* (IEEE TSE
- * 28(2), 2002).
+ * Shrinks a list by delta debugging (Zeller and Hildebrandt, *Simplifying and Isolating Failure-Inducing Input*, IEEE
+ * TSE 28(2), 2002).
  *
  * @module
  */
 
 /**
- * The trials by which a part of a list is found from which nothing more can be left out by itself. It need not be a shortest one.
+ * Shrinks a list to a 1-minimal sublist: one from which no single item can be removed. It need not be the shortest.
  *
- * Each trial is a part, and wants to be told what of it was needed, if that part is enough. So whoever tries may take the time for it.
+ * The generator yields candidates. If a candidate still fails, the caller passes back the part of it that was needed;
+ * otherwise undefined. So the caller may test candidates asynchronously.
  *
- * @param list - a list that is enough.
+ * @param list - a failing list.
  */
 export function* trialsOf<A>(
   list: ReadonlyArray<A>,
@@ -34,10 +35,10 @@ export function* trialsOf<A>(
 }
 
 /**
- * A part of a list from which nothing more can be left out by itself, with a pause after each trial.
+ * Shrinks a list to a 1-minimal sublist, yielding after each trial.
  *
- * @param list - a list that is enough.
- * @param needed - what of a part was needed, if the part is enough.
+ * @param list - a failing list.
+ * @param needed - the needed part of a candidate that still fails, or undefined.
  */
 export function* shortened<A>(
   list: ReadonlyArray<A>,

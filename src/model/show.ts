@@ -1,5 +1,5 @@
 /**
- * Values as they are shown in messages.
+ * Formats values for messages.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { isView } from "./view.ts"
 /** What is longer than this is cut: a message is for reading. */
 const LONG = 2_000
 
-/** A value on one line, whatever it is: a Proxy may throw when it is looked at, and what is nested deeply has no end. */
+/** Formats any value on one line. It never throws, even for a Proxy or a deeply nested value. */
 export const show = (value: unknown): string => {
   try {
     const shown = typeof value === "object" && value !== null && isView(value) ? String(value) : Formatter.format(value)

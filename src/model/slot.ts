@@ -1,5 +1,5 @@
 /**
- * Slots: the small variables into which a model's records, structs and lists are split, and its sets and bags.
+ * Slots: the units of storage into which a model's variables are split. Each set or bag is one slot.
  *
  * @module
  */
@@ -23,25 +23,25 @@ const FEW = 12
 
 /** A part of the state that is read and written as a whole. */
 export interface Slot {
-  /** The variable, and the keys that lead to this part of it. */
+  /** The variable's name, followed by the keys that lead to this slot. */
   readonly path: ReadonlyArray<string | number>
   /** The path with dots: `rmState.rm1`. */
   readonly name: string
   /** One value, a set of elements, or a bag of them. */
   readonly kind: "value" | "set" | "bag"
-  /** All values (or elements), where there are few. */
+  /** All values (or elements), if the domain is small enough to enumerate. */
   readonly values: ReadonlyArray<unknown> | undefined
   /** Whether a value (or an element) belongs to the domain. */
   readonly contains: (value: unknown) => boolean
-  /** What the domain expects instead of a value, in words. */
+  /** Describes the domain, for the error about an invalid value. */
   readonly expected: (value: unknown) => string
-  /** What the instances of classes among its values stand for. */
+  /** Converts the class instances in its values to plain data. */
   readonly instances: Instances
-  /** How they are made again. */
+  /** Rebuilds those instances. */
   readonly revival: Revival
-  /** Of a set or a bag: what is wrong with a pattern that no element could ever match. */
+  /** For a set or a bag: says why a pattern can never match. */
   readonly patternObjection?: Objection
-  /** Of a list: whether it is the slot of the length, or of which place. That holds an array: of the item, or empty behind the end. */
+  /** For a list: the length slot, or an index. An index slot holds `[item]`, or `[]` past the end of the list. */
   readonly place?: "length" | number
 }
 
@@ -94,7 +94,7 @@ const described = (schema: Schema.Schema<unknown>): Domain => {
   return {
     values: undefined,
     contains,
-    expected: (value) => objection(value) ?? "what its schema describes",
+    expected: (value) => objection(value) ?? "a value of its Schema",
     ...instances,
   }
 }
@@ -123,7 +123,7 @@ const placed = (item: Domain): Domain => ({
 const listSlots = ({ items, most }: ListOf<any>, path: Slot["path"], name: string): ReadonlyArray<Slot> => {
   if (!Array.isArray(items)) {
     if (!Schema.isSchema(items)) {
-      throw new InvalidDefinition({ reason: `the items of the list ${name} are neither a Schema nor a list` })
+      throw new InvalidDefinition({ reason: `the items of the list ${name} must be a Schema or an array of values` })
     }
     refuseForeign(items, `the list ${name}`)
   }
@@ -170,15 +170,14 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
   const name = path.join(".")
   if (Array.isArray(variable)) {
     if (variable.length === 0) {
-      throw new InvalidDefinition({ reason: `the variable ${name} has an empty list of values; give at least one` })
+      throw new InvalidDefinition({ reason: `the variable ${name} has an empty domain; list at least one value` })
     }
     return [{ path, name, kind: "value", ...domain(variable, name) }]
   }
   if (!isPlainKind(variable)) {
     if (!Schema.isSchema(variable)) {
       throw new InvalidDefinition({
-        reason:
-          `the variable ${name} is neither a Schema nor a record, struct, set, bag or list, nor an array of values`,
+        reason: `the variable ${name} must be a Schema, an array of values, or a record, struct, set, bag or list`,
       })
     }
     refuseForeign(variable, `the variable ${name}`)
@@ -195,7 +194,7 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
     case "bag":
       if (!Array.isArray(variable.elements)) {
         if (!Schema.isSchema(variable.elements)) {
-          const reason = `the elements of the ${variable.kind} ${name} are neither a Schema nor a list`
+          const reason = `the elements of the ${variable.kind} ${name} must be a Schema or an array of values`
           throw new InvalidDefinition({ reason })
         }
         refuseForeign(variable.elements, `the ${variable.kind} ${name}`)
@@ -206,6 +205,6 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
 
 /** The slots of all variables, in the order of their declaration. */
 export const slots = (variables: Variables): ReadonlyArray<Slot> => {
-  if (!isRecord(variables)) throw new InvalidDefinition({ reason: "the variables of a model are not an object" })
+  if (!isRecord(variables)) throw new InvalidDefinition({ reason: "the variables of a model must be an object" })
   return Object.entries(variables).flatMap(([name, variable]) => flatten(variable, [name]))
 }

@@ -1,5 +1,5 @@
 /**
- * Symmetric names: processes, or values, that a model treats alike.
+ * Declares interchangeable processes or values, for symmetry reduction.
  *
  * @module
  */
@@ -13,32 +13,34 @@ import type { Variable, Variables } from "./variable.ts"
 const declared = new WeakSet<object>()
 
 /**
- * Refuses what is no list of names, each of which is given once.
+ * Rejects anything but an array of distinct, non-empty strings.
  *
- * @param of - what they are, for the error.
+ * @param of - what the names are, for the error message.
  * @throws {@link InvalidDefinition}
  */
 export const distinctTexts = (of: string, names: ReadonlyArray<string>): ReadonlyArray<string> => {
   const refuse = (reason: string) => new InvalidDefinition({ reason: `${of} ${reason}` })
-  if (!Array.isArray(names)) throw refuse(`are ${show(names)}; give a list of names`)
+  if (!Array.isArray(names)) throw refuse(`are ${show(names)}; expected an array of names`)
   const odd: unknown = names.find((name) => typeof name !== "string" || name === "")
-  if (odd !== undefined) throw refuse(`have ${show(odd)} among them; give names, such as names("p", 3)`)
+  if (odd !== undefined) throw refuse(`contain ${show(odd)}; expected non-empty strings, such as names("p", 3)`)
   const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw refuse(`have ${twice} twice among them`)
+  if (twice !== undefined) throw refuse(`contain ${twice} twice`)
   return names
 }
 
 /**
- * Names of processes, or of values, that a model treats alike: states count as one that differ only in who is who. So a search finds up to `n!` times
- * fewer states for `n` names, and there may be several such lists.
+ * Declares names of processes or values as interchangeable, which enables symmetry reduction (TLC's `SYMMETRY`). States
+ * that differ only by a permutation of the names are explored once, so `n` names give up to `n!` times fewer states. A
+ * model may have several symmetric sets.
  *
- * Use the list wherever these names are a domain: as the keys of a `record`, the elements of a `set`, the values of a variable or a parameter. A list of such
- * names in the order of the declaration may stand for a set, and a name may be a word of a longer text (`"p1 → p2"`).
+ * Use the returned array wherever the names are a domain: as the keys of a `record`, the elements of a `set`, or the
+ * values of a variable or a parameter. An array of the names in declaration order may represent a set, and a name may
+ * be a word in a longer string (`"p1 → p2"`).
  *
- * That they are alike is checked, not trusted: an initial state, an action or a property that treats one of them otherwise than the others is refused with a
- * `NotSymmetric` that names it. Counterexamples are behaviours of the model, step by step.
+ * Symmetry is checked, not assumed: an initial state, action or property that treats one name differently fails with a
+ * {@link NotSymmetric} that names it. Counterexamples are real behaviours of the model, step by step.
  *
- * @throws {@link InvalidDefinition} for what is no list of distinct names.
+ * @throws {@link InvalidDefinition} unless `names` is an array of distinct names.
  *
  * @example
  * ```ts
@@ -57,12 +59,12 @@ export const distinctTexts = (of: string, names: ReadonlyArray<string>): Readonl
  * ```
  */
 export const symmetric = <const N extends ReadonlyArray<string>>(names: N): N => {
-  const list = [...distinctTexts("the names that are declared symmetric", names)]
+  const list = [...distinctTexts("the symmetric names", names)]
   declared.add(list)
   return list as ReadonlyArray<string> as N
 }
 
-/** The lists among the domains of variables and parameters that were declared {@link symmetric}, each once. */
+/** The distinct {@link symmetric} sets among the domains of variables and parameters. */
 export const symmetricIn = (
   variables: Variables,
   parameters: ReadonlyArray<DependentParameters>,

@@ -1,5 +1,5 @@
 /**
- * Updates: what an action of a system returns, as data that can be put together.
+ * The updates that a system's actions return, and how they are merged.
  *
  * @module
  */
@@ -8,13 +8,13 @@ import type { AnyState } from "./action.ts"
 import { encode } from "./encoding.ts"
 import type { FiniteSet } from "./variable.ts"
 
-/** Where an update keeps the names of the milestones that its step reaches. No variable is named by a symbol. */
+/** The key of the milestones that a step reaches. It is a symbol, so it cannot clash with a variable. */
 export const MILESTONES: unique symbol = Symbol.for("touchstone/milestones")
 
-/** Where an update says that its step is a fault: of some actions, only some steps are, which depends on the state. */
+/** The key that marks a single step as a fault, for actions that are faults only in some states. */
 export const FAULT: unique symbol = Symbol.for("touchstone/fault")
 
-/** What changes, by variable. */
+/** The changes, by variable. */
 export type Update = {
   readonly [variable: string]: any
   readonly [MILESTONES]?: ReadonlyArray<string>
@@ -49,7 +49,10 @@ export const changes = (s: AnyState, update: Update): boolean =>
       : encode(s[variable]) === encode(change)
   )
 
-/** Updates of one state in one; of two values for one variable, or for one key of it, the later one counts. The milestones are those of all, and a fault in one is a fault. */
+/**
+ * Merges updates of one state. For the same variable or key, the later value wins. Milestones accumulate, and the
+ * result is a fault if any update is.
+ */
 export const merged = (...updates: ReadonlyArray<Update>): Update => {
   const all = new Map<string, unknown>()
   for (const [variable, change] of updates.flatMap((update) => Object.entries(update))) {

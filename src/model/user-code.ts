@@ -1,5 +1,5 @@
 /**
- * User code: where in a file of the user's own something was thrown.
+ * Locates the user code that threw an exception.
  *
  * @module
  */
@@ -23,7 +23,7 @@ const [engine, suites] = [folder("../../model-check/"), folder("../../model-chec
 const isOurs = (path: string): boolean =>
   languages.some((language) => path.startsWith(language)) || (path.startsWith(engine) && !path.startsWith(suites))
 
-/** What was thrown at first. Effect throws an error of its own where a function that it runs, such as the check of a Schema, throws. */
+/** The original exception. Effect wraps one that is thrown by a function that it runs, such as a Schema check. */
 export const firstThrown = (thrown: unknown): unknown =>
   thrown instanceof Error && Cause.isCause(thrown.cause) ? firstThrown(Cause.squash(thrown.cause)) : thrown
 
@@ -39,15 +39,15 @@ const places = function*(thrown: unknown): Generator<{ readonly path: string; re
   }
 }
 
-/** Whether it was code of a user's own that threw this: no code of the library lies between them. */
+/** Whether user code threw the exception directly, rather than library code that it called. */
 export const isThrownByUser = (cause: unknown): boolean => {
   const { done, value } = places(cause).next()
   return done !== true && !isOurs(value.path)
 }
 
 /**
- * Where something was thrown, as `path:line:column`: of what is on its stack the innermost place that belongs neither to the
- * library nor to a package. Nothing if it has no stack, or there is no such place. Some errors of ours say it themselves.
+ * The innermost stack frame outside the library and `node_modules`, as `path:line:column`, or undefined if there is
+ * none. A model error's own `at` takes precedence.
  */
 export const placeOf = (cause: unknown): string | undefined => {
   if (isModelError(cause) && "at" in cause && cause.at !== undefined) return cause.at

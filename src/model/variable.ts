@@ -1,9 +1,9 @@
 /**
- * Variables: the named parts of a state, and the types of states and updates that follow from them.
+ * Variables: the named parts of a state, and the state and update types derived from them.
  *
- * A variable's domain is a Schema or an array of all its values, or a {@link RecordOf | record}, {@link StructOf | struct},
- * {@link SetOf | set}, {@link BagOf | bag} or {@link ListOf | list} of such. All of these are split into one small variable per key,
- * field, element or place, so that an action touches little of the state.
+ * A variable's domain is a Schema, an array of its values, or a {@link RecordOf | record}, {@link StructOf | struct},
+ * {@link SetOf | set}, {@link BagOf | bag} or {@link ListOf | list} of those. Compound variables are stored per key,
+ * field, element or index, so an action depends only on the parts that it reads.
  *
  * @module
  */
@@ -13,47 +13,49 @@ import type { Missing } from "./missing-name.ts"
 import { show } from "./show.ts"
 import type { PlainState } from "./trace.ts"
 
-/** A total function from a finite set of keys. One small variable per key. */
+/**
+ * The domain of a {@link record} variable: a total function from a finite set of keys. Each key is stored separately.
+ */
 export interface RecordOf<K extends string | number, D> {
   readonly kind: "record"
   readonly keys: ReadonlyArray<K>
   readonly of: D
 }
 
-/** A record with a domain for each field. One small variable per field. */
+/** The domain of a {@link struct} variable. Each field has its own domain, and is stored separately. */
 export interface StructOf<F> {
   readonly kind: "struct"
   readonly fields: F
 }
 
-/** A set whose elements may come and go: one bit per element, given out when the element is first seen. */
+/** The domain of a {@link set} variable. Each element gets one bit when it is first seen. */
 export interface SetOf<A> {
   readonly kind: "set"
-  /** The Schema of an element, or all elements there can be. */
+  /** The Schema of an element, or an array of all possible elements. */
   readonly elements: Schema.Schema<A> | ReadonlyArray<A>
 }
 
-/** A bag (multiset): one count per element, given out when the element is first seen. */
+/** The domain of a {@link bag} (multiset) variable. Each element gets a counter when it is first seen. */
 export interface BagOf<A> {
   readonly kind: "bag"
-  /** The Schema of an element, or all elements there can be. */
+  /** The Schema of an element, or an array of all possible elements. */
   readonly elements: Schema.Schema<A> | ReadonlyArray<A>
 }
 
 /** No list has more places than this, each of which is a small variable. */
 const MOST_ITEMS = 65_536
 
-/** A list of at most so many items: one small variable for its length, and one per place. */
+/** The domain of a {@link list} variable with at most `most` items. The length and each item are stored separately. */
 export interface ListOf<A> {
   readonly kind: "list"
-  /** The Schema of an item, or all items there can be. */
+  /** The Schema of an item, or an array of all possible items. */
   readonly items: Schema.Schema<A> | ReadonlyArray<A>
   readonly most: number
 }
 
 /**
- * The domain of a variable. A Schema that is not finite is fine: its values are interned as they appear. An array
- * holds all values there are, each plain data.
+ * The domain of a variable. A Schema may be infinite: its values are interned as they appear. An array lists all
+ * possible values, which must be plain data.
  */
 export type Variable =
   | Schema.Top
@@ -72,44 +74,44 @@ type Single<D> = D extends ReadonlyArray<infer A> ? A
 /** The variables of a model, by name. */
 export type Variables = { readonly [name: string]: Variable }
 
-/** A part of an element that a search of a set asks for: its tag, and any of its fields. */
+/** A pattern for searching a set: the tag of an element, and any of its fields. */
 export type Pattern<A> = A extends { readonly _tag: infer Tag } ? { readonly _tag: Tag } & Partial<Omit<A, "_tag">>
   : A extends object ? Partial<A>
   : A
 
-/** The members of a union that have the tag of a pattern. */
+/** The members of the union `A` that have the tag of the pattern `P`. */
 export type Matching<A, P> = P extends { readonly _tag: infer Tag } ? Extract<A, { readonly _tag: Tag }> : A
 
 type KeyOf<A> = A extends unknown ? keyof A : never
 
-/** A pattern `P`, where nothing is accepted for a field that no element has which it could match. */
+/** The pattern `P`, with every field that no matching element has turned into a compile error. */
 export type Matched<A, P> = {
   readonly [k in keyof P]: k extends KeyOf<Matching<A, P>> ? P[k] : Missing<KeyOf<Matching<A, P>>, k, P[k]>
 }
 
 /**
- * A set as actions and properties see it. Elements are compared by structure.
+ * The read-only view of a set variable in actions and properties. Elements are compared structurally.
  *
- * Ask for no more than you need: `has` depends on one element, `where` and `some` on the elements that match, iteration
+ * Narrow queries check faster: `has` depends on one element, `where` and `some` on the matching elements, and iteration
  * and `size` on all of them.
  */
 export interface FiniteSet<A> extends Iterable<A> {
   /** Whether `element` is a member. */
   has(element: A): boolean
-  /** The members that agree with `pattern` in every field that it names. */
+  /** The members that match `pattern` in every field that it names. */
   where<const P extends Pattern<A>>(pattern: Matched<A, P>): ReadonlyArray<Matching<A, P>>
-  /** Whether any member agrees with `pattern`. */
+  /** Whether any member matches `pattern`. */
   some<const P extends Pattern<A>>(pattern: Matched<A, P>): boolean
-  /** How many copies of `element` there are: in a set, none or one. */
+  /** The number of copies of `element`: 0 or 1 in a set. */
   count(element: A): number
-  /** The number of members, or of their copies. */
+  /** The number of members. In a bag, every copy counts. */
   readonly size: number
 }
 
-/** A bag as actions and properties see it: a set whose members have a number of copies, each of which `size` counts. */
+/** The read-only view of a bag (multiset) variable in actions and properties. `size` counts every copy. */
 export interface FiniteBag<A> extends FiniteSet<A> {}
 
-/** What a variable reads as. */
+/** The type that actions and properties read for a variable with the domain `D`. */
 export type Value<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]: Value<E> }
   : D extends StructOf<infer F> ? { readonly [k in keyof F]: Value<F[k]> }
   : D extends SetOf<infer A> ? FiniteSet<A>
@@ -117,31 +119,31 @@ export type Value<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K
   : D extends ListOf<infer A> ? ReadonlyArray<A>
   : Single<D>
 
-/** A state, as actions and properties see it. */
+/** The read-only state that actions and properties receive. */
 export type State<V> = { readonly [name in keyof V]: Value<V[name]> } & {}
 
-/** A value as plain data. */
+/** A value of the domain `D` as plain data. */
 export type PlainValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]: PlainValue<E> }
   : D extends StructOf<infer F> ? { readonly [k in keyof F]: PlainValue<F[k]> }
   : D extends SetOf<infer A> | BagOf<infer A> | ListOf<infer A> ? ReadonlyArray<A>
   : Single<D>
 
-/** A state as plain data, as traces show it: of a set or a bag, the members. */
+/** A state as plain data, as it appears in traces. A set or a bag is an array of its members. */
 export type Plain<V> = 0 extends 1 & V ? PlainState : { readonly [name in keyof V]: PlainValue<V[name]> } & {}
 
-/** The sets and bags among `V`, and what their elements are. */
+/** The element type of each set or bag variable in `V`. */
 export type Sets<V> = {
   readonly [name in keyof V as V[name] extends SetOf<any> | BagOf<any> ? name : never]: V[name] extends
     SetOf<infer A> | BagOf<infer A> ? A : never
 }
 
-/** The names and keys that lead to a set or a bag below `D`. */
+/** The paths to the sets and bags nested in `D`. */
 export type PathToSet<D> = D extends SetOf<any> | BagOf<any> ? readonly []
   : D extends RecordOf<infer K, infer E> ? readonly [K, ...PathToSet<E>]
   : D extends StructOf<infer F> ? { readonly [k in keyof F]: readonly [k, ...PathToSet<F[k]>] }[keyof F]
   : never
 
-/** What the elements of the set or the bag at the end of a path are. */
+/** The element type of the set or bag at the path `P` in `D`. */
 export type ElementAt<D, P> = P extends readonly [infer K, ...infer Rest] ?
   D extends RecordOf<any, infer E> ? ElementAt<E, Rest>
   : D extends StructOf<infer F> ? K extends keyof F ? ElementAt<F[K], Rest> : never
@@ -149,26 +151,27 @@ export type ElementAt<D, P> = P extends readonly [infer K, ...infer Rest] ?
   : D extends SetOf<infer A> | BagOf<infer A> ? A
   : never
 
-/** What the elements of a set or a bag are: of the variable `N`, or of what is at the end of the path `N`. */
+/** The element type of the set or bag `N`, which is a variable name or a path. */
 export type ElementOf<V, N> = N extends ReadonlyArray<unknown> ? ElementAt<StructOf<V>, N>
   : N extends keyof Sets<V> ? Sets<V>[N]
   : never
 
 /**
- * A change of a set or a bag. What is removed is removed first, so an element in both lists of a set is a member afterwards. Each mention
- * of an element adds or removes one copy of a bag; of what is not there nothing is removed.
+ * An update of a set or a bag. Removals apply first, so an element in both lists is a member afterwards. In a bag, each
+ * occurrence adds or removes one copy. Removing an absent element has no effect.
  */
 export interface SetUpdate<A> {
   readonly add?: ReadonlyArray<A>
   readonly remove?: ReadonlyArray<A>
 }
 
-/** What is written to a value, a set or a bag, or a function that makes it of what is there. */
+/** A new value, or an updater function that computes it from the current value. */
 export type Written<A, W> = W | ((current: A) => W)
 
 /**
- * What an action may return for a variable: only what changes. A set or a bag takes a {@link SetUpdate}, or all its
- * members; and it, or a value, a function of what is there, which in a sequence sees what the updates before have written.
+ * The update of one variable. A record or a struct takes only the keys that change. A set or a bag takes a
+ * {@link SetUpdate} or its complete new contents. Other variables take a new value. Sets, bags and values also accept
+ * an updater function, which in a sequence sees the earlier updates.
  */
 export type UpdateOf<D> = D extends RecordOf<infer K, infer E>
   ? { readonly [k in K as Own<k>]?: UpdateOf<E> } | { readonly [computed: string]: UpdateOf<E> }
@@ -177,13 +180,15 @@ export type UpdateOf<D> = D extends RecordOf<infer K, infer E>
   : D extends ListOf<infer A> ? Written<ReadonlyArray<A>, ReadonlyArray<A>>
   : Written<Single<D>, Single<D>>
 
-/** What an action may return: the variables that change. */
+/** The result of an enabled action: the variables that change. */
 export type Update<V> = { readonly [name in keyof V as Own<name>]?: UpdateOf<V[name]> } & {}
 
 /** A name that an object has only where it was given: to TypeScript, `{}` has a `valueOf`. Of the others, {@link Exact} knows. */
 type Own<name> = Exclude<name, keyof typeof Object.prototype>
 
-/** What a variable starts as. A record takes an object or a function of the key, a set or a bag an iterable. */
+/**
+ * The initial value of a variable. A record takes an object or a function of the key; a set or a bag takes an iterable.
+ */
 export type InitialOf<D> = D extends RecordOf<infer K, infer E>
   ? ((key: K) => InitialOf<E>) | { readonly [k in K]: InitialOf<E> }
   : D extends StructOf<infer F> ? { readonly [k in keyof F]: InitialOf<F[k]> }
@@ -191,13 +196,13 @@ export type InitialOf<D> = D extends RecordOf<infer K, infer E>
   : D extends ListOf<infer A> ? ReadonlyArray<A>
   : Single<D>
 
-/** An initial state: every variable. */
+/** An initial state, with a value for every variable. */
 export type Initial<V> = { readonly [name in keyof V]: InitialOf<V[name]> } & {}
 
 /**
- * A variable that has one value per key.
+ * Declares a variable with one value per key, such as the state of each process (`[K -> V]` in TLA+).
  *
- * @throws {@link InvalidDefinition} when a key is given twice, or none is given.
+ * @throws {@link InvalidDefinition} if there are no keys, or a key is repeated.
  *
  * @example
  * ```ts
@@ -219,16 +224,16 @@ export const record = <const K extends string | number, const D extends Variable
   }
   const duplicate = keys.find((key) => seen.size === seen.add(String(key)).size)
   if (duplicate !== undefined) {
-    throw new InvalidDefinition({ reason: `the key ${duplicate} of a record is given twice` })
+    throw new InvalidDefinition({ reason: `the key ${duplicate} of a record is listed twice` })
   }
-  if (keys.length === 0) throw new InvalidDefinition({ reason: "a record has no keys; give at least one" })
+  if (keys.length === 0) throw new InvalidDefinition({ reason: "a record has no keys; list at least one" })
   return { kind: "record", keys, of }
 }
 
 /**
- * A variable with named fields, each with a domain of its own.
+ * Declares a variable with named fields, each with its own domain.
  *
- * @throws {@link InvalidDefinition} when there are no fields.
+ * @throws {@link InvalidDefinition} if there are no fields.
  *
  * @example
  * ```ts
@@ -241,18 +246,20 @@ export const record = <const K extends string | number, const D extends Variable
  */
 export const struct = <const F extends Variables>(fields: F): StructOf<F> => {
   if (Object.keys(fields).length === 0) {
-    throw new InvalidDefinition({ reason: "a struct has no fields; give at least one" })
+    throw new InvalidDefinition({ reason: "a struct has no fields; declare at least one" })
   }
   return { kind: "struct", fields }
 }
 
 /**
- * A list variable: a sequence of at most `most` items. A function that reads one item of it, or its length, depends on that alone; and
- * `append` reads nothing but the length. A longer list is a ValueOutsideDomain that names the action.
+ * Declares a bounded list variable, such as a queue or a log.
  *
- * @param items - the Schema of an item, or an array of all items there can be.
- * @param most - the greatest length.
- * @throws {@link InvalidDefinition} when that is no whole number from 1 to 65,536.
+ * A function that reads one item or the length depends on that alone, and {@link append} reads only the length.
+ * Exceeding the bound is a {@link ValueOutsideDomain} error that names the action.
+ *
+ * @param items - the Schema of an item, or an array of all possible items.
+ * @param most - the maximum length.
+ * @throws {@link InvalidDefinition} unless `most` is an integer from 1 to 65,536.
  *
  * @function
  *
@@ -281,12 +288,12 @@ export const list: {
   if (Number.isSafeInteger(most) && most > 0 && most <= MOST_ITEMS) {
     return { kind: "list", items: items as ReadonlyArray<any>, most }
   }
-  const reason = `the greatest length of a list is ${show(most)}; give a whole number from 1 to ${MOST_ITEMS}`
+  const reason = `the maximum length of a list is ${show(most)}; expected an integer from 1 to ${MOST_ITEMS}`
   throw new InvalidDefinition({ reason })
 }
 
 /**
- * A set variable, or a growing set of messages: the elements need not be known beforehand.
+ * Declares a set variable, such as the messages sent so far. The elements need not be known in advance.
  *
  * @param elements - the Schema of an element (a tagged union for messages), or an array of all possible elements.
  *
@@ -309,8 +316,8 @@ export const set: {
 })
 
 /**
- * A bag variable: a set that knows how many copies of an element it has, like the messages on their way in a network that
- * delivers each once.
+ * Declares a bag (multiset) variable, which counts the copies of each element, such as the messages in flight in a
+ * network that delivers each once.
  *
  * @param elements - the Schema of an element (a tagged union for messages), or an array of all possible elements.
  *
@@ -331,7 +338,7 @@ export const bag: {
 })
 
 /**
- * The update of a set or a bag that gains elements.
+ * Creates an update that adds elements to a set or a bag.
  *
  * @example
  * ```ts
@@ -345,8 +352,10 @@ export const add = <const A extends ReadonlyArray<unknown>>(
 ): { readonly add: ReadonlyArray<A[number]> } => ({ add: elements })
 
 /**
- * The update of a set or a bag that loses elements. `{ ...add(x), ...remove(y) }` does both; of two additions that are spread
- * so, JavaScript keeps the latter: write `add(x, y)`, or a {@link Sequence}.
+ * Creates an update that removes elements from a set or a bag.
+ *
+ * `{ ...add(x), ...remove(y) }` does both. Spreading two additions keeps only the second, so write `add(x, y)` or use a
+ * {@link Sequence}.
  *
  * @example
  * ```ts

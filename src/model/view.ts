@@ -1,6 +1,6 @@
 /**
- * Views: sets and bags of a state, as actions and properties see them. A view has no members of its own, so it is equal to no `Set`
- * and to no array, whatever they hold: who looks at it as a whole must know it for what it is.
+ * Recognises the views through which actions and properties read sets and bags. A view stores no members, so it never
+ * equals a `Set` or an array, and generic code must detect it before inspecting it.
  *
  * @module
  */
@@ -8,5 +8,7 @@
 /** Marks a view. */
 export const VIEW = Symbol("a set or a bag of a state")
 
-/** Whether an object is the view of a set or a bag. This is asked before all else, for a view refuses to be taken for another object. */
+/**
+ * Whether an object is a view of a set or a bag. Test this first: a view throws if it is inspected like a plain object.
+ */
 export const isView = (value: object): boolean => (value as { readonly [VIEW]?: true })[VIEW] === true

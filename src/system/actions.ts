@@ -1,5 +1,5 @@
 /**
- * The actions of the model that a system compiles into: what can happen.
+ * The actions of the model that a system compiles into.
  *
  * @module
  */
@@ -71,7 +71,7 @@ const promised = (name: string, action: Action<any>): Action<any> => {
   return strength === undefined ? action : fair(action, strength, name === "tick" ? [] : undefined)
 }
 
-/** Makes the actions of one system. */
+/** Builds the actions of one system. */
 export class SystemActions {
   readonly #blueprint: Blueprint
   readonly #steps: SystemSteps
@@ -91,7 +91,7 @@ export class SystemActions {
     return this.#time.goesOn(s)
   }
 
-  /** What alone ends a behaviour in a state, if it is a bound of the model: something would follow. */
+  /** The bound of the model that is the only reason for a behaviour to end in this state, if any. */
   boundOf(s: AnyState): string | undefined {
     if (this.#time.goesOn(s)) return "the horizon of the clock"
     const spent = this.#exhaustible.find((name) => {
@@ -105,7 +105,7 @@ export class SystemActions {
     return isStill ? "time that stands still, because some timer is always overdue," : undefined
   }
 
-  /** Whether any state may be like that. */
+  /** Whether a bound can end a behaviour in any state. */
   get isBounded(): boolean {
     return this.#blueprint.clock !== undefined || this.#exhaustible.length > 0
   }
@@ -124,7 +124,7 @@ export class SystemActions {
       this.#time.all(language),
     ]
     distinctNames(
-      { named: "actions of the system", remedy: "give the processes or their inputs other names" },
+      { named: "actions of the system", remedy: "rename the processes or their inputs" },
       actions.flatMap((some) => Object.keys(some)),
     )
     return Object.fromEntries(
@@ -347,7 +347,7 @@ export class SystemActions {
     if (this.#blueprint.definition.network.links === 0) return {}
     // Nothing stops a message to oneself.
     const link = channelsOf(this.#blueprint.names).filter(({ from, to }) => from !== to)
-    distinctNames({ named: "links", remedy: "give the processes other names" }, link.map(channelName))
+    distinctNames({ named: "links", remedy: "rename the processes" }, link.map(channelName))
     return {
       cutLink: action({ link }, (s: AnyState, { link }) => {
         const name = channelName(link)

@@ -1,5 +1,5 @@
 /**
- * Processes that are alike: a system does the same whichever of them is which.
+ * Symmetric processes: sets of processes that a system treats as interchangeable.
  *
  * @module
  */
@@ -11,20 +11,21 @@ import type { Blueprint } from "./blueprint.ts"
 import { groupBudgets } from "./fault-group.ts"
 
 /**
- * The lists of processes that a definition calls alike. Those whom a fault may hit, and others whom it may not, are told apart: they are in a list each.
+ * The symmetric sets that a definition declares under `alike`, split so that the same faults apply to all members of a
+ * set.
  *
- * @throws {@link InvalidDefinition} for what is no list of distinct processes.
+ * @throws {@link InvalidDefinition} unless they are arrays of distinct process names.
  */
 export const alikeIn = (
   { definition: { alike = [], name }, faults, names }: Blueprint,
 ): ReadonlyArray<ReadonlyArray<string>> => {
-  const listed = alike.flatMap((list) => distinctTexts(`the processes that are alike in the system ${name}`, list))
+  const listed = alike.flatMap((list) => distinctTexts(`the symmetric processes (alike) of the system ${name}`, list))
   const twice = listed.find((process, index) => listed.indexOf(process) !== index)
   const unknown = listed.find((process) => !names.includes(process))
   if (twice !== undefined || unknown !== undefined) {
     const reason = unknown === undefined
-      ? `${twice} is alike twice`
-      : `there is no process ${unknown} that could be alike`
+      ? `alike lists ${twice} twice`
+      : `alike lists the unknown process ${unknown}`
     throw new InvalidDefinition({ reason: `in the system ${name}, ${reason}` })
   }
   const hit = (process: string) =>

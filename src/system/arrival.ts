@@ -1,16 +1,17 @@
 /**
- * First arrivals, where duplication has no bound: there a message that was sent can be received again forever.
+ * Tracks first deliveries under unbounded duplication, where a sent message can be delivered again forever.
  *
- * It must arrive once, unless it is lost, or its sender crashes or its receiver stops before it does. Whatever comes after that may come, and
- * need not: it is a fault. Only a property of what happens in the end can tell the two apart, so a state remembers what is yet to arrive where
- * one is asked.
+ * A message must be delivered once, unless it is lost, its sender crashes, or its receiver stops first. Every later
+ * delivery is optional, and counts as a fault. Only liveness, deadlock and graph properties depend on the difference,
+ * so the state tracks undelivered messages only if the model has such a property.
  *
- * Two things keep this small. A message that its receiver would ignore may come right then, so it counts as arrived. A process that only
- * repeats a message goes on only if the repetition changes something when it arrives: processes that ask for ever, and get no answer, are
- * stuck. Equal messages from one process to another are one, as in the variable `network`.
+ * Two rules keep the state space small. A message that its receiver would ignore could be delivered immediately, so it
+ * counts as delivered. A process that only resends a message makes progress only if that message changes something on
+ * delivery, so processes that retry forever without a response are deadlocked. Equal messages between the same two
+ * processes are merged, as in the variable `network`.
  *
- * So some copies are *untracked*: they were sent, and their arrival looks like a duplicate. `fairness.ts` lets them arrive even after
- * faults have ended.
+ * As a result some copies are *untracked*: they were sent, but their delivery looks like a duplicate. `fairness.ts`
+ * lets them be delivered even after faults have ended.
  *
  * @module
  */
@@ -24,14 +25,14 @@ import type { Status } from "./fault.ts"
 import type { AnyNetwork, Envelope } from "./network.ts"
 import type { Event, Ignored, Next } from "./process.ts"
 
-/** The variable that has the messages that are yet to arrive. No field of a process has this name. */
+/** The variable that holds the undelivered messages. No field of a process can have this name. */
 export const YET_TO_ARRIVE = "yet to arrive"
 
-/** Whether messages stay on a network when they arrive. */
+/** Whether messages remain in the network after delivery. */
 export const keepsArrived = ({ duplication, order }: AnyNetwork): boolean =>
   order === "unordered" && duplication === "unbounded"
 
-/** Whether one of these properties is about what happens in the end. */
+/** Whether any of these properties depends on progress: liveness, deadlock freedom or a graph property. */
 export const askForEnd = (properties: Properties): boolean =>
   Object.values(properties).some((property) =>
     property.about === "graph" || isLiveness(property) ||
@@ -55,7 +56,7 @@ interface Steps {
   ) => Update
 }
 
-/** Remembers which messages have yet to arrive. */
+/** Tracks the messages that have not been delivered yet. */
 export class Arrivals {
   readonly #steps: Steps
   readonly #remembersIgnored: boolean
@@ -65,23 +66,23 @@ export class Arrivals {
     this.#remembersIgnored = remembersIgnored
   }
 
-  /** These need not arrive any more. */
+  /** Stops tracking these messages. */
   of(envelopes: ReadonlyArray<Envelope>): Update {
     return { [YET_TO_ARRIVE]: { remove: envelopes } }
   }
 
-  /** A message arrives, which is a fault unless it had to. */
+  /** Records a delivery. It is a fault unless it is the first. */
   arrived(s: AnyState, envelope: Envelope): Update {
     return s[YET_TO_ARRIVE].has(envelope) ? this.of([envelope]) : { [FAULT]: true }
   }
 
-  /** A process has crashed: what it had sent may not have left it. And no process hears one that has stopped. */
+  /** Stops tracking the messages from a crashed process, which may be unsent, and those to a stopped one. */
   without(s: AnyState, process: string, status: Status): Update {
     const due = s[YET_TO_ARRIVE]
     return this.of([...due.where({ from: process }), ...(status === "stopped" ? due.where({ to: process }) : [])])
   }
 
-  /** What is to arrive after a step of a process, which changes this. */
+  /** The change to the tracked messages after a process takes a step with this update. */
   after(s: AnyState, process: string, update: Update): Update {
     const sent = sentIn(update)
     const isIgnored = (envelope: Envelope): boolean =>

@@ -1,18 +1,17 @@
 /**
- * Exponential back-off: a process that hears nothing waits before it tries again, each time twice as long as the time before, up to a bound. So a
- * service that is down is not kept down by those who wait for it.
+ * Capped exponential back-off: each retry waits twice as long as the previous one, so that clients do not overload a
+ * service that is recovering.
  *
  * @module
  */
 import { type Ticks, ticks } from "./ticks.ts"
 
 /**
- * How many ticks to wait after each attempt, the first one being 1.
+ * Creates a capped exponential back-off: a function from the attempt number, starting at 1, to the ticks to wait.
  *
- * @param of - whose back-off it is, for the error.
- * @param bounds - how long it waits after the first attempt (`min`), and how long it waits at most (`max`); a tick each
- *   time unless given.
- * @throws InvalidDefinition when the bounds are no whole numbers of ticks, at least 1, or the wrong way round.
+ * @param of - the owner of the back-off, for the error message.
+ * @param bounds - the wait after the first attempt (`min`), and the cap (`max`). Both are 1 by default.
+ * @throws {@link InvalidDefinition} unless the bounds are integers with `1 ≤ min ≤ max`.
  *
  * @example
  * ```ts

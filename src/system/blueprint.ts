@@ -1,5 +1,5 @@
 /**
- * Blueprints: what a system consists of, in full and with what follows from it.
+ * Blueprints: validated system definitions, with defaults and derived data filled in.
  *
  * @module
  */
@@ -22,14 +22,14 @@ import type { AnyNetwork } from "./network.ts"
 import { type AnyProcess, type Event, type MessageContext, type Reaction } from "./process.ts"
 import { react } from "./reaction.ts"
 
-/** A process with its name in a system. */
+/** A process and its name in a system. Created by {@link named}. */
 export interface Named<N extends string, P extends AnyProcess> {
   readonly name: N
   readonly process: P
 }
 
 /**
- * A process with its name in a system.
+ * Gives a process its name in a {@link system}. Other processes address it by this name.
  *
  * @example
  * ```ts
@@ -45,10 +45,10 @@ export const named = <const N extends string, P extends AnyProcess>(name: N, pro
   process,
 })
 
-/** The processes of a system, with their names. */
+/** The named processes of a system. */
 export type Processes = ReadonlyArray<Named<string, AnyProcess>>
 
-/** What a system consists of. */
+/** The definition of a distributed system: its processes, network and fault model. Passed to {@link system}. */
 export interface SystemDefinition<
   L extends Processes,
   N extends AnyNetwork = AnyNetwork,
@@ -58,32 +58,37 @@ export interface SystemDefinition<
 > {
   readonly name: string
   readonly processes: L
+  /** How messages are delivered: {@link unordered}, {@link fifo} or {@link connections}. */
   readonly network: N
+  /** The process faults to inject; none by default. */
   readonly faults?: Faults
-  /** Time; none unless given. */
+  /** The model of time. Without a clock, a timer may fire at any point after it is set. */
   readonly clock?: C
-  /** What the history keeps; there is none unless given. The union tells the compiler what its functions are given. */
+  /**
+   * Records client operations in the variable `history`, for linearizability checking; off by default. (The union with
+   * `Recording` gives its functions their parameter types.)
+   */
   readonly recording?: Recording | R
-  /** What processes find out about others that have crashed. Without a detector, timers fire whenever they like. */
+  /** The failure detector. Without one, timers may fire at any time. */
   readonly detector?: DetectorKind | Detector
-  /** What the specification remembers of the processes, by name; nothing unless given. */
+  /** Ghost (history) variables, by name; none by default. */
   readonly ghosts?: G
   /**
-   * Lists of processes that the system treats alike. With `symmetry: true`, a check takes states for one that differ only in which of these is which. That they
-   * are alike is checked then.
+   * Sets of interchangeable processes. With `symmetry: true`, a check explores states that differ only by a permutation
+   * of them once, and verifies that the processes are in fact symmetric.
    */
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
-  /** What every report on the system says: warnings about values with which it is not what it should be. None unless given. */
+  /** Warnings to print in every report on the system, for example about unsafe parameters; none by default. */
   readonly remarks?: ReadonlyArray<string>
   /**
-   * Checks on which verdicts about the system rest. {@link standsFor} sets them.
+   * Checks that verdicts about the system depend on. {@link standsFor} sets them.
    *
    * @internal
    */
   readonly obligations?: ReadonlyArray<Obligation>
 }
 
-/** A system, ready to be compiled. */
+/** A validated system definition, ready to be compiled. */
 export interface Blueprint {
   readonly definition: SystemDefinition<Processes>
   readonly names: ReadonlyArray<string>
@@ -95,9 +100,9 @@ export interface Blueprint {
   readonly clock: PlannedClock | undefined
   /** Whether local clocks may differ from the global one. */
   readonly drifts: boolean
-  /** The budgets that are finite and not spent from the start. */
+  /** The initial values of the budgets that are finite and not zero. */
   readonly budgets: ReadonlyMap<string, number>
-  /** Whether states have the messages that are yet to arrive, apart from those that may arrive once more. */
+  /** Whether states track undelivered messages separately from those that may be duplicated. */
   readonly remembersArrivals: boolean
   /** Whether these include messages that their receiver would ignore, so that a timer has to wait for them too. */
   readonly remembersIgnored: boolean
@@ -184,10 +189,10 @@ const probe = (plan: Planned, name: string, process: AnyProcess): void => {
 }
 
 /**
- * The blueprint of a system.
+ * Validates a system definition, and fills in its defaults.
  *
  * @throws {@link DuplicateProcess}, UnknownProcess, {@link NotTotal}, {@link InvalidReaction}, InvalidBudget or
- *   InvalidDefinition when the definition contradicts itself.
+ *   InvalidDefinition if the definition is invalid.
  */
 export const blueprint = (definition: SystemDefinition<Processes>): Blueprint => {
   withKnownKeys("the definition of a system", definition, [
@@ -204,7 +209,7 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
     "obligations",
   ])
   if (!Array.isArray(definition.processes)) {
-    const reason = `the processes of the system ${definition.name} are no list; give one: [named("a", process), …]`
+    const reason = `the processes of the system ${definition.name} must be an array: [named("a", process), …]`
     throw new InvalidDefinition({ reason })
   }
   const names = definition.processes.map(({ name }) => name)
@@ -218,8 +223,7 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
   const { delay, disconnects, duplication, links, loss, partitions } = definition.network
   if (delay !== undefined && clock === undefined) {
     throw new InvalidDefinition({
-      reason:
-        "the network has a delay, but the system has no clock that could tell how long it is; give it one, say clock: {}",
+      reason: "the network has a delay, but the system has no clock to measure it; add one, such as clock: {}",
     })
   }
   const budgets: ReadonlyArray<readonly [string, Budget]> = [

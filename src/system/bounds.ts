@@ -1,5 +1,5 @@
 /**
- * The bounds of a system in words: its network, faults, failure detector and clock. A verdict says nothing about
+ * Describes the bounds of a system: its network, faults, failure detector and clock. A verdict says nothing about
  * executions beyond them.
  *
  * @module

@@ -1,18 +1,18 @@
 /**
- * Budgets: how often something may go wrong. They keep state spaces finite.
+ * Fault budgets: limits on how often a fault may occur. They keep state spaces finite.
  *
  * @module
  */
 import { InvalidBudget } from "../model/errors.ts"
 
-/** A number of times, or any number of them. */
+/** The maximum number of times that a fault may occur, or `unbounded`. */
 export type Budget = number | "unbounded"
 
 /**
- * Checks a budget, and returns it.
+ * Validates a fault budget, and returns it.
  *
- * @param of - what it is a budget for, for the error.
- * @throws {@link InvalidBudget} when it is neither a natural number nor `unbounded`.
+ * @param of - the fault that it limits, for the error message.
+ * @throws {@link InvalidBudget} unless it is a non-negative integer or `unbounded`.
  *
  * @example
  * ```ts
@@ -26,7 +26,7 @@ export const budget = (of: string, value: Budget): Budget => {
   return value
 }
 
-/** A checked budget as a number: `Infinity` where it is `unbounded`. */
+/** Validates a budget, and returns it as a number: `Infinity` if it is `unbounded`. */
 export const atMost = (of: string, value: Budget): number => {
   const most = budget(of, value)
   return most === "unbounded" ? Infinity : most

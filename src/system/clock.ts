@@ -1,26 +1,27 @@
 /**
- * Clocks: discrete time, for what needs it (leases, heartbeats, failure detectors).
+ * Clocks: discrete time, for leases, heartbeats and timeout-based failure detection.
  *
- * A global clock ticks. Every process has a clock of its own, on which its timers are due. There are two ways
- * to say how far the local clocks may be from the global one:
+ * A global clock ticks. Each process has a local clock, on which its timers are due. Local clocks deviate from the
+ * global one in one of two ways:
  *
- * - `rate`: while the global clock ticks once, a local one goes on by `min` to `max` ticks, not always the same number. It
- *   never goes back, and the longer it runs, the further off it may be. That is what a machine's monotonic clock does.
- * - `skew`: it differs from the global one by at most so many ticks, and may drift within that, forwards and backwards. That is what
- *   a clock does that is synchronized.
+ * - `rate` (clock drift): per global tick, a local clock advances by `min` to `max` ticks, not always by the same
+ *   number. It never goes back, and its error can grow without bound. This models a monotonic clock.
+ * - `skew`: a local clock stays within that many ticks of the global one, and may move both ways within that range.
+ *   This models a synchronised wall clock.
  *
  * A *jump* is a fault that moves a local clock further.
  *
- * A timer fires when it is due on the clock of its process, or at most `late` ticks of that clock later: while the process runs,
- * no time passes beyond that moment. While it is paused, time passes, and after a jump it has passed already.
+ * A timer fires when it is due on its process's clock, or at most `late` local ticks later: while the process is up,
+ * time cannot advance beyond that point. A pause or a jump can make a timer later still.
  *
- * **With a horizon,** the global clock goes from 0 to there, processes may read their clocks, and what holds is known up to then. **Without
- * one,** time has no end. Processes cannot read their clocks, so only differences matter: how long until each timer is due, and how old
- * each message is. What the clocks show is never part of a state, so there are finitely many states, and what holds, holds forever. Nothing
- * is lost: two states with the same differences have the same future. A timer that is overdue by more than `late`, on a process that was
- * paused, counts as overdue by exactly `late`: that changes nothing, since clocks do not go back.
+ * **With a horizon,** the global clock runs from 0 to the horizon, processes may read their clocks, and a verdict
+ * applies up to that time. **Without one,** time is unbounded and processes cannot read their clocks. The state then
+ * holds only relative times (the ticks until each timer is due, and the age of each message), so it is finite and a
+ * verdict applies forever. This loses nothing: states with the same relative times have the same future. A timer of a
+ * paused process that is overdue by more than `late` is stored as overdue by exactly `late`, which is sound because
+ * clocks do not go back.
  *
- * Protocols that claim nothing about time need no clock: their timers may fire whenever they are set.
+ * Protocols that make no timing assumptions need no clock: their timers may fire at any point after they are set.
  *
  * @module
  */
@@ -30,31 +31,31 @@ import { InvalidDefinition } from "../model/errors.ts"
 import { type Budget, budget } from "./budget.ts"
 import { type Ticks, ticks, wholeTicks } from "./ticks.ts"
 
-/** How time passes. */
+/** The model of time in a system: clock drift, skew, jumps and late timers. */
 export interface Clock {
-  /** The last tick of the global clock. Unless it is given, time has no end, and no process can read its clock. */
+  /** The last tick of the global clock. Without it, time is unbounded and processes cannot read their clocks. */
   readonly horizon?: number
-  /** How far a local clock may be from the global one, in ticks, either way; only with a horizon. 0 unless given. */
+  /** The maximum clock skew in either direction, in ticks; 0 by default. Requires a horizon. */
   readonly skew?: number
-  /** By how many ticks a local clock goes on while the global one ticks once. Exactly 1 unless given. */
+  /** Clock drift: the range of local ticks per global tick. Exactly 1 by default. */
   readonly rate?: Ticks
-  /** How many ticks of the local clock after it is due a timer may fire, on a process that is up. 0 unless given. */
+  /** The maximum number of local ticks by which a timer may fire late on a process that is up; 0 by default. */
   readonly late?: number
-  /** Local clocks may be moved by one of these numbers of ticks, so many times in all; only with a horizon. */
+  /** Clock jumps: up to `total` times, a local clock moves by one of the amounts in `by`. Requires a horizon. */
   readonly jumps?: { readonly total: Budget; readonly by: ReadonlyArray<number> }
 }
 
-/** A clock, in full. */
+/** A {@link Clock} with its defaults filled in. */
 export interface PlannedClock extends Required<Omit<Clock, "horizon">> {
   readonly horizon: number | undefined
 }
 
 /**
- * A clock, in full.
+ * Validates a clock definition, and fills in its defaults.
  *
- * @throws InvalidBudget when the number of jumps is no budget, and {@link InvalidDefinition} when a number of ticks is not a whole
- *   number, a rate is 0 or its bounds are the wrong way round, clocks have a rate and a skew, what only a clock that can be read
- *   may have is given without a horizon, or a key is unknown.
+ * @throws {@link InvalidBudget} if the number of jumps is invalid.
+ * @throws {@link InvalidDefinition} for an unknown key, a number of ticks that is not an integer, a rate of 0 or with
+ *   `min > max`, both a rate and a skew, or a skew or jumps without a horizon.
  *
  * @example
  * ```ts
@@ -76,16 +77,16 @@ export const clock = (definition: Clock): PlannedClock => {
   withKnownKeys("the jumps of a clock", jumps, ["total", "by"])
   if (horizon !== undefined) wholeTicks("the horizon of a clock", horizon, 0)
   wholeTicks("the skew of a clock", skew, 0)
-  wholeTicks("the late of a clock", late, 0)
+  wholeTicks("the option late of a clock", late, 0)
   budget("jumps", jumps.total)
   const refuse = (reason: string) => new InvalidDefinition({ reason })
   if (skew > 0 && rate !== undefined) {
-    throw refuse("a clock has a skew and a rate; give a skew where clocks are set right, or a rate where they are not")
+    throw refuse("a clock has both a skew and a rate; use skew for synchronised clocks, or rate for free-running ones")
   }
   const shown = skew > 0 ? "skew" : jumps.total !== 0 ? "jumps" : undefined
   if (horizon === undefined && shown !== undefined) {
     throw refuse(
-      `a clock without a horizon cannot be read, so it has no ${shown}; give it a horizon, or a rate instead`,
+      `a clock without a horizon cannot be read, so it cannot have ${shown}; add a horizon, or use a rate instead`,
     )
   }
   return {
@@ -99,9 +100,10 @@ export const clock = (definition: Clock): PlannedClock => {
 }
 
 /**
- * A timer that is set. `at` is when it is due. With a horizon, that is the time on the clock of its process. Without one, it is in
- * how many ticks of that clock it is due from now: negative when it is overdue, but by no more than it may be late. In a system
- * without a clock it is `null`.
+ * The Schema of a pending timer.
+ *
+ * `at` is when it is due. With a horizon, that is a reading of its process's clock. Without one, it is the number of
+ * local ticks from now: negative if the timer is overdue, but never below `-late`. Without a clock it is `null`.
  */
 export const Timer = Schema.TaggedStruct("Timer", {
   process: Schema.String,

@@ -1,11 +1,11 @@
 /**
- * Composition: one process that plays several roles, each of which is a process with a state of its own.
+ * Process composition: one process that plays several roles, each of which is a process with its own state.
  *
- * After Lynch and Tuttle, *An introduction to input/output automata* (1988): what one role puts out is put into another
- * in the same step. The outputs of a role are its replies, and the inputs of another are its inputs; a *wire* says which reply is which input.
- * An input that has a wire is no longer the environment's, and a reply that no wire takes goes to the environment.
+ * As in I/O automata (Lynch and Tuttle, *An introduction to input/output automata*, 1988), an output of one role
+ * becomes an input of another in the same step. A *wire* maps the replies of one role to an input of another. The
+ * environment can no longer choose a wired input, and receives only the replies that no wire takes.
  *
- * The fields, timers and inputs of a role are named after it: `commit.vote`.
+ * The fields, timers and inputs of a role are prefixed with its name: `commit.vote`.
  *
  * @module
  */
@@ -36,7 +36,7 @@ import {
 import { react } from "./reaction.ts"
 import { inTurn as each } from "./role.ts"
 
-/** What a process is: a process for each role, by its name. */
+/** The roles of a {@link composedProcess}: one process per role name. */
 export type ProcessRoles = { readonly [role: string]: AnyProcess }
 
 /** What each role has, named after it. */
@@ -48,7 +48,7 @@ type KeysOf<S> = S extends unknown ? keyof S : never
 
 type ValueOf<S, F> = S extends unknown ? F extends keyof S ? S[F] : never : never
 
-/** The fields of all roles, side by side. */
+/** The state of a composed process: the fields of all roles, prefixed with the role names. */
 export type ComposedState<R extends ProcessRoles> = {
   readonly [name in NamedAfter<R, { readonly [role in keyof R]: KeysOf<StateOf<R[role]>> }>]: name extends
     `${infer role}.${infer field}` ? ValueOf<StateOf<R[role]>, field> : never
@@ -59,7 +59,7 @@ type ComposedUnforced<R extends ProcessRoles> = {
     `${infer role}.${infer field}` ? ValueOf<UnforcedOf<R[role]>, field> & Schema.Top : never
 }
 
-/** A process that plays these roles. */
+/** The process type that {@link composedProcess} returns for the roles `R`. */
 export type ComposedProcess<R extends ProcessRoles> = Process<
   ComposedState<R>,
   MessageOf<R[keyof R]>,
@@ -70,8 +70,8 @@ export type ComposedProcess<R extends ProcessRoles> = Process<
 >
 
 /**
- * Of an input, which replies of other roles it is: for a reply, and the state in which the process is then, the arguments of the input. Nothing if
- * that reply is none.
+ * Connects replies to one input. For each source role, a function maps a reply and the current state to the input's
+ * arguments, or returns `undefined` to let the reply pass.
  */
 export type Wire<R extends ProcessRoles> = {
   readonly [role in keyof R]?: (
@@ -80,10 +80,10 @@ export type Wire<R extends ProcessRoles> = {
   ) => { readonly [parameter: string]: unknown } | undefined
 }
 
-/** The wires between roles, by the name of the input: `"commit.begin"`. */
+/** The wires of a composed process, by target input, such as `"commit.begin"`. */
 export type Wires<R extends ProcessRoles> = { readonly [input in `${keyof R & string}.${string}`]: Wire<R> }
 
-/** Two roles of a process understand the same message, and who has sent it does not tell for which of them it is. */
+/** Two roles of a composed process handle the same message from the same sender, so its recipient is ambiguous. */
 export class SharedMessage extends Data.TaggedError("SharedMessage")<{
   /** The tag of the message. */
   readonly tag: string
@@ -91,7 +91,7 @@ export class SharedMessage extends Data.TaggedError("SharedMessage")<{
 }> {
   override get message(): string {
     const [one, other] = this.roles
-    return `the roles ${one} and ${other} of a process both understand ${this.tag}, and from the same sender; name in the \`peers\` of their machines from whom each of them hears it, or take each from a subsystem of its own`
+    return `the roles ${one} and ${other} of a process both handle ${this.tag} from the same sender; list each role's senders in the \`peers\` of its machine, or take each role from a separate subsystem`
   }
 }
 
@@ -133,7 +133,7 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
     const input = rest.join(".")
     const refuse = (what: string, known: object) =>
       new InvalidDefinition({
-        reason: `a wire leads to ${name}, but there is no ${what}; there are: ${
+        reason: `a wire leads to ${name}, but there is no ${what}; expected one of: ${
           Object.keys(known).join(", ") || "none"
         }`,
       })
@@ -141,24 +141,28 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
     if (process === undefined) throw refuse(`role ${role}`, roles)
     if (!Object.hasOwn(process.inputs, input)) throw refuse(`input ${input} of ${role}`, process.inputs)
     const nobody = Object.keys(wire).find((from) => !Object.hasOwn(roles, from))
-    if (nobody !== undefined) throw refuse(`role ${nobody} from which it could come`, roles)
+    if (nobody !== undefined) throw refuse(`source role ${nobody}`, roles)
     return { role, input, wire }
   })
 
 /**
- * One process that plays several roles, each of which is a process with a state of its own.
+ * Composes several processes into one, in which each plays a role and keeps its own state. Use it for a service that
+ * embeds the clients of several protocols.
  *
- * Its fields, timers and inputs are those of its roles, and named after them: `commit.vote`. What is durable, unforced or volatile stays so. A message goes to
- * the role that understands it; where several do, to that whose `peers` the sender is one of. When the process restarts, or a connection closes, each role reacts in
- * its turn. All roles have one disk: a write that one of them forces takes along what the others have written.
+ * Fields, timers and inputs are prefixed with the role name (`commit.vote`), and fields stay durable, unforced or
+ * volatile. A message goes to the role that handles it; if several do, to the one whose `peers` include the sender. On
+ * a restart or a closed connection, the roles react in order. All roles share one disk, so a forced write by one also
+ * persists the earlier writes of the others.
  *
- * What a role replies may be an input of another, in the same step: `wires` say of an input which replies it is, and with which arguments. The environment
- * cannot choose such an input any more. A role that ignores it does nothing, and the reply is gone. A reply that no wire takes goes to the environment.
+ * `wires` turn a reply of one role into an input of another, within the same step. The environment can no longer choose
+ * a wired input. If the target role ignores the input, the reply is dropped. A reply that no wire takes goes to the
+ * environment.
  *
- * @throws {@link SharedMessage} when two roles understand the same message from the same sender; {@link InvalidDefinition} when a wire comes from or leads
- *   to something that does not exist, takes what a role replies at its start, or a role has a dot in its name.
+ * @throws {@link SharedMessage} if two roles handle the same message from the same sender.
+ * @throws {@link InvalidDefinition} if a wire names an unknown role or input, or takes a reply that a role gives on
+ *   start, or a role name contains a dot.
  *
- * @example A clerk who takes orders, and asks for the money as soon as there is one.
+ * @example A service that charges the card as soon as it takes an order.
  * ```ts
  * import { composedProcess, machine, react } from "touchstone"
  * import { Schema } from "effect"
@@ -195,7 +199,7 @@ export const composedProcess = <const R extends ProcessRoles>(
   const dotted = all.find(([role]) => role.includes("."))
   if (dotted !== undefined) {
     throw new InvalidDefinition({
-      reason: `the role ${dotted[0]} has a dot in its name, which parts a role from what it has`,
+      reason: `the name of the role ${dotted[0]} contains a dot, which is reserved to separate a role from its fields`,
     })
   }
   const wired = wiredInputs(roles, wires as { readonly [input: string]: Wired["wire"] })
@@ -234,7 +238,7 @@ export const composedProcess = <const R extends ProcessRoles>(
       throw new InvalidReaction({
         process: role,
         event,
-        reason: "is in a circle of wires: its replies lead to its inputs without an end",
+        reason: "is in a cycle of wires: its replies trigger its own inputs forever",
       })
     }
     return step.commands.reduce<Next<any>>(
@@ -273,9 +277,9 @@ export const composedProcess = <const R extends ProcessRoles>(
       const [given, known] = [args, of(role).inputs[input]?.parameters ?? {}].map((by) => Object.keys(by).toSorted())
       if (encode(given) !== encode(known)) {
         const arguments_ = (names: ReadonlyArray<string> = []) => names.join(", ") || "no arguments"
-        const reason = `replies ${show(reply)}, and its wire gives ${role}.${input} ${arguments_(given)}, which takes ${
-          arguments_(known)
-        }`
+        const reason = `replies ${show(reply)}, and its wire calls ${role}.${input} with ${
+          arguments_(given)
+        }, but that input takes ${arguments_(known)}`
         throw new InvalidReaction({ process: from, reason })
       }
       return [[role, { _tag: "Input", input, args }]]
@@ -290,9 +294,9 @@ export const composedProcess = <const R extends ProcessRoles>(
       if (command._tag !== "SendReply") return { ...command, timer: `${role}.${command.timer}` }
       const [taker] = takers(role, command.value, initial)
       if (taker === undefined) return command
-      const reason = `the role ${role} replies at its start, and a wire leads from there to ${taker[0]}; let ${
+      const reason = `the role ${role} replies on start, and a wire leads from that reply to ${taker[0]}; let ${
         taker[0]
-      } begin by itself`
+      } act in its own start handler instead`
       throw new InvalidDefinition({ reason })
     })
   )
@@ -316,9 +320,9 @@ export const composedProcess = <const R extends ProcessRoles>(
         const [role, other] = listening.filter((role) => hears(of(role), context.from))
         if (role !== undefined && other !== undefined) throw new SharedMessage({ tag, roles: [role, other] })
         if (role !== undefined) return reaction(role, state, { _tag: "Message", message }, context)
-        const reason = `sends ${tag} to a process of whose roles only ${
+        const reason = `sends ${tag} to a process in which only the role ${
           listening.join(", ")
-        } understands it, and hears it from others`
+        } handles it, and only from other peers`
         throw new InvalidReaction({ process: context.from, reason })
       }]),
     ),

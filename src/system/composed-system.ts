@@ -1,13 +1,13 @@
 /**
- * Composed systems: processes and {@link subsystem}s over one network.
+ * System composition: processes and {@link subsystem}s that share one network.
  *
- * | | in the whole |
+ * | | in the composed system |
  * |---|---|
- * | the network, the clock | those of the whole. They must promise each subsystem what it was made for |
- * | faults | those of the whole and of all subsystems. A process is hit only where each budget that concerns it has something left |
- * | the detector | that of the whole, which must be enough for each subsystem; or that which all of them have, with all that they may suspect wrongly. In that case, a plain timeout of a subsystem stays one |
- * | ghosts | those of the whole, and those of subsystems, named after them |
- * | what a history notes | what the whole says; or what its subsystem says, if one alone has a recording |
+ * | network, clock | its own, which must give each subsystem at least the guarantees that it was defined with |
+ * | faults | its own and those of all subsystems. A fault hits a process only if every applicable budget allows it |
+ * | failure detector | its own, which must be strong enough for each subsystem; or the one that all subsystems share, with the sum of their wrong suspicions. In that case, plain timeouts stay plain |
+ * | ghosts | its own, and those of the subsystems, prefixed with their names |
+ * | recording | its own, or that of the only subsystem that has one |
  *
  * @module
  */
@@ -33,26 +33,26 @@ const refuseWeaker = (
   whole: { readonly network: AnyNetwork; readonly clock?: Clock | undefined },
 ): void => {
   const refuse = (what: string) =>
-    new InvalidDefinition({ reason: `the subsystem ${name} ${what}; give both the same` })
+    new InvalidDefinition({ reason: `the subsystem ${name} ${what}; use the same in both` })
   const isOrdered = whole.network.order === network.order ||
     (network.order === "unordered" && whole.network.order === "fifo")
   if (!isOrdered || network.ignored !== whole.network.ignored) {
-    const kind = ({ ignored, order }: AnyNetwork) => ignored === "kept" ? `${order}, with what is ignored kept` : order
+    const kind = ({ ignored, order }: AnyNetwork) => ignored === "kept" ? `${order}, with ignored messages kept` : order
     throw refuse(
-      `was made for a network that is ${kind(network)}, and the whole has one that is ${kind(whole.network)}`,
+      `assumes a network that is ${kind(network)}, but the composed system's is ${kind(whole.network)}`,
     )
   }
   for (const fault of ["loss", "duplication", "partitions", "links", "disconnects"] as const) {
     if (isWithin(whole.network[fault], network[fault])) continue
     throw refuse(
-      `was made for a network with ${fault}: ${network[fault]}, and the whole has one with ${whole.network[fault]}`,
+      `assumes a network with ${fault}: ${network[fault]}, but the composed system's has ${whole.network[fault]}`,
     )
   }
   if (clock !== undefined && encode(clock) !== encode(whole.clock ?? null)) {
-    throw refuse("was made for a clock that the whole does not have")
+    throw refuse("assumes a clock that the composed system does not have")
   }
   if (network.delay !== undefined && encode(network.delay) !== encode(whole.network.delay ?? null)) {
-    throw refuse("was made for a network with a delay that the whole does not have")
+    throw refuse("assumes a network delay that the composed system does not have")
   }
 }
 
@@ -97,13 +97,13 @@ const detecting = (
   const other = detectors.find((detector) => !isEnough(detector.kind) || detector.recovered !== recovered)
   if (other !== undefined) {
     const kind = ({ kind, recovered }: Detector) =>
-      recovered === "suspected" ? `${kind}, and suspects a process that has recovered` : kind
+      recovered === "suspected" ? `${kind}, and suspects recovered processes` : kind
     throw new InvalidDefinition({
-      reason: `the subsystem ${other.name} has a detector that is ${kind(other)}, and ${
-        own === undefined ? `${first.name} one` : "the whole one"
-      } that is ${
+      reason: `the subsystem ${other.name} has a detector that is ${kind(other)}, but ${
+        own === undefined ? first.name : "the composed system"
+      } has one that is ${
         kind({ ...given, ...(recovered !== undefined && { recovered }) })
-      }; give the whole a detector that is enough for all`,
+      }; give the composed system a detector that is strong enough for all`,
     })
   }
   if (own !== undefined) return own
@@ -132,13 +132,15 @@ const recordingOf = (subsystems: ReadonlyArray<Subsystem>): Recording | undefine
   const [first, second] = subsystems.filter(({ recording }) => recording !== undefined)
   if (first === undefined) return undefined
   const refuse = (reason: string) =>
-    new InvalidDefinition({ reason: `${reason}; give the whole a recording of its own` })
+    new InvalidDefinition({ reason: `${reason}; give the composed system its own recording` })
   if (second !== undefined) {
-    throw refuse(`the subsystems ${first.name} and ${second.name} both have a recording, and there is one history`)
+    throw refuse(
+      `the subsystems ${first.name} and ${second.name} both have a recording, but a system has only one history`,
+    )
   }
   const [played] = Object.keys(first.roles)
   if (played !== undefined) {
-    throw refuse(`the subsystem ${first.name} has a recording, which knows nothing of the process that plays ${played}`)
+    throw refuse(`the recording of the subsystem ${first.name} cannot observe the process that plays ${played}`)
   }
   return first.recording
 }
@@ -149,12 +151,12 @@ export type ComposedProcesses<L extends Processes, S extends ReadonlyArray<Subsy
 >
 
 /**
- * A system that consists of others, its `subsystems`, and of `processes` of its own, which may play some of theirs.
+ * Composes a system from `subsystems` and its own `processes`, which may play processes of the subsystems.
  *
- * @throws {@link InvalidDefinition} when a subsystem was made for a stronger network or detector, or another clock, than the whole has; and whatever
- *   {@link system} throws.
+ * @throws {@link InvalidDefinition} if a subsystem assumes a stronger network or failure detector, or a different
+ *   clock. Also throws the errors of {@link system}.
  *
- * @example Two lamps that do not know of each other.
+ * @example Two independent instances of one system.
  * ```ts
  * import { check, composedSystem, machine, named, subsystem, system, unordered } from "touchstone"
  * import { Effect, Schema } from "effect"

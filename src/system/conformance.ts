@@ -1,5 +1,5 @@
 /**
- * Conformance: whether what a process does is what it declared, and what others understand.
+ * Checks a process's reactions against its own declarations and those of its receivers.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { show } from "../model/show.ts"
 import type { PlannedClock } from "./clock.ts"
 import { type AnyProcess, type Event, fieldsOf, isOptionalField, type Tagged } from "./process.ts"
 
-/** What a Schema has against a value, if anything. A field too many is left to the variable in which the value is kept. */
+/** Validates a value against a Schema. Excess fields are caught later, by the variable that stores the value. */
 export const objectionTo = (schema: Schema.Top): Objection => {
   const is = Schema.is(schema)
   const objection = objectionOf(schema as Schema.Schema<unknown>)
@@ -41,10 +41,10 @@ const declaredBy = (process: AnyProcess): Declared => {
 }
 
 /**
- * Refuses a state that has other fields than the process declares, or values outside their Schemas.
+ * Rejects a state whose fields differ from the declared ones, or whose values are outside their Schemas.
  *
- * @param event - what the process was asked, for the error; nothing when it starts.
- * @param before - the state it was in: what is still the same needs no other look.
+ * @param event - the event being handled, for the error message; undefined on start.
+ * @param before - the previous state. Unchanged fields are not checked again.
  * @throws {@link InvalidReaction}
  */
 export const checkState = (
@@ -60,21 +60,21 @@ export const checkState = (
   const undeclared = Object.keys(Object(after)).find((field) => !fields.has(field))
   if (undeclared !== undefined) {
     throw refuse(
-      `gives the field ${undeclared}, which it does not declare; there are: ${[...fields.keys()].join(", ")}`,
+      `returns the undeclared field ${undeclared}; expected one of: ${[...fields.keys()].join(", ")}`,
     )
   }
   for (const [field, objection] of fields) {
     if (!Object.hasOwn(Object(after), field)) {
       if (isOptionalField(fieldsOf(process)[field]!)) continue
-      throw refuse(`gives a state without the field ${field}`)
+      throw refuse(`returns a state without the field ${field}`)
     }
     const reason = after[field] === before?.[field] ? undefined : objection(after[field])
-    if (reason !== undefined) throw refuse(`gives the field ${field} a value outside its Schema: ${reason}`)
+    if (reason !== undefined) throw refuse(`sets the field ${field} to a value outside its Schema: ${reason}`)
   }
 }
 
 /**
- * Refuses a timer that the process does nothing about.
+ * Rejects a timer for which the process has no handler.
  *
  * @throws {@link InvalidReaction}
  */
@@ -83,29 +83,29 @@ export const checkTimer = (name: string, { timers }: AnyProcess, timer: string):
   const known = Object.keys(timers).join(", ") || "none"
   throw new InvalidReaction({
     process: name,
-    reason: `names the timer ${timer}, for which it has no handler; there are: ${known}`,
+    reason: `uses the timer ${timer}, for which it has no handler; expected one of: ${known}`,
   })
 }
 
 /**
- * Refuses a message that is none of those that its receiver understands.
+ * Rejects a message that its receiver does not accept.
  *
  * @throws {@link InvalidReaction}
  */
 export const checkMessage = (from: string, to: string, receiver: AnyProcess, message: Tagged): void => {
   const { peers } = receiver
   const reason = peers?.includes(from) === false
-    ? `its machine names as peers ${peers.join(", ") || "nobody"}`
+    ? `its declared peers are: ${peers.join(", ") || "none"}`
     : declaredBy(receiver).message(message)
   if (reason === undefined) return
   throw new InvalidReaction({
     process: from,
-    reason: `sends ${show(message)} to ${to}, which does not understand it: ${reason}`,
+    reason: `sends ${show(message)} to ${to}, which does not accept it: ${reason}`,
   })
 }
 
 /**
- * Refuses a reply to the environment that the process does not declare.
+ * Rejects a reply that the process does not declare.
  *
  * @throws {@link InvalidReaction}
  */
@@ -114,12 +114,12 @@ export const checkReply = (name: string, process: AnyProcess, value: unknown): v
   if (reason === undefined) return
   throw new InvalidReaction({
     process: name,
-    reason: `replies ${show(value)}, which is none of its replies: ${reason}`,
+    reason: `replies ${show(value)}, which is not a declared reply: ${reason}`,
   })
 }
 
 /**
- * Refuses to say what time it is, where there is no clock.
+ * Rejects reading the time in a system without a readable clock.
  *
  * @throws {@link InvalidReaction}
  */
@@ -128,7 +128,7 @@ export const refuseTime = (name: string, event: Event, clock: PlannedClock | und
     process: name,
     event,
     reason: clock === undefined
-      ? "reads the time, but the system has no clock; give it one, say clock: { horizon: 10 }"
-      : "reads the time, but the clock has no horizon; give it one, say horizon: 10, or let the process set a timer",
+      ? "reads the time, but the system has no clock; add one, such as clock: { horizon: 10 }"
+      : "reads the time, but the clock has no horizon; add one, such as horizon: 10, or use a timer instead",
   })
 }

@@ -1,9 +1,9 @@
 /**
- * Connections: what breaks them, what is lost then, and what their ends notice.
+ * TCP-like connections: how they break, what is lost, and how their ends find out.
  *
- * Between any two processes there is one at any time, and each end of it belongs to a process. The variable `broken` has the ends
- * that have yet to notice that their connection has broken. An end notices before it hears anything over the next one, as a socket
- * gives its end-of-file before another socket takes its place.
+ * Each pair of processes has one connection at a time. The variable `broken` holds the ends that have not yet noticed a
+ * break. An end notices before it receives anything over the next connection, just as a socket reports end-of-file
+ * before it is replaced.
  *
  * @module
  */
@@ -19,16 +19,16 @@ const emptied = (...ends: ReadonlyArray<Channel>): Update => ({
   channels: Object.fromEntries(ends.map((end) => [channelName(end), []])),
 })
 
-/** The connection between two processes breaks; both have yet to notice. */
+/** Breaks the connection between two processes. Neither has noticed yet. */
 export const disconnected = (one: string, other: string): Update => {
   const ends = [endOf(one, other), endOf(other, one)]
   return { ...emptied(...ends), broken: { add: ends } }
 }
 
 /**
- * A process is no longer there: all its connections are gone, and what it did not know of them. The others have yet to notice.
+ * Closes all connections of a crashed process, and drops its unnoticed breaks. Its peers have not noticed yet.
  *
- * @param others - those who are there.
+ * @param others - the processes that have not crashed.
  */
 export const hungUp = (name: string, names: ReadonlyArray<string>, others: ReadonlyArray<string>): Update => ({
   ...emptied(...names.flatMap((other) => [endOf(name, other), endOf(other, name)])),
@@ -39,10 +39,11 @@ export const hungUp = (name: string, names: ReadonlyArray<string>, others: Reado
 })
 
 /**
- * What is sent over connections: what goes to one that is no more is gone, and so is what goes to no process, which the sender may notice.
+ * Routes sent messages over connections. A message is lost if its connection is broken, or if the receiver is down,
+ * which the sender may later notice.
  *
- * @param isThere - whether there is a process at the other end.
- * @param besides - what else happens in this step: an end may notice in it.
+ * @param isThere - whether the receiver is running.
+ * @param besides - the rest of the step's update, in which an end may notice a break.
  */
 export const connected = (
   s: AnyState,
@@ -61,5 +62,5 @@ export const connected = (
   return { arriving, refused }
 }
 
-/** Whether an end has yet to notice that its connection is no more. */
+/** Whether an end has not yet noticed that its connection is broken. */
 export const isBroken = (s: AnyState, from: string, to: string): boolean => from !== to && s.broken.has(endOf(from, to))

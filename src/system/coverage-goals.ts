@@ -1,5 +1,6 @@
 /**
- * Coverage goals of a system, its milestones: what each of its processes should do in some behaviour, or a check says little about it.
+ * The coverage goals (milestones) of a system: each handler should run in some behaviour, or the check says little
+ * about it.
  *
  * @module
  */
@@ -15,16 +16,16 @@ const closed = (process: string) => `${process} learns that a connection is clos
 const isSent = (tag: string) => `${tag} is sent`
 const takesStep = (process: string) => `${process} takes a step`
 
-/** What a report says of a process that does once more what it does at the start, since nothing says what it does at a restart. */
+/** The remark for a process that has no `restart` handler, and so runs `start` again after a crash. */
 export const startsAgain = (process: string) =>
   `${process}: \`start\` ran again after a crash, as there is no \`restart\``
 
-const otherwise = "it never gave `next` for it"
+const otherwise = "its handler never returned `next`"
 
-/** What is reached when messages are sent. */
+/** The milestones that sending these messages reaches. */
 export const sentBy = (sent: ReadonlyArray<Envelope>) => sent.map(({ message }) => isSent(message._tag))
 
-/** What a system should do. What is sent at the start has been sent. */
+/** The milestones of a system. Messages that are sent on start need none. */
 export const milestonesOf = ({ processes }: Blueprint): ReadonlyArray<Milestone> => {
   const atStart = new Set(
     [...processes].flatMap(([name, { start }]) => sentBy(effectsOf(processes, name, start.commands).sent)),
@@ -40,12 +41,12 @@ export const milestonesOf = ({ processes }: Blueprint): ReadonlyArray<Milestone>
     ]
     return does.length + Object.keys(inputs).length === 0
       ? []
-      : [...does, { name: takesStep(name), otherwise: "it never gave `next` for anything" }]
+      : [...does, { name: takesStep(name), otherwise: "none of its handlers ever returned `next`" }]
   })
   return [...sent.map((name) => ({ name, otherwise: "no process ever sent it" })), ...done]
 }
 
-/** What is to be said of a system: what its definition says, and of whom `start` runs again, if it happens. */
+/** The possible remarks on a system: those of its definition, and one for each process that may run `start` again. */
 export const remarksOf = ({ definition, faults, processes }: Blueprint): ReadonlyArray<string> => [
   ...definition.remarks ?? [],
   ...[...processes].filter(([name, { restart, startAgain }]) =>
@@ -53,7 +54,10 @@ export const remarksOf = ({ definition, faults, processes }: Blueprint): Readonl
   ).map(([name]) => startsAgain(name)),
 ]
 
-/** What a step of a process reaches, besides what it sends. An input is an action of the model, and a restart one of the faults: neither has another name. */
+/**
+ * The milestones that a step reaches, apart from its sends. Inputs and restarts are actions of the model, so action
+ * coverage already counts them.
+ */
 export const reachedBy = (process: string, event: Event): ReadonlyArray<string> => {
   const reached = [takesStep(process)]
   switch (event._tag) {

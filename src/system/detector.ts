@@ -1,28 +1,28 @@
 /**
- * Failure detectors: what a process may find out of others that have crashed. After Chandra and Toueg, *Unreliable Failure Detectors
- * for Reliable Distributed Systems* (JACM 43(2), 1996), and Schlichting and Schneider, *Fail-Stop Processors* (ACM TOCS 1(3), 1983).
+ * Failure detectors, after Chandra and Toueg, *Unreliable Failure Detectors for Reliable Distributed Systems* (JACM
+ * 43(2), 1996), and Schlichting and Schneider, *Fail-Stop Processors* (ACM TOCS 1(3), 1983).
  *
- * A process that waits for another one sets a timer that has the other's name. When such a timer fires, the detector suspects the
- * other. Without a detector it fires whenever it likes, as any other timer does.
+ * A process monitors another by setting a timer with the other's name. When that timer fires, the other process is
+ * suspected. Without a detector it may fire at any time, like any other timer.
  *
- * | detector | a timer that is named after a process fires |
+ * | detector | a timer named after a process fires |
  * |---|---|
- * | `failStop` | only if that process is down, and nothing that it has sent is still on its way to the one that waits |
+ * | `failStop` | only if that process is down, and none of its messages to the monitoring process is still in flight |
  * | `perfect` (*P*) | only if that process is down |
- * | `eventuallyPerfect` (◇*P*) | if that process is down, and so many times, in all, if it is not |
- * | `unreliable` | at any time; but a wrong suspicion need not happen, whereas a plain timer must fire |
+ * | `eventuallyPerfect` (◇*P*) | if that process is down; otherwise at most `wrongSuspicions` times in total |
+ * | `unreliable` | at any time; but a wrong suspicion is optional, whereas a plain timer must fire |
  *
- * *Down* is a process that has crashed and has not come back: `down`, `wiped` or `stopped`. One that is paused is not down, so to suspect
- * it is wrong. The detector suspects a process only while another one waits for it, and need not: a timer may always fire later.
+ * A process is *down* if it has crashed and not come back: its status is `down`, `wiped` or `stopped`. Suspecting a
+ * paused process is a wrong suspicion. A process is suspected only while another monitors it, and not necessarily
+ * promptly: a timer may always fire later.
  *
- * **Processes that come back.** The detector may never suspect one that is down for a moment only. Protocols in which a process that has
- * failed takes no part any more, even if it comes back, want a detector of what *has failed*, and not of what is down: `recovered:
- * "suspected"`. It knows by the budgets, so each process must have one of its own. What a process had sent before it came back may still
- * arrive.
+ * **Recovery.** The detector may miss a process that is down only briefly. Protocols that exclude a failed process for
+ * good need a detector of what *has failed*, rather than of what is down: `recovered: "suspected"`. It infers past
+ * failures from the budgets, so each process needs its own. Messages sent before the recovery may still be delivered.
  *
- * **Cuts.** A detector consists of messages and time-outs, so a process that cannot be heard looks as if it were down: where a network is
- * cut between the two, or the link from the one to the other is, any of them may suspect. The detectors of the papers take it for granted
- * that messages arrive.
+ * **Partitions.** A real detector uses messages and timeouts, so an unreachable process looks down. Every kind of
+ * detector may therefore suspect a process across a partition or a cut link. The detectors in the papers assume
+ * reliable delivery.
  *
  * @module
  */
@@ -37,28 +37,28 @@ import { type AnyProcess, awaitedBy } from "./process.ts"
 /** The kinds of detectors. */
 const DETECTORS = ["failStop", "perfect", "eventuallyPerfect", "unreliable"] as const
 const RECOVERED: ReadonlySet<unknown> = new Set(["trusted", "suspected"])
-/** A kind of detector. */
+/** The class of a failure detector: fail-stop, perfect (P), eventually perfect (◇P) or unreliable. */
 export type DetectorKind = (typeof DETECTORS)[number]
 
-/** A failure detector. */
+/** A failure detector. It restricts when a timer that is named after another process may fire. */
 export interface Detector {
   readonly kind: DetectorKind
-  /** How often it suspects a process that is up, in all; only of `eventuallyPerfect`, where it must be given. */
+  /** The total number of wrong suspicions. Required for `eventuallyPerfect`, and not allowed otherwise. */
   readonly wrongSuspicions?: number
-  /** Whom it watches: all processes unless given. Timers that are named after others are timers like any other. */
+  /** The monitored processes; all by default. A timer named after any other process is a plain timer. */
   readonly of?: ReadonlyArray<string>
-  /** Whether it suspects a process that has crashed and has come back, for ever; `trusted` unless given. */
+  /** Whether a process that has crashed and recovered stays suspected forever; `trusted` by default. */
   readonly recovered?: "trusted" | "suspected"
 }
 
 /**
- * A detector, in full.
+ * Validates a failure detector, and fills in its defaults.
  *
  * @param processes - all processes, by name.
- * @param faults - what may befall them.
- * @param hasClock - whether time passes in the system.
- * @throws {@link UnknownProcess} when it watches a process that does not exist; InvalidBudget; and {@link InvalidDefinition} when no
- *   process waits for one that it watches, and where such a detector cannot be.
+ * @param faults - their faults.
+ * @param hasClock - whether the system has a clock.
+ * @throws {@link UnknownProcess} if it monitors an unknown process; InvalidBudget; and {@link InvalidDefinition} if no
+ *   process has a timer for a monitored one, or the detector is incompatible with the system.
  */
 export const detector = (
   given: DetectorKind | Detector,
@@ -76,43 +76,43 @@ export const detector = (
     "recovered",
   ])
   if (!DETECTORS.includes(kind)) {
-    throw refuse(`there is no detector ${show(kind)}; there are: ${DETECTORS.join(", ")}`)
+    throw refuse(`unknown detector ${show(kind)}; expected one of: ${DETECTORS.join(", ")}`)
   }
   if (hasClock) {
     throw refuse(
-      "a system with a clock has no detector: there a timer fires when it is due; let processes send heartbeats",
+      "a system with a clock cannot have a detector, because its timers fire when they are due; send heartbeats instead",
     )
   }
   if ((kind === "eventuallyPerfect") !== (wrongSuspicions !== undefined)) {
     throw refuse(
       kind === "eventuallyPerfect"
-        ? "an eventually perfect detector is wrong some times, and then no more: say how many wrongSuspicions"
-        : `a detector that is ${kind} has no wrongSuspicions; let it be eventuallyPerfect, or leave them out`,
+        ? "an eventuallyPerfect detector makes finitely many mistakes; set wrongSuspicions to their number"
+        : `a detector that is ${kind} takes no wrongSuspicions; use eventuallyPerfect, or omit the option`,
     )
   }
   // Without a bound it would be an unreliable one.
   budget("wrong suspicions", wrongSuspicions === undefined ? 0 : Number(wrongSuspicions))
   if (kind === "failStop" && network.order === "unordered" && network.duplication === "unbounded") {
     throw refuse(
-      "where duplication has no bound, what was sent is on its way forever, and no failStop detector suspects",
+      "with unbounded duplication a sent message stays in flight forever, so a failStop detector would never suspect",
     )
   }
   if (!RECOVERED.has(recovered)) {
-    throw refuse(`a detector trusts or suspects a process that has recovered; recovered is ${show(recovered)}`)
+    throw refuse(`the option recovered of a detector is ${show(recovered)}; expected "trusted" or "suspected"`)
   }
   if (recovered === "suspected") {
     const returning = faults.filter((fault) => ["crashRecovery", "replacement"].includes(fault.kind))
     if (kind === "unreliable" || returning.length === 0) {
       throw refuse(
         kind === "unreliable"
-          ? "an unreliable detector suspects every process, also one that has recovered: leave `recovered` out"
-          : "no process recovers in this system, so the detector has none to suspect: leave `recovered` out",
+          ? "an unreliable detector may suspect any process, recovered or not; omit `recovered`"
+          : "no process recovers in this system, so `recovered` has no effect; omit it",
       )
     }
     const uncounted = returning.find(({ each }) => each === "unbounded")
     if (uncounted !== undefined) {
       throw refuse(
-        `to suspect a process that has recovered, a detector needs a count for each process: give ${uncounted.kind} a number for \`each\``,
+        `to suspect recovered processes, the detector needs a budget per process; set \`each\` of ${uncounted.kind} to a number`,
       )
     }
   }
@@ -129,7 +129,7 @@ export const detector = (
     ? names.some(isAwaited) ? undefined : names[0]
     : of.find((name) => !isAwaited(name))
   if (idle !== undefined) {
-    throw refuse(`the detector watches ${idle}, and no process waits for it: no other one has a timer of that name`)
+    throw refuse(`the detector monitors ${idle}, but no other process has a timer of that name`)
   }
   return { kind, wrongSuspicions: wrongSuspicions ?? 0, of: of ?? names.filter(isAwaited), recovered }
 }

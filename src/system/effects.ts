@@ -1,5 +1,5 @@
 /**
- * Effects: what a process's commands do in a system.
+ * Interprets the commands of a process in a system.
  *
  * @module
  */
@@ -9,22 +9,23 @@ import { checkMessage, checkReply, checkTimer } from "./conformance.ts"
 import type { Envelope } from "./network.ts"
 import type { AnyProcess, Command, Reply } from "./process.ts"
 
-/** What a reaction's commands come to. */
+/** The combined effect of a reaction's commands. */
 export interface Effects {
   readonly sent: ReadonlyArray<Envelope>
   /** Per timer: the ticks until it is due, or `null` when it is cancelled. */
   readonly timers: ReadonlyMap<string, number | null>
   readonly replies: ReadonlyArray<Reply>
-  /** What a history may take note of, in the order of the commands: a reply before the next request, say. */
+  /** The observations for the history, in command order, so that a reply precedes the next request. */
   readonly seen: ReadonlyArray<Observation>
 }
 
 /**
- * What commands come to.
+ * Validates commands, and returns their effects.
  *
  * @param processes - all processes, by name.
- * @param from - the process that gives the commands.
- * @throws {@link UnknownProcess}, and InvalidReaction when no process understands a message or handles a timer.
+ * @param from - the process that issues the commands.
+ * @throws {@link UnknownProcess}; InvalidReaction for a message that its receiver does not accept, or a timer without a
+ *   handler.
  */
 export const effectsOf = (
   processes: ReadonlyMap<string, AnyProcess>,
@@ -64,7 +65,7 @@ export const effectsOf = (
   return { sent, timers, replies, seen }
 }
 
-/** A history, and what has been seen since. */
+/** Extends a history with new observations. */
 export const noted = (
   { invocation, response }: Recording,
   history: History,

@@ -1,19 +1,19 @@
 /**
- * Faults: what may go wrong with processes. Cristian, *Understanding Fault-Tolerant Distributed Systems* (CACM 34(2), 1991),
- * tells crashes apart by what is left afterwards; his words are in the last column.
+ * Process faults. The last column has the terms of Cristian, *Understanding Fault-Tolerant Distributed Systems* (CACM
+ * 34(2), 1991), who classifies crashes by the state that survives.
  *
- * | fault | what happens | |
+ * | fault | effect | Cristian |
  * |---|---|---|
  * | `crashStop` | the process stops forever | halting crash |
- * | `crashRecovery` | the process loses its volatile state, its timers and any of the last writes that it did not force, and may restart at any time | partial-amnesia crash |
- * | `replacement` | the process and its disk are lost, and at any time a new one, with nothing, may start in its place | amnesia crash |
- * | `pause` | the process stops for an arbitrary time and then goes on as if nothing had happened: a long garbage collection | pause crash |
+ * | `crashRecovery` | the process loses its volatile state, its timers and possibly its last unforced writes, and may restart at any time | partial-amnesia crash |
+ * | `replacement` | the process and its disk are lost, and a blank one may start in its place at any time | amnesia crash |
+ * | `pause` | the process is suspended for an arbitrary time and then continues unaware, as in a long garbage collection | pause crash |
  *
- * A crash, whether forever or not, may come in the middle of sending: some of what the process has sent may never leave it.
+ * Any crash may happen in the middle of sending, so some of the process's messages may never leave it.
  *
- * A replacement is what a recovery protocol without stable storage has to cope with (Michael, Ports, Sharma and Szekeres,
- * *Recovering Shared Objects Without Stable Storage*, DISC 2017, with errors in published ones), and what one with a disk has to
- * cope with when the disk is lost (Alagappan et al., *Protocol-Aware Recovery for Consensus-Based Storage*, FAST 2018).
+ * Replacement is the fault that diskless recovery must tolerate (Michael, Ports, Sharma and Szekeres, *Recovering
+ * Shared Objects Without Stable Storage*, DISC 2017, which finds errors in published protocols). It also models the
+ * loss of a disk (Alagappan et al., *Protocol-Aware Recovery for Consensus-Based Storage*, FAST 2018).
  *
  * @module
  */
@@ -22,44 +22,49 @@ import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition, UnknownProcess } from "../model/errors.ts"
 import { type Budget, budget } from "./budget.ts"
 
-/** How many of some processes a fault may have hit at the same time, and how often it may hit them in all. */
+/** Limits a fault within a group of processes: how many may be affected concurrently, and how often in total. */
 export interface FaultGroup {
   readonly of: ReadonlyArray<string>
   readonly atOnce: number
-  /** Any number of times unless given. */
+  /** Unbounded by default. */
   readonly total?: Budget
 }
 
-/** How often a fault may happen in the system, and to each process; to which processes, and to how many of them at once. */
+/** The budget of a process fault: how often it may occur, which processes it may hit, and how many concurrently. */
 export interface FaultBudget {
+  /** The maximum number of occurrences in the whole system. */
   readonly total: Budget
-  /** Unbounded unless given. */
+  /** The maximum number of occurrences per process; unbounded by default. */
   readonly each?: Budget
-  /** All processes unless given. */
+  /** The processes that it may hit; all by default. */
   readonly of?: ReadonlyArray<string>
   /**
-   * How many processes may be stopped (`crashStop`), down (`crashRecovery`), wiped (`replacement`) or paused (`pause`) at the same
-   * time; any number unless given. Each fault counts only the processes that it has hit itself.
+   * The maximum number of processes that are concurrently stopped (`crashStop`), down (`crashRecovery`), wiped
+   * (`replacement`) or paused (`pause`); unlimited by default. Each fault counts only the processes that it has hit.
    */
   readonly atOnce?: number
-  /** The same for processes that share something: a rack, a power supply. A process may be in several groups. */
+  /** Limits for failure domains, such as a rack or a power supply. A process may be in several groups. */
   readonly groups?: ReadonlyArray<FaultGroup>
 }
 
-/** The faults that may happen; none that is not given. A number is the total. */
+/** The process faults to inject, each with its budget. A number is the total; an omitted fault never occurs. */
 export interface Faults {
+  /** Crash-stop: the process stops forever. */
   readonly crashStop?: Budget | FaultBudget
+  /** Crash-recovery: the process loses its volatile state and its timers, and restarts with its durable state. */
   readonly crashRecovery?: Budget | FaultBudget
+  /** Disk loss: the process loses all its state, and a blank one starts under the same name. */
   readonly replacement?: Budget | FaultBudget
+  /** A pause of arbitrary length, such as a garbage collection. The process then continues unaware. */
   readonly pause?: Budget | FaultBudget
 }
 
-/** The kinds of faults of processes. */
+/** The names of all process faults. */
 export const FAULTS = ["crashStop", "crashRecovery", "replacement", "pause"] as const
-/** A kind of fault. */
+/** The name of a process fault. */
 export type Fault = (typeof FAULTS)[number]
 
-/** What is counted in a system: what may happen to the network, to processes, to clocks and to detectors. */
+/** The name of a fault budget: of the network, the processes, the clocks or the failure detector. */
 export type BudgetName =
   | "loss"
   | "duplication"
@@ -70,28 +75,29 @@ export type BudgetName =
   | "jumps"
   | "wrongSuspicions"
 
-/** A fault with its budgets, all of them given. Its `atOnce` has become one more group: of all processes that it may hit. */
+/** A process fault with its defaults filled in. Its `atOnce` is an extra group of all the processes that it may hit. */
 export interface PlannedFault extends Required<Omit<FaultBudget, "atOnce">> {
   readonly kind: Fault
 }
 
 /** Refuses a group that bounds nothing: a bound that cannot be reached says something else than was meant. */
 const refuseIdle = (kind: Fault, of: ReadonlyArray<string>, group: FaultGroup): void => {
-  budget(`${kind} at once`, group.atOnce)
+  budget(`atOnce of ${kind}`, group.atOnce)
   const concerned = group.of.filter((name) => of.includes(name))
   if (group.atOnce <= concerned.length) return
   throw new InvalidDefinition({
-    reason: `${group.atOnce} processes at once are more than ${kind} concerns: ${
+    reason: `atOnce is ${group.atOnce}, but ${kind} applies only to: ${
       concerned.join(", ") || "none"
-    }; give at most ${concerned.length}`,
+    }; use at most ${concerned.length}`,
   })
 }
 
 /**
- * The faults that may happen, in full.
+ * Validates the faults of a system, and fills in their defaults.
  *
- * @throws InvalidBudget; {@link UnknownProcess} when a fault or a group is of somebody who does not exist; and
- *   {@link InvalidDefinition} when a key is unknown, or `atOnce` is more than the number of the processes that it is about.
+ * @throws {@link InvalidBudget} for an invalid budget.
+ * @throws {@link UnknownProcess} if a fault or a group names an unknown process.
+ * @throws {@link InvalidDefinition} for an unknown key, or an `atOnce` that exceeds the number of affected processes.
  *
  * @example
  * ```ts
@@ -129,13 +135,14 @@ export const plan = (faults: Faults, processes: ReadonlyArray<string>): Readonly
 }
 
 /**
- * Whether a process takes part: `down` until it restarts, `stopped` forever, `wiped` until another one takes its place.
+ * The Schema of a process's status. It is `down` until it restarts, `stopped` forever, and `wiped` until it is
+ * replaced.
  */
 export const Status = Schema.Literals(["up", "paused", "down", "stopped", "wiped"])
 /** The type of {@link Status}. */
 export type Status = typeof Status.Type
 
-/** The status of a process after a fault. */
+/** The status of a process after each fault. */
 export const STATUS_AFTER: { readonly [kind in Fault]: Status } = {
   crashStop: "stopped",
   crashRecovery: "down",

@@ -1,9 +1,9 @@
 /**
- * Forgetful processes: those that end by leaving nothing behind, not even the name of their instance.
+ * Forgetful processes, which finish by erasing all their state, including the name of their instance.
  *
- * A process that has forgotten an instance cannot tell it from one that it has never seen, so it must answer late
- * messages the same in both cases. {@link forgetful} makes that part of the process, where the model checker sees it.
- * The runtime then only omits from memory and from the log what carries no information.
+ * A process that has forgotten an instance cannot tell it from one that it has never seen, so it must handle late
+ * messages identically in both cases. {@link forgetful} makes that part of the process, where the model checker sees
+ * it. The runtime then only omits from memory and from the log what carries no information.
  *
  * @module
  */
@@ -25,10 +25,13 @@ import {
 
 const Life = Schema.Literals(["unopened", "open", "forgotten"])
 
-/** The state of a forgetful process whose own state is `S`. Only its model tells `unopened` from `forgotten`. */
+/**
+ * The state `S` of a {@link forgetful} process, with its life cycle. Only the model distinguishes `unopened` from
+ * `forgotten`.
+ */
 export type ForgetfulState<S> = S & { readonly life: "unopened" | "open" | "forgotten" }
 
-/** Whether a process was made by {@link forgetful}. */
+/** Whether a process was created by {@link forgetful}. */
 export const isForgetful = (process: AnyProcess): boolean => "isForgetful" in process
 
 type Handler = (state: any, ...event: ReadonlyArray<any>) => Reaction<any>
@@ -40,18 +43,19 @@ const withLife = (life: typeof Life.Type, reaction: Reaction<any>): Reaction<any
   reaction._tag === "Next" ? { ...reaction, state: { ...reaction.state, life } } : reaction
 
 /**
- * A process that can forget its instance completely. It gets the durable field `life` and two inputs:
+ * Wraps a process so that its instance can be garbage-collected completely when it is done. It adds the durable field
+ * `life` and two inputs:
  *
- * - `open` starts it, once. Messages never do: a late duplicate would start it a second time.
- * - `forget` is due when it `isDone`. It erases the state and cancels all timers.
+ * - `open` starts the process, once. Messages never do, because a late duplicate would start it again.
+ * - `forget` is due when `isDone` holds. It erases the state and cancels all timers.
  *
- * Before `open` and after `forget`, the process answers messages as in the state `blank`. It may send then, but it must
- * not change that state, set a timer or defer; the check of its model reports it if it does.
+ * Before `open` and after `forget`, the process handles messages in the state `blank`. It may send then, but must not
+ * change that state, set a timer or defer; the model checker reports it if it does.
  *
- * The runtime stores only open instances. So it cannot enforce what the model does, that an instance is opened at most
- * once: the application must never reuse a name.
+ * The runtime stores only open instances, so unlike the model it cannot enforce that an instance is opened at most
+ * once. The application must never reuse a name.
  *
- * @throws InvalidDefinition when the process has a field `life`, or an input `open` or `forget`.
+ * @throws {@link InvalidDefinition} if the process already has a field `life`, or an input `open` or `forget`.
  *
  * @example
  * ```ts
@@ -70,18 +74,18 @@ const withLife = (life: typeof Life.Type, reaction: Reaction<any>): Reaction<any
 export const forgetful = <S extends object, M extends Tagged, O extends keyof S, R, T extends string, U extends Fields>(
   process: Process<S, M, O, R, T, U>,
   definition: {
-    /** The state in which it answers messages while it knows nothing of an instance. */
+    /** The state in which the process handles messages for an unknown instance. */
     readonly blank: NoInfer<S>
-    /** Whether it may forget. */
+    /** Whether the instance may be forgotten. */
     readonly isDone: (state: NoInfer<S>) => boolean
   },
 ): Process<ForgetfulState<S>, M, O | "life", R, T, U> => {
-  const { blank, isDone } = withKnownKeys("how a process forgets", definition, ["blank", "isDone"])
+  const { blank, isDone } = withKnownKeys("the options of forgetful", definition, ["blank", "isDone"])
   const taken = Object.hasOwn(fieldsOf(process), "life")
     ? "a field life"
     : ["open", "forget"].filter((input) => Object.hasOwn(process.inputs, input)).map((input) => `an input ${input}`)[0]
   if (taken !== undefined) {
-    throw new InvalidDefinition({ reason: `a process that is to be forgetful has ${taken} already; rename that` })
+    throw new InvalidDefinition({ reason: `forgetful needs ${taken}, but the process already has one; rename it` })
   }
   const { cancelTimer, due, input, next } = untyped
 
@@ -94,7 +98,7 @@ export const forgetful = <S extends object, M extends Tagged, O extends keyof S,
         reaction.commands.some(({ _tag }) => _tag === "SetTimer"))
     if (!remembers) return withLife(life, reaction)
     const reason =
-      "a forgetful process changes its blank state, sets a timer or defers, and it has nowhere to keep that"
+      "a forgetful process changes its blank state, sets a timer or defers while its instance is not open, so that cannot be stored"
     throw new InvalidDefinition({ reason })
   }
 

@@ -1,17 +1,14 @@
 /**
- * Ghosts: what a specification remembers about processes, and the processes themselves do not.
+ * Ghost variables: state that a specification records about processes, and that the processes cannot see.
  *
- * Abadi and Lamport, *The existence of refinement mappings* (1991), call them *history variables*; *ghost* is the other usual
- * word, taken here because a history in this library is one of operations. A ghost is written in each step of a process, and
- * read by properties alone: no process can look at it, for it is no part of any process's state. So it changes nothing of what
- * a system does, and there is none in what people run.
+ * Abadi and Lamport (*The existence of refinement mappings*, 1991) call them *history variables*; this library reserves
+ * "history" for operation histories. A ghost is updated in each step of its process, and only properties read it. It is
+ * not part of any process's state, so it cannot affect behaviour and does not exist at run time. A protocol therefore
+ * stores no more than its paper says.
  *
- * With it a protocol keeps no more than its paper says: what must be known of the past, to say what the protocol achieves, the
- * specification remembers by itself.
- *
- * A ghost outlives every crash. It changes in the steps of its process, and at no other time: a crash does not change it. It sees
- * how the process reacts, and not what becomes of that: in a step in the middle of which the process crashes, the ghost sees all
- * commands, although none is carried out. What was sent and replied is in the variables of the system, and in a history.
+ * A ghost survives crashes, and changes only in steps of its process. It sees the reaction, not its outcome: if the
+ * process crashes in the middle of a step, the ghost sees all commands although none is executed. For what was really
+ * sent and replied, use the system's variables or its history.
  *
  * @module
  */
@@ -23,33 +20,34 @@ import { placeOf } from "../model/user-code.ts"
 import { objectionTo } from "./conformance.ts"
 import { type AnyProcess, type Event, fieldsOf, type Next } from "./process.ts"
 
-/** A step of a process with the state `S`, as a ghost sees it. */
+/** A step of a process with the state `S`, as a ghost variable observes it. */
 export interface GhostStep<S> {
-  /** The state in which the process was. */
+  /** The state before the step. */
   readonly before: S
-  /** What it reacted to. */
+  /** The event that was handled. */
   readonly event: Event
-  /** Its next state, and its commands. */
+  /** The next state, and the commands. */
   readonly reaction: Next<S>
 }
 
-/** A ghost of processes named `N` with the state `S`, whose values a Schema `V` describes. */
+/** A ghost variable with the Schema `V`, for the processes named `N` with the state `S`. See {@link ghost}. */
 export interface Ghost<S, V extends Schema.Top, N extends string = string> {
-  /** The processes that have it, each one of its own. */
+  /** The processes that have the variable. Each has its own copy. */
   readonly of: ReadonlyArray<N>
   readonly schema: V
   readonly initial: V["Type"]
-  /** What it is after a step of its process: a pure function. */
+  /** A pure function that computes the value after a step of the process. */
   readonly next: (ghost: V["Type"], step: GhostStep<S>) => V["Type"]
 }
 
-/** The ghosts of a system, by name. */
+/** The ghost variables of a system, by name. */
 export type Ghosts<S = any> = { readonly [name: string]: Ghost<S, any, string> }
 
 /**
- * A ghost: the processes that have it (`of`), its `schema`, its `initial` value, and its `next` value after a step.
+ * Defines a ghost (history) variable: per-process state that properties can read and the process cannot. It starts as
+ * `initial`, is updated by `next` on each step of a process in `of`, and survives crashes.
  *
- * @throws InvalidDefinition when a key is unknown, or the Schema comes from another copy of `effect`.
+ * @throws {@link InvalidDefinition} for an unknown key, or a Schema from another copy of `effect`.
  *
  * @example
  * ```ts
@@ -59,7 +57,7 @@ export type Ghosts<S = any> = { readonly [name: string]: Ghost<S, any, string> }
  * const { input, next, process } = machine({ volatile: { lit: Schema.Boolean }, messages: Schema.Never })
  * const lamp = process({ initial: { lit: false }, inputs: { press: input(({ lit }) => next({ lit: !lit })) } })
  *
- * // The lamp does not know whether it was ever lit. The specification does.
+ * // Only the specification records whether the lamp was ever lit.
  * const everLit = ghost({
  *   of: ["lamp"],
  *   schema: Schema.Boolean,
@@ -83,17 +81,18 @@ export const ghost = <S, V extends Schema.Top, const N extends string>(
   return definition
 }
 
-/** A ghost of one process, with its name. */
+/** A named ghost of one process. */
 export interface OwnGhost {
   readonly name: string
-  /** What it is after a step. */
+  /** Computes its value after a step. */
   readonly next: (ghost: unknown, step: GhostStep<any>) => unknown
 }
 
 /**
  * The ghosts of each process.
  *
- * @throws {@link InvalidDefinition} when a ghost has the name of a field of a process, is of no process, or of one that does not exist.
+ * @throws {@link InvalidDefinition} if a ghost has the name of a process's field, or belongs to no process or to an
+ *   unknown one.
  */
 export const ghostsOf = (
   ghosts: Ghosts,
@@ -103,13 +102,13 @@ export const ghostsOf = (
     const refuse = (reason: string) => new InvalidDefinition({ reason: `the ghost ${name} ${reason}` })
     for (const [of, process] of processes) {
       if (Object.hasOwn(fieldsOf(process), name)) {
-        throw refuse(`has the name of a field of the process ${of}, which is no ghost; give it another name`)
+        throw refuse(`has the same name as a field of the process ${of}; rename it`)
       }
     }
-    if (of.length === 0) throw refuse("belongs to no process; name in `of` those that have it")
+    if (of.length === 0) throw refuse("belongs to no process; list its processes in `of`")
     const nobody = of.find((process) => !processes.has(process))
     if (nobody !== undefined) {
-      throw refuse(`belongs to ${nobody}, which does not exist; there are: ${[...processes.keys()].join(", ")}`)
+      throw refuse(`belongs to ${nobody}, which does not exist; expected one of: ${[...processes.keys()].join(", ")}`)
     }
   }
   const own = Object.entries(ghosts).map(([name, ghost]) => ({ ...ghost, name, objection: objectionTo(ghost.schema) }))
@@ -125,7 +124,7 @@ export const ghostsOf = (
         throw refuse(`throws ${String(cause)}`, { cause, ...(at !== undefined && { at }) })
       }
       const reason = after === ghost ? undefined : objection(after)
-      if (reason !== undefined) throw refuse(`gives a value outside its Schema: ${reason}`)
+      if (reason !== undefined) throw refuse(`returns a value outside its Schema: ${reason}`)
       return after
     }
   return new Map(

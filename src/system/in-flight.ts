@@ -1,5 +1,5 @@
 /**
- * In flight: how a system keeps the messages that are on their way. Where their delay is bounded, each has an age.
+ * How a system stores messages in flight. If the delay is bounded, each message has an age.
  *
  * @module
  */
@@ -11,40 +11,40 @@ import { type Aged, type AgedEnvelope, type AnyNetwork, type Channel, type Envel
 import type { Tagged } from "./process.ts"
 import type { Ticks } from "./ticks.ts"
 
-/** What is on its way, with its age where it has one. */
+/** A message in flight, with its age if it has one. */
 export type Travelling = Envelope | AgedEnvelope
 
 const ages = ({ max }: Ticks) => Schema.Literals(range(0, max))
 
-/** The Schema of what a network keeps of a message that is on its way: who sent it to whom, too. */
+/** The Schema of a message in an unordered network, including its sender and receiver. */
 export const travellingOf = ({ delay }: AnyNetwork, message: Schema.Top): Schema.Top =>
   delay === undefined
     ? envelopeOf(message)
     : Schema.TaggedStruct("Envelope", { from: Schema.String, to: Schema.String, message, age: ages(delay) })
 
-/** The Schema of what a channel keeps of a message that is on its way. */
+/** The Schema of a message in a channel. */
 export const queuedOf = ({ delay }: AnyNetwork, message: Schema.Top): Schema.Top =>
   delay === undefined ? message : Schema.TaggedStruct("Aged", { message, age: ages(delay) })
 
-/** A message that is sent now, as the network keeps it. */
+/** A newly sent message, as an unordered network stores it. */
 export const posted = ({ delay }: AnyNetwork, envelope: Envelope): Travelling =>
   delay === undefined ? envelope : { ...envelope, age: 0 }
 
-/** A message that is sent now, as a channel keeps it. */
+/** A newly sent message, as a channel stores it. */
 export const queued = ({ delay }: AnyNetwork, message: Tagged): Tagged | Aged =>
   delay === undefined ? message : { _tag: "Aged", message, age: 0 }
 
-/** The envelope of what a channel keeps. */
+/** The envelope of a message in a channel. */
 export const unqueued = ({ delay }: AnyNetwork, { from, to }: Channel, kept: Tagged | Aged): Travelling => {
   if (delay === undefined) return { _tag: "Envelope", from, to, message: kept }
   const { age, message } = kept as Aged
   return { _tag: "Envelope", from, to, message, age }
 }
 
-/** How many ticks a message has been on its way: of no importance where any delay will do. */
+/** The ticks that a message has been in flight; 0 if the delay is unbounded. */
 export const ageOf = (envelope: Travelling): number => "age" in envelope ? envelope.age : 0
 
-/** All that is on its way becomes older by a tick. */
+/** Ages all messages in flight by one tick. */
 export const older = ({ delay, order }: AnyNetwork, s: AnyState): Update => {
   if (delay === undefined) return {}
   const aged = <A extends { readonly age: number }>(one: A): A => ({ ...one, age: Math.min(one.age + 1, delay.max) })

@@ -1,25 +1,25 @@
 /**
- * Logged actions: what happens to a real process, in the words of the model of its system. A log of them is a trace, which the model
- * can judge.
+ * Maps the events of a real process to the actions of its system's model. A log of such actions is a trace that can be
+ * validated against the model.
  *
  * @module
  */
 import type { AnyNetwork } from "./network.ts"
 import type { Event } from "./process.ts"
 
-/** An action of a system's model, with those of its arguments that a process knows. */
+/** An action of a system's model, with the arguments that a single process knows. */
 export interface LoggedAction {
   readonly action: string
   readonly parameters: { readonly [name: string]: unknown }
 }
 
 /**
- * The action by which something happens to a process in the model of its system.
+ * Converts an event of a real process to the corresponding action of its system's model, for trace validation.
  *
- * @param network - that of the system: it decides whether an action is about a message, or about the first one of a channel.
+ * @param network - the system's network. It decides whether a delivery names an envelope or a channel.
  * @param process - the name of the process.
- * @param event - what happens to it, a `Crash` included, and its `Begin`, of which a trace tells where processes read their clocks.
- * @param from - who sent the message, where it is one.
+ * @param event - a process event, a `Crash`, or the `Begin` that a trace logs if processes read their clocks.
+ * @param from - the sender, if the event is a message.
  *
  * @example
  * ```ts

@@ -1,10 +1,10 @@
 /**
- * Logged clocks: the model of a system with clocks, as it judges traces that tell what these have shown.
+ * The variant of a timed system's model that validates traces with logged clock readings.
  *
- * The model that is checked begins when all clocks show 0 and all processes start, and it ends at a horizon. Nothing real does. So here each process begins by a
- * step of its own, its clock shows what the trace says, and there is no horizon. What the model says of one clock is part of its actions: a process cannot
- * go on if a timer of it should have fired before its clock showed what it does. What it says of several clocks, and of how long messages take, the judge
- * compares with the trace.
+ * The model for checking starts with all clocks at 0 and all processes running, and ends at a horizon; real runs do
+ * not. In this variant each process starts with its own step, its clock shows the logged reading, and there is no
+ * horizon. The actions enforce the constraints on a single clock: a process cannot take a step if one of its timers
+ * should already have fired. The trace validator checks the constraints between clocks, and message delays.
  *
  * @module
  */
@@ -52,16 +52,16 @@ const processOf = (names: ReadonlyArray<string>): LoggedClocks["processOf"] => (
 }
 
 /**
- * The blueprint of a system whose clocks show what a trace says.
+ * The blueprint of a system whose clock readings come from a trace.
  *
- * @throws InvalidDefinition where they jump.
+ * @throws InvalidDefinition if its clocks can jump.
  */
 export const withLoggedClocks = (plan: Blueprint): Blueprint => {
   const { definition, faults } = plan
   const clock = plan.clock as PlannedClock
   if (clock.jumps.total !== 0) {
     const reason =
-      `the clocks of ${definition.name} jump, so nothing is known of what they show; judge its traces by a model that has a skew in place of the jumps`
+      `the clocks of ${definition.name} can jump, so their readings are unconstrained; validate its traces against a model with a skew instead of jumps`
     throw new InvalidDefinition({ reason })
   }
   return {
@@ -74,7 +74,7 @@ export const withLoggedClocks = (plan: Blueprint): Blueprint => {
   }
 }
 
-/** What a model with logged clocks has in place of what its blueprint compiles into. */
+/** The actions, initial state and clock model that replace the compiled ones in a model with logged clocks. */
 export const logged = (
   { clock, definition: { network }, faults, names }: Blueprint,
   told: Blueprint,

@@ -1,6 +1,6 @@
 /**
- * Machines: what processes are made of. A machine declares the state, the messages, the timers and the replies of a process,
- * and gives the constructors of its reactions, which know their types: a typo in a field, a tag or a timer does not compile.
+ * Machines: `machine` declares the state, messages, timers and replies of a process, and returns typed constructors for
+ * its reactions. A misspelled field, tag or timer is a compile error.
  *
  * @module
  */
@@ -33,16 +33,20 @@ import {
   type Tagged,
 } from "./process.ts"
 
-/** What a process of a machine does: with the state `S`, messages `M` from peers `N`, timers `T` and observed fields `O`. */
+/**
+ * The initial state and the event handlers of a process, with the state `S`, messages `M` from peers `N`, timers `T`
+ * and observed fields `O`. Passed to {@link Machine.process}.
+ */
 export type Behaviour<S, M extends Tagged, T extends string, O extends keyof S, N extends string = string> =
   & {
+    /** The state before `start` runs. */
     readonly initial: S
     /**
-     * What it does at the start, as the `main` of a program: nothing unless given. After a crash it does so again, unless it says what it does at
-     * a `restart`.
+     * Runs when the process starts; by default it does nothing. It also runs after a crash, unless there is a `restart`
+     * handler.
      */
     readonly start?: (state: S) => Next<S>
-    /** What it does with a message, by tag. */
+    /** The message handlers, by tag. */
     readonly receive?: {
       readonly [tag in M["_tag"]]?: (
         state: S,
@@ -50,34 +54,35 @@ export type Behaviour<S, M extends Tagged, T extends string, O extends keyof S, 
         context: MessageContext<N>,
       ) => Reaction<S>
     }
-    /** What it does when the environment chooses an input. */
+    /** The inputs that the environment may choose, such as client requests, by name. */
     readonly inputs?: { readonly [input: string]: Input<S> }
     /**
-     * What it does when it learns that its connection to the process `from` is closed; nothing unless given. Only in a network of
-     * `connections`, and only of its `peers`, where the machine names them.
+     * Runs when the process learns that its connection to `from` is closed; by default it does nothing. It applies only
+     * to a network of `connections`, and only to the machine's `peers` if it declares them.
      */
     readonly closed?: (state: S, context: MessageContext<N>) => Reaction<S>
     /**
-     * What it does after a crash. Unless given, it does what it does at the `start`, with its durable and unforced fields as the crash left them, and
-     * its volatile ones as they are `initial`ly. A process that is to do nothing says `restart: (state) => next(state)`.
+     * The recovery handler, which runs after a crash. By default `start` runs again, with the durable and unforced
+     * fields as the crash left them and the volatile fields reset to `initial`. To do nothing, write
+     * `restart: (state) => next(state)`.
      */
     readonly restart?: (state: S, context: Context) => Reaction<S>
-    /** The fields that properties look at. */
+    /** The fields to expose to properties as variables of their own: `s.field.process`. */
     readonly observed?: ReadonlyArray<O>
     /**
-     * Whether a budget alone keeps it from going on: how often it may try, in a model that would have no end otherwise. What must happen in the end and has
-     * not happened then is left open. Never, unless given.
+     * Whether the process has stopped only because it used up a budget, such as a retry limit that keeps the model
+     * finite. Liveness is undecided for a behaviour that ends there. By default, never.
      */
     readonly exhausted?: (state: S) => boolean
   }
   & ([T] extends [never] ? { readonly timers?: { readonly [timer: string]: never } } : {
-    /** What it does when a timer fires, by name. */
+    /** The timer handlers, by timer name. */
     readonly timers: { readonly [timer in T]: (state: S, context: Context) => Reaction<S> }
   })
 
 /**
- * What {@link machine} gives: constructors over the state `S`, the messages `M`, the timers `T`, the replies `R`, the unforced
- * fields `U` and the peers `N`.
+ * The constructors of processes, reactions and commands that {@link machine} returns, typed for the state `S`, messages
+ * `M`, timers `T`, replies `R`, unforced fields `U` and peers `N`.
  */
 export interface Machine<
   S,
@@ -88,43 +93,149 @@ export interface Machine<
   N extends string = string,
 > {
   /**
-   * A process.
+   * Defines a process from its initial state and its event handlers. Each handler is a pure function that returns
+   * `next(…)`, {@link ignore} or {@link defer}.
    *
-   * @throws {@link DurableNotEncodable} when a durable or unforced field has a value that cannot be written to a log, and
-   *   {@link InvalidDefinition} when a key is unknown, or a timer that is declared has no handler.
+   * @throws {@link DurableNotEncodable} if a durable or unforced field has a value that cannot be written to a log.
+   * @throws {@link InvalidDefinition} for an unknown key, or a declared timer without a handler.
+   *
+   * @example
+   * ```ts
+   * import { machine } from "touchstone"
+   * import { Schema } from "effect"
+   *
+   * const { next, process } = machine({ durable: { count: Schema.Int }, messages: Schema.TaggedStruct("Add", {}) })
+   * const counter = process({
+   *   initial: { count: 0 },
+   *   receive: { Add: ({ count }) => next({ count: count + 1 }) },
+   * })
+   * counter.start.state // => { count: 0 }
+   * ```
    */
   readonly process: <const O extends keyof S = never>(behaviour: Behaviour<S, M, T, O, N>) => Process<S, M, O, R, T, U>
 
-  /** The reaction of a process that goes on in `state` and gives commands, which are carried out in their order. */
+  /**
+   * Creates the result of a handler that takes a step: the complete next state, and the commands to execute in order.
+   *
+   * The step consumes its message, timer or input, even if the state is unchanged. The state is written before any
+   * command is executed.
+   *
+   * @example
+   * ```ts
+   * import { machine } from "touchstone"
+   * import { Schema } from "effect"
+   *
+   * const { next, send } = machine({ durable: { voted: Schema.Boolean }, messages: Schema.TaggedStruct("Yes", {}) })
+   * const reaction = next({ voted: true }, send("coordinator", { _tag: "Yes" }))
+   * reaction.state // => { voted: true }
+   * reaction.commands.length // => 1
+   * ```
+   */
   readonly next: (
     state: S,
     ...commands: ReadonlyArray<Command<M, T, R> | ReadonlyArray<Command<M, T, R>>>
   ) => Next<S, Command<M, T, R>>
 
-  /** The command to send a message to a process. */
+  /**
+   * Creates a command that sends a message to a process. Pass it to `next`; the system's network decides whether the
+   * message is delayed, reordered, lost or duplicated.
+   *
+   * @example
+   * ```ts
+   * import { machine } from "touchstone"
+   * import { Schema } from "effect"
+   *
+   * const { send } = machine({ messages: Schema.TaggedStruct("Ping", {}) })
+   * send("server", { _tag: "Ping" }) // => { _tag: "Send", to: "server", message: { _tag: "Ping" } }
+   * ```
+   */
   readonly send: (to: string, message: M) => Send<M>
 
-  /** The commands to send a message to several processes. */
+  /**
+   * Creates the commands that send one message to several processes. The broadcast is not atomic: if the sender
+   * crashes, the message may reach only some of them.
+   *
+   * @example
+   * ```ts
+   * import { machine } from "touchstone"
+   * import { Schema } from "effect"
+   *
+   * const { broadcast } = machine({ messages: Schema.TaggedStruct("Commit", {}) })
+   * broadcast(["p1", "p2"], { _tag: "Commit" }).map(({ to }) => to) // => ["p1", "p2"]
+   * ```
+   */
   readonly broadcast: (to: ReadonlyArray<string>, message: M) => ReadonlyArray<Send<M>>
 
   /**
-   * The command to set a timer, or to set it again. `after` is the number of ticks of the local clock until it is due, 0 unless
-   * given; it has no effect in a system without a clock.
+   * Creates a command that starts a timer, or restarts it if it is already set. Use it for timeouts, retries and
+   * heartbeats.
+   *
+   * The timer is due `after` ticks of the local clock, 0 by default. In a system without a clock, `after` is ignored
+   * and the timer may fire at any time.
+   *
+   * @example
+   * ```ts
+   * import { machine } from "touchstone"
+   * import { Schema } from "effect"
+   *
+   * const { setTimer } = machine({ messages: Schema.Never, timers: ["retry"] })
+   * setTimer("retry", 5) // => { _tag: "SetTimer", timer: "retry", after: 5 }
+   * ```
    */
   readonly setTimer: (timer: T, after?: number) => SetTimer<T>
 
-  /** The command to cancel a timer; nothing happens if it is not set. */
+  /**
+   * Creates a command that cancels a timer. It has no effect if the timer is not set.
+   *
+   * @example
+   * ```ts
+   * import { machine } from "touchstone"
+   * import { Schema } from "effect"
+   *
+   * const { cancelTimer } = machine({ messages: Schema.Never, timers: ["retry"] })
+   * cancelTimer("retry") // => { _tag: "CancelTimer", timer: "retry" }
+   * ```
+   */
   readonly cancelTimer: (timer: T) => CancelTimer<T>
 
   /**
-   * The command to reply to the environment. A process that serves several requests at a time says which `request` it answers: whoever runs it
-   * for real can tell the answers apart. The model does not keep that.
+   * Creates a command that returns a result to the environment, such as the response to a client request. Properties
+   * read replies from the variable `replies`.
+   *
+   * A process that serves concurrent requests passes `request`, so that the runtime can match the reply to its caller.
+   * The model does not store it.
+   *
+   * @example
+   * ```ts
+   * import { machine } from "touchstone"
+   * import { Schema } from "effect"
+   *
+   * const { reply } = machine({ messages: Schema.Never, replies: Schema.String })
+   * reply("committed") // => { _tag: "SendReply", value: "committed" }
+   * ```
    */
   readonly reply: (value: R, request?: string | number) => SendReply<R>
 
   /**
-   * An input of a process: the environment may choose it at any time, with any arguments, unless the process ignores it. The
-   * domains of the arguments must be finite; they may be left out.
+   * Defines an input: an event that the environment chooses, such as a client request or a vote. It is the way to give
+   * a process a nondeterministic choice.
+   *
+   * The environment may choose the input at any time, with any arguments, unless the handler ignores it. The parameters
+   * are optional, and their domains must be finite.
+   *
+   * @example
+   * ```ts
+   * import { check, ignore, machine, named, system, unordered } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
+   * const { input, next, process } = machine({ durable: { vote: Schema.String }, messages: Schema.Never })
+   * const voter = process({
+   *   initial: { vote: "none" },
+   *   inputs: { cast: input({ vote: ["yes", "no"] }, (state, { vote }) => state.vote === "none" ? next({ vote }) : ignore) },
+   * })
+   * const { model } = system({ name: "vote", processes: [named("voter", voter)], network: unordered() })
+   * Effect.runSync(check(model())).distinct // => 3
+   * ```
    */
   readonly input: {
     (on: (state: S, args: {}, context: Context) => Reaction<S>): Input<S>
@@ -135,18 +246,29 @@ export interface Machine<
   }
 
   /**
-   * An input that comes in the end: while the process does not ignore it, the environment chooses it at some time, with some arguments. Only
-   * what must happen in the end depends on that; an input that is not due may never come.
+   * Makes an input weakly fair: as long as the process does not ignore it, the environment eventually chooses it, with
+   * some arguments. Only liveness depends on this. An input that is not due may never occur.
+   *
+   * @example
+   * ```ts
+   * import { check, machine, named, system, unordered } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
+   * const { due, input, next, process } = machine({ volatile: { done: Schema.Boolean }, messages: Schema.Never })
+   * const worker = process({ initial: { done: false }, inputs: { finish: due(input(() => next({ done: true }))) } })
+   * const { eventually, model } = system({ name: "work", processes: [named("worker", worker)], network: unordered() })
+   * Effect.runSync(check(model({ finishes: eventually((s) => s.state.worker.done) }))).verdict // => "holds"
+   * ```
    */
   readonly due: (input: Input<S>) => Input<S>
 }
 
 type Constructor<C> = C extends Record<"next", infer N> ? N : never
 
-/** The state of the processes of a machine. */
+/** The state type of a machine's processes: `MachineState<typeof myMachine>`. */
 export type MachineState<C> = Constructor<C> extends (state: infer S, ...commands: any) => unknown ? S : never
 
-/** The commands that the processes of a machine may give. */
+/** The command type of a machine's processes. */
 export type MachineCommand<C> = Constructor<C> extends (...args: any) => Next<any, infer X> ? X : never
 
 /** What is written to a log can be encoded. */
@@ -182,12 +304,12 @@ const refuseTwice = (kinds: { readonly [kind: string]: Fields }): void => {
 const refuseOtherTimers = (declared: ReadonlyArray<string>, handlers: object): void => {
   const unhandled = declared.find((timer) => !Object.hasOwn(handlers, timer))
   if (unhandled !== undefined) {
-    throw new InvalidDefinition({ reason: `a process declares the timer ${unhandled}, and has no handler for it` })
+    throw new InvalidDefinition({ reason: `a process declares the timer ${unhandled}, but has no handler for it` })
   }
   const undeclared = Object.keys(handlers).find((timer) => !declared.includes(timer))
   if (undeclared !== undefined) {
     throw new InvalidDefinition({
-      reason: `a process handles the timer ${undeclared}, which its machine does not declare; there are: ${
+      reason: `a process handles the timer ${undeclared}, which its machine does not declare; expected one of: ${
         declared.join(", ") || "none"
       }`,
     })
@@ -199,7 +321,7 @@ const refuseUndeclared = (declared: ReadonlyArray<string>, observed: ReadonlyArr
   const undeclared = observed.find((field) => !declared.includes(field))
   if (undeclared !== undefined) {
     throw new InvalidDefinition({
-      reason: `a process observes the field ${undeclared}, which its machine does not declare; there are: ${
+      reason: `a process observes the field ${undeclared}, which its machine does not declare; expected one of: ${
         declared.join(", ") || "none"
       }`,
     })
@@ -208,7 +330,7 @@ const refuseUndeclared = (declared: ReadonlyArray<string>, observed: ReadonlyArr
 
 const send = (to: string, message: Tagged): Send => ({ _tag: "Send", to, message })
 
-/** The constructors as they are for every machine, for processes whose types the compiler does not know. */
+/** The constructors of every machine, untyped, for code that wraps arbitrary processes. */
 export const untyped: Omit<Machine<any, any, any, any, any, any>, "process"> = {
   next: (state, ...commands) => ({ _tag: "Next", state, commands: commands.flat() }),
   send,
@@ -222,14 +344,23 @@ export const untyped: Omit<Machine<any, any, any, any, any, any>, "process"> = {
 }
 
 /**
- * Declares what processes are made of, and gives the constructors of processes, their reactions and their commands.
+ * Declares the state, messages and timers of a process, and returns the constructors for its handlers: `process`,
+ * `next`, `send`, `setTimer` and the rest of {@link Machine}.
  *
- * @param declaration - the `durable`, the `unforced` and the `volatile` fields of the state with their Schemas: those that survive
- *   a crash, those whose last writes a crash may lose, and those that a crash loses; the `messages` that a process sends and
- *   understands (a tagged union); the names of its `timers`; the Schema of its `replies` to the environment; its `peers`, the names of those from
- *   whom it understands messages, so that `from` is known to be one of them. Only the messages must be given.
- * @throws InvalidDefinition when a key is unknown, a field is declared twice, or a Schema comes from another copy of
- *   `effect`.
+ * Only `messages` is required.
+ *
+ * | key | declares |
+ * |---|---|
+ * | `durable` | the fields that are fsynced on every change and survive a crash, with their Schemas |
+ * | `unforced` | the fields that are written without fsync, so a crash may lose their last writes |
+ * | `volatile` | the fields that a crash resets |
+ * | `messages` | the messages that the process sends and receives, as a tagged union |
+ * | `timers` | the names of its timers |
+ * | `replies` | the Schema of its replies to the environment |
+ * | `peers` | the processes from which it accepts messages; this also types `from` |
+ *
+ * @throws {@link InvalidDefinition} for an unknown key, a field that is declared twice, or a Schema from another copy
+ *   of `effect`.
  *
  * @example
  * ```ts

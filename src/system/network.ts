@@ -1,24 +1,14 @@
 /**
- * Networks: how messages travel.
+ * Network models: ordering, loss, duplication, partitions and delay. Messages may take arbitrarily long unless the
+ * delay is bounded.
  *
- * A network is a choice of order, loss, duplication, partition and links that are cut, and of delay. Unless their delay is bounded,
- * messages may take arbitrarily long. These are the three orders, and what each stands for:
+ * | network | ordering | models |
+ * |---|---|---|
+ * | {@link unordered} | none | datagrams, or a pool that opens a connection per request |
+ * | {@link fifo} | per sender and receiver | a queue between two processes that survives their crashes |
+ * | {@link connections} | per sender and receiver | TCP (RFC 9293): in order until the connection breaks, which drops everything in flight |
  *
- * | | |
- * |---|---|
- * | {@link unordered} | datagrams, or a pool of connections that opens another one for each request |
- * | {@link fifo} | a queue between two processes that outlives their crashes |
- * | {@link connections} | connections as TCP has them (RFC 9293): in order until they break, and then all that is on its way is gone |
- *
- * | | |
- * |---|---|
- * | order | *unordered*: messages overtake each other; *fifo* and *connections*: those from one process to another arrive in the order in which they were sent |
- * | loss | how many messages may be lost, apart from what a process had not yet sent when it crashed |
- * | duplication | how many messages may arrive once more; unbounded: a message that was sent can be received again forever |
- * | partitions | how often the network may fall into two parts; it may heal at any time. Messages do not cross the gap: they wait |
- * | disconnects | how often a connection may break although both ends are up |
- * | links | how often a link may be cut, from one process to another and not back; it may heal at any time. Messages on it wait |
- * | delay | how many ticks of the global clock a message is on its way, at least and at most, unless something is in its way |
+ * {@link NetworkFaults}, {@link ConnectionFaults} and {@link Delay} describe the options.
  *
  * @module
  */
@@ -30,35 +20,41 @@ import { type Budget, budget } from "./budget.ts"
 import type { Tagged } from "./process.ts"
 import { type Ticks, ticks } from "./ticks.ts"
 
-/** What may happen between processes. Each is 0 unless given. */
+/** The budgets for network partitions. Each is 0 by default. */
 export interface ConnectivityFaults {
+  /** How often the network may split in two. It may heal at any time, and messages across the partition wait. */
   readonly partitions?: Budget
+  /** How often a one-way link between two processes may be cut. It may heal at any time, and messages on it wait. */
   readonly links?: Budget
 }
 
-/** What may happen to messages, apart from their order. Each is 0 unless given. */
+/** The budgets for message loss, duplication and partitions. Each is 0 by default. */
 export interface NetworkFaults extends ConnectivityFaults {
+  /** How many messages may be lost, in addition to those that a crashed process had not yet sent. */
   readonly loss?: Budget
+  /** How many extra deliveries may occur. If unbounded, a sent message can be delivered again forever. */
   readonly duplication?: Budget
 }
 
-/** What may happen to connections, apart from the crashes of their ends. Each is 0 unless given. */
+/** The budgets for broken connections and partitions. Each is 0 by default. */
 export interface ConnectionFaults extends ConnectivityFaults {
+  /** How often a connection may break while both ends are up. */
   readonly disconnects?: Budget
 }
 
-/** What happens to a message that its receiver ignores: it is dropped; or it waits, as if it were deferred. */
+/** What happens to a message that its receiver ignores: it is `dropped`, or `kept` in flight as if it were deferred. */
 export type IgnoredMessages = "dropped" | "kept"
 
-/** The order in which messages arrive. */
+/** The ordering guarantee of a network. */
 export type Order = "unordered" | "fifo" | "connections"
 
-/** How long messages take, in a system with a clock: any time unless given. */
+/** The message delay of a network, in a system with a clock. */
 export interface Delay<D extends Ticks | undefined> {
+  /** The minimum and maximum ticks of the global clock in flight, unless delivery is blocked. Unbounded by default. */
   readonly delay?: D
 }
 
-/** A network. Made by {@link unordered}, {@link fifo} or {@link connections}. */
+/** A network model. Created by {@link unordered}, {@link fifo} or {@link connections}. */
 export interface Network<O extends Order = Order, D extends Ticks | undefined = undefined>
   extends Required<NetworkFaults & ConnectionFaults>
 {
@@ -67,7 +63,7 @@ export interface Network<O extends Order = Order, D extends Ticks | undefined = 
   readonly delay: D
 }
 
-/** A network whose messages have a delay, or have none. */
+/** Any network, with or without a bounded delay. */
 export type AnyNetwork = Network<Order, Ticks | undefined>
 
 type Options = NetworkFaults & ConnectionFaults & Delay<Ticks | undefined>
@@ -88,7 +84,7 @@ const network = <O extends Order, D extends Ticks | undefined>(
   if (delay !== undefined && duplication === "unbounded") {
     throw new InvalidDefinition({
       reason:
-        "where duplication has no bound, a message is on its way forever, and has no delay; give one of the two a bound",
+        "with unbounded duplication a message stays in flight forever, so it cannot have a delay; bound the duplication, or omit the delay",
     })
   }
   return {
@@ -106,12 +102,13 @@ const network = <O extends Order, D extends Ticks | undefined>(
 const MESSAGE_FAULTS = ["loss", "duplication", "partitions", "links"] as const
 
 /**
- * A network in which messages overtake each other.
+ * Creates a network that may reorder messages, like UDP. Options add message loss, duplication and partitions.
  *
- * @param options - the faults, and what becomes of messages that are `ignored`. They are dropped unless they are `"kept"`:
- *   then a message waits until its receiver does not ignore it. That makes fewer states, and hides what only a dropped message
- *   leads to, such as a wake-up that comes too early and is lost.
- * @throws InvalidBudget, and InvalidDefinition when a key is unknown or the bounds of the delay are invalid.
+ * @param options - the fault budgets, the delay, and the handling of `ignored` messages. They are dropped by default.
+ *   With `"kept"`, a message waits until its receiver no longer ignores it. That gives fewer states, but hides bugs
+ *   that need a dropped message, such as a lost wake-up.
+ * @throws {@link InvalidBudget} for an invalid budget, and {@link InvalidDefinition} for an unknown key or an invalid
+ *   delay.
  *
  * @example
  * ```ts
@@ -124,15 +121,17 @@ export const unordered = <const D extends Ticks | undefined = undefined>(
   { ignored = "dropped", ...faults }: NetworkFaults & Delay<D> & { readonly ignored?: IgnoredMessages } = {},
 ): Network<"unordered", D> => {
   if (ignored !== "dropped" && ignored !== "kept") {
-    throw new InvalidDefinition({ reason: `ignored messages are ${show(ignored)}; let them be "dropped" or "kept"` })
+    throw new InvalidDefinition({ reason: `the option ignored is ${show(ignored)}; expected "dropped" or "kept"` })
   }
   return network("unordered", faults, MESSAGE_FAULTS, ignored)
 }
 
 /**
- * A network that keeps the order of the messages from one process to another.
+ * Creates a network of FIFO channels: messages from one process to another are delivered in the order sent. Options add
+ * message loss, duplication and partitions.
  *
- * @throws InvalidBudget, and InvalidDefinition when a key is unknown or the bounds of the delay are invalid.
+ * @throws {@link InvalidBudget} for an invalid budget, and {@link InvalidDefinition} for an unknown key or an invalid
+ *   delay.
  *
  * @example
  * ```ts
@@ -146,15 +145,16 @@ export const fifo = <const D extends Ticks | undefined = undefined>(
 ): Network<"fifo", D> => network("fifo", faults, MESSAGE_FAULTS, "dropped")
 
 /**
- * A network of connections, one between any two processes: as TCP, it keeps the order and loses nothing, until a connection
- * breaks. It does when one of its ends crashes, whether forever or not, and by a fault with a budget, `disconnects`. Then all that
- * had not arrived is gone, either way, and the next connection starts empty.
+ * Creates a network of TCP-like connections, one per pair of processes. A connection is ordered and reliable until it
+ * breaks, which happens when an end crashes, or through the fault `disconnects`. All messages in flight in both
+ * directions are then lost, and the next connection starts empty.
  *
- * An end that is left *may* learn that its connection is closed, at any time: its process reacts by `closed`. Until it has
- * noticed, what it sends is gone too, and it hears nothing over the next connection. What is sent to a process that is not there
- * is gone, and the sender may learn of that in the same way.
+ * A surviving end *may* notice the break at any time, through its `closed` handler. Until then, its messages are lost
+ * too, and it receives nothing over the next connection. A message to a process that is down is lost, and the sender
+ * may notice that in the same way.
  *
- * @throws InvalidBudget, and InvalidDefinition when a key is unknown: a connection neither loses nor duplicates single messages.
+ * @throws {@link InvalidBudget} for an invalid budget, and {@link InvalidDefinition} for an unknown key, including
+ *   `loss` and `duplication`: a connection does not lose or duplicate single messages.
  *
  * @example
  * ```ts
@@ -167,7 +167,7 @@ export const connections = <const D extends Ticks | undefined = undefined>(
   faults: ConnectionFaults & Delay<D> = {},
 ): Network<"connections", D> => network("connections", faults, ["disconnects", "partitions", "links"], "dropped")
 
-/** A message on its way. */
+/** A message in flight, with its sender and receiver. */
 export interface Envelope<M extends Tagged = Tagged, N extends string = string> {
   readonly _tag: "Envelope"
   readonly from: N
@@ -175,12 +175,15 @@ export interface Envelope<M extends Tagged = Tagged, N extends string = string> 
   readonly message: M
 }
 
-/** A message on its way, where its delay is bounded. Its `age` says for how many ticks of the global clock, and is at most the `max` of the delay. */
+/**
+ * A message in flight in a network with a bounded delay. Its `age` is in ticks of the global clock, and is capped at
+ * the delay's `max`.
+ */
 export interface AgedEnvelope<M extends Tagged = Tagged, N extends string = string> extends Envelope<M, N> {
   readonly age: number
 }
 
-/** The same in a channel, which says from whom to whom. */
+/** A message in a channel of a network with a bounded delay, with its age in ticks. */
 export interface Aged<M extends Tagged = Tagged> {
   readonly _tag: "Aged"
   readonly message: M
@@ -188,7 +191,7 @@ export interface Aged<M extends Tagged = Tagged> {
 }
 
 /**
- * The Schema of envelopes whose messages are of a Schema.
+ * Builds the Schema of an {@link Envelope} from the Schema of its message.
  *
  * @example
  * ```ts
@@ -202,7 +205,7 @@ export interface Aged<M extends Tagged = Tagged> {
 export const envelopeOf = (message: Schema.Top): Schema.Schema<Envelope> =>
   Schema.TaggedStruct("Envelope", { from: Schema.String, to: Schema.String, message }) as Schema.Schema<any>
 
-/** Where a system keeps what is on its way: in one of these variables, by the order of its network. */
+/** The variables that hold a system's messages in flight. Which of them exist depends on the network's ordering. */
 export interface Traffic {
   readonly network?: Iterable<unknown>
   readonly channels?: { readonly [channel: string]: ReadonlyArray<unknown> }
@@ -212,10 +215,11 @@ export interface Traffic {
 const isEmpty = (all: Iterable<unknown> = []): boolean => all[Symbol.iterator]().next().done === true
 
 /**
- * Whether a network is quiet, whatever its order: no message is on its way, and no end has yet to learn that its connection is closed. Where
- * duplication has no bound on `unordered`, what was sent once is on its way forever.
+ * Tests whether the network is quiescent: no message is in flight, and every broken connection has been noticed. It
+ * works with every kind of network. In an `unordered` network with unbounded duplication, a sent message stays in
+ * flight forever.
  *
- * @param state - that of a system, in a property or in a trace.
+ * @param state - the state of a system, in a property or a trace.
  *
  * @example
  * ```ts
@@ -237,7 +241,7 @@ export const isQuiet = (state: Traffic): boolean =>
   (!("channels" in state) || Object.values(state.channels ?? {}).every((messages) => messages.length === 0)) &&
   (!("broken" in state) || isEmpty(state.broken))
 
-/** The direction from one process to another. */
+/** The Schema of a channel: the one-way link from one process to another. */
 export const Channel = Schema.TaggedStruct("Channel", { from: Schema.String, to: Schema.String })
 /** The type of {@link Channel}. */
 export interface Channel<N extends string = string> {
@@ -247,7 +251,7 @@ export interface Channel<N extends string = string> {
 }
 
 /**
- * The name of a channel, or of a link: the direction from one process to another.
+ * Returns the name of a channel or link, which is its key in the variable `channels`.
  *
  * @example
  * ```ts

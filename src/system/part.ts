@@ -1,5 +1,5 @@
 /**
- * The parts of systems, as they stand in states and traces, and what the steps of a trace are about.
+ * Recognises envelopes, timers and the other parts of a system in states and traces.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { type Aged, type AgedEnvelope, type Channel, channelName, type Envelope 
 import type { Reply, Tagged } from "./process.ts"
 import type { Unforced } from "./unforced.ts"
 
-/** What a system consists of, apart from the states of its processes. */
+/** A part of a system's state other than the states of its processes. */
 export type Part = Envelope | AgedEnvelope | Aged | Channel | Timer | Reply | Unforced
 
 /** The tags and fields of all parts. */
@@ -23,14 +23,14 @@ const PARTS: ReadonlySet<string> = new Set([
   "Unforced: _tag, before, process",
 ])
 
-/** The part that a value is, if it is one. */
+/** The value as a {@link Part}, if it is one. */
 export const partOf = (value: unknown): Part | undefined =>
   typeof value === "object" && value !== null && "_tag" in value &&
     PARTS.has(`${String(value._tag)}: ${Object.keys(value).toSorted().join(", ")}`)
     ? value as Part
     : undefined
 
-/** What a channel holds, as an envelope. */
+/** Wraps a message from a channel in an envelope. */
 export const inEnvelope = ({ from, to }: Pick<Channel, "from" | "to">, held: Tagged | Aged): Envelope => {
   const part = partOf(held)
   return {
@@ -42,8 +42,8 @@ export const inEnvelope = ({ from, to }: Pick<Channel, "from" | "to">, held: Tag
 }
 
 /**
- * The arguments of a step, its `channel` replaced by the message that it is about: the first of the channel in the state before;
- * the last, where it is the one that was never sent.
+ * The arguments of a step, with `channel` replaced by the affected message: the head of the channel before the step, or
+ * its last message for `loseUnsent`.
  */
 export const aboutMessages = (
   { channels }: PlainState,

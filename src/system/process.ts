@@ -1,14 +1,13 @@
 /**
  * Processes: local state machines that react to events.
  *
- * A process is a pure function from its state and an event to its next state and *commands*. Events are a message, a timer,
- * a restart after a crash, a connection that is closed, and *inputs*: named choices of the environment, such as a client's
- * request or a vote. Whatever is not determined by the state comes with an event; a process has no randomness, and no clock but
- * the time that an event comes with.
+ * A process is a pure function from its state and an event to its next state and *commands*. An event is a message, a
+ * timer, a restart after a crash, a closed connection, or an *input*: a named choice of the environment, such as a
+ * client request or a vote. All nondeterminism arrives as events. A process has no randomness, and no clock other than
+ * the time passed with an event.
  *
- * The state divides into a *durable* part, which survives a crash, and a *volatile* one, which does not; between them is an
- * *unforced* one, of which a crash may lose what was written last. A step is atomic: what it writes is written before anything is
- * sent.
+ * *Durable* state survives a crash, and *volatile* state does not. A crash may lose the last writes to *unforced*
+ * state. A step is atomic, and writes its state before it sends anything.
  *
  * @module
  */
@@ -27,78 +26,78 @@ export interface Send<M extends Tagged = Tagged> {
   readonly message: M
 }
 
-/** Sets a named timer. Without a clock it may fire at any time; with one, when `after` ticks of the local clock have passed. */
+/** Sets a named timer. It is due `after` ticks of the local clock; without a clock it may fire at any time. */
 export interface SetTimer<T extends string = string> {
   readonly _tag: "SetTimer"
   readonly timer: T
   readonly after: number
 }
 
-/** Cancels a named timer; nothing happens if it is not set. */
+/** Cancels a named timer. It has no effect if the timer is not set. */
 export interface CancelTimer<T extends string = string> {
   readonly _tag: "CancelTimer"
   readonly timer: T
 }
 
-/** Replies to the environment: the answer to a client's request. */
+/** Returns a result to the environment, such as the response to a client request. */
 export interface SendReply<R = unknown> {
   readonly _tag: "SendReply"
   readonly value: R
-  /** Which request it answers, where a process serves several at a time. The model does not keep it. */
+  /** Identifies the request, if the process serves several concurrently. The model does not store it. */
   readonly request?: string | number
 }
 
-/** What was replied to the environment, and which process replied. */
+/** A reply to the environment, with the process that gave it. */
 export interface Reply<N extends string = string, R = unknown> {
   readonly _tag: "Reply"
   readonly from: N
   readonly value: R
 }
 
-/** What a process asks of the world. */
+/** A side effect that a process requests: send a message, set or cancel a timer, or reply. */
 export type Command<M extends Tagged = Tagged, T extends string = string, R = unknown> =
   | Send<M>
   | SetTimer<T>
   | CancelTimer<T>
   | SendReply<R>
 
-/** A step of a process: its next state, and its commands in order. */
+/** A step of a process: its next state, and its commands in order. Created by {@link Machine.next}. */
 export interface Next<S, C extends Command = Command> {
   readonly _tag: "Next"
   readonly state: S
   readonly commands: ReadonlyArray<C>
 }
 
-/** The event means nothing in this state. */
+/** The type of {@link ignore}. */
 export interface Ignored {
   readonly _tag: "Ignored"
 }
 
-/** Not yet: the message waits. */
+/** The type of {@link defer}. */
 export interface Deferred {
   readonly _tag: "Deferred"
 }
 
-/** What a process does with an event. */
+/** The result of an event handler: take a step, ignore the event, or defer the message. */
 export type Reaction<S> = Next<S> | Ignored | Deferred
 
 /**
- * The reaction to an event that means nothing in this state: the process takes no step. A message that is ignored is dropped, as a socket
- * drops what no reader waits for; a timer is used up; an input cannot be chosen.
+ * The reaction that ignores an event: the process takes no step. An ignored message is dropped, an ignored timer is
+ * consumed, and an ignored input is disabled.
  */
 export const ignore: Ignored = { _tag: "Ignored" }
 
 /**
- * The reaction to a message that comes too early: it waits, and is delivered in another state. In a network that keeps the
- * order it holds up those behind it. Only messages can wait.
+ * The reaction that postpones a message: it stays in flight, to be delivered in a later state. In an ordered network it
+ * blocks the messages behind it. Only messages can be deferred.
  */
 export const defer: Deferred = { _tag: "Deferred" }
 
 /**
- * A step of a process, and what it does `then`, in the state that it has reached: all of it is one step, with all commands in their order.
+ * Chains reactions into one atomic step. Each function receives the state so far, and the commands are concatenated.
  *
- * Where it ignores or defers the event, nothing follows. What follows may be nothing (`ignore`); if it defers a message, the message waits,
- * and no step is taken.
+ * If the first reaction ignores or defers the event, nothing else runs. A later function may return `ignore` to add
+ * nothing. If it defers, the whole step is abandoned and the message waits.
  *
  * @example
  * ```ts
@@ -125,37 +124,37 @@ export const andThen: {
     return after._tag === "Next" ? { ...after, commands: [...before.commands, ...after.commands] } : after
   }, first)
 
-/** What a process knows of an event besides the event itself. */
+/** The context that a handler receives with every event. */
 export interface Context {
-  /** The time on the process's own clock, in ticks. In a system without a clock it is an error to read it. */
+  /** The reading of the process's local clock, in ticks. Reading it is an error in a system without a clock. */
   readonly now: number
   /**
-   * Whether a timer of the process is set and due, although it may not have fired yet: what it sees that looks at its clock first. Who
-   * wakes up from a pause may be given a message before its timers. Never in a system without a clock. A system always tells it; who
-   * calls a handler by hand may leave it out.
+   * Whether a timer of the process is set and due, even if it has not fired yet. After a pause, a process may receive a
+   * message before its overdue timers fire. Always false without a clock. A system always provides it; a test that
+   * calls a handler directly may omit it.
    */
   readonly isDue?: (timer: string) => boolean
 }
 
-/** What a process knows of a message besides the message itself, and of a connection that is closed. */
+/** The context of a message or of a closed connection. */
 export interface MessageContext<N extends string = string> extends Context {
-  /** The process that sent it, or that is at the other end. */
+  /** The sender, or the process at the other end of the connection. */
   readonly from: N
 }
 
-/** An input: a named choice of the environment, and what the process does with it. */
+/** An input of a process: an event that the environment chooses. Created by {@link Machine.input}. */
 export interface Input<S> {
   readonly parameters: Parameters
-  /** What the process does when the environment chooses it. */
+  /** The handler. */
   readonly on: (state: S, args: any, context: Context) => Reaction<S>
-  /** Whether the environment chooses it in the end. */
+  /** Whether the input is fair: see {@link Machine.due}. */
   readonly isDue?: boolean
 }
 
-/** The fields of a state, each with its Schema. */
+/** The fields of a process's state, each with its Schema. */
 export type Fields = { readonly [name: string]: Schema.Top }
 
-/** The values of {@link Fields}. */
+/** The value types of {@link Fields}. */
 export type FieldValues<F> =
   & { readonly [name in keyof F as F[name] extends OptionalField ? never : name]: ValueOf<F[name]> }
   & { readonly [name in keyof F as F[name] extends OptionalField ? name : never]?: ValueOf<F[name]> }
@@ -166,13 +165,13 @@ type ValueOf<S> = S extends { readonly Type: infer T } ? T : never
 /** Whether a field is a `Schema.optionalKey`. A state may omit it, so logs and traces that predate it stay valid. */
 export const isOptionalField = ({ ast }: Schema.Top): boolean => SchemaAST.isOptional(SchemaAST.toType(ast))
 
-/** The state of a process: its durable, its unforced and its volatile fields side by side. */
+/** The state of a process: its durable, unforced and volatile fields in one object. */
 export type ProcessState<D, U, V> = {
   readonly [k in keyof (FieldValues<D> & FieldValues<U> & FieldValues<V>)]:
     (FieldValues<D> & FieldValues<U> & FieldValues<V>)[k]
 }
 
-/** What is asked of a process: an event. */
+/** An event that a process handles: a message, a timer, an input, a closed connection or a restart. */
 export type Event =
   | { readonly _tag: "Message"; readonly message: Tagged }
   | { readonly _tag: "Timer"; readonly timer: string }
@@ -181,8 +180,8 @@ export type Event =
   | { readonly _tag: "Restart" }
 
 /**
- * A local state machine, made by {@link machine}: with the state `S`, messages `M`, observed fields `O`, replies `R`, timers `T`
- * and unforced fields `U`.
+ * A process: a pure state machine with the state `S`, messages `M`, observed fields `O`, replies `R`, timers `T` and
+ * unforced fields `U`. Created by {@link Machine.process}.
  */
 export interface Process<
   S,
@@ -197,32 +196,32 @@ export interface Process<
   readonly unforced: U
   readonly volatile: Fields
   readonly messages: Schema.Schema<M>
-  /** Those from whom it understands messages; everybody unless given. */
+  /** The processes from which it accepts messages; all if undefined. */
   readonly peers: ReadonlyArray<string> | undefined
-  /** The Schema of what it replies to its environment, if it does. */
+  /** The Schema of its replies to the environment, if it has any. */
   readonly replies: Schema.Schema<R> | undefined
-  /** The state in which it starts, and what it does then. */
+  /** Its state and commands on start. */
   readonly start: Next<S>
-  /** What it does with a message, by tag. */
+  /** The message handlers, by tag. */
   readonly receive: Readonly<Record<string, (state: S, message: any, context: MessageContext) => Reaction<S>>>
-  /** What it does when a timer fires, by name. */
+  /** The timer handlers, by timer name. */
   readonly timers: Readonly<Record<T, (state: S, context: Context) => Reaction<S>>>
   readonly inputs: { readonly [input: string]: Input<S> }
-  /** What it does when it learns that its connection to a process is closed; nothing unless given. */
+  /** The handler for a closed connection, if any. */
   readonly closed: ((state: S, context: MessageContext) => Reaction<S>) | undefined
-  /** What it does after a crash, in a state whose volatile fields are what they were at the start: `startAgain`, unless given. */
+  /** The recovery handler. It receives the state with the volatile fields reset, and defaults to `startAgain`. */
   readonly restart: (state: S, context: Context) => Reaction<S>
-  /** Does what it does at the start once more, with the durable and unforced fields as they are; nothing if it does nothing then. */
+  /** Runs the `start` handler on the surviving durable and unforced fields. Undefined if there is no such handler. */
   readonly startAgain: ((state: S) => Next<S>) | undefined
-  /** The fields that properties look at. */
+  /** The fields that are exposed to properties as variables of their own. */
   readonly observed: ReadonlyArray<O>
-  /** Whether a budget alone keeps it from going on; never, unless given. */
+  /** Whether the process has stopped only because it used up a budget. By default, never. */
   readonly exhausted?: ((state: S) => boolean) | undefined
-  /** The process for which each timer waits, if it waits for one. Unless given, a timer waits for the process after which it is named. */
+  /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
   readonly awaits?: { readonly [timer: string]: string }
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */
   readonly unwatched?: ReadonlyArray<string>
-  /** What it was defined with and only calls indirectly. A checkpoint compares the source text of these functions too. */
+  /** The user functions that the process calls only indirectly. A checkpoint compares their source text too. */
   readonly wrapped?: {
     readonly start?: Function | undefined
     readonly closed?: Function | undefined
@@ -231,10 +230,10 @@ export interface Process<
   }
 }
 
-/** A process whose state is not known to the compiler. */
+/** A process of any type. */
 export type AnyProcess = Process<any, any, any, any, any, any>
 
-/** The process for which a timer waits, if there is one of that name. */
+/** The name of the process that a timer monitors, if there is such a process. */
 export const awaitedBy = ({ awaits }: AnyProcess, timer: string): string | undefined => {
   if (awaits === undefined) return timer
   return Object.hasOwn(awaits, timer) ? awaits[timer] : undefined
@@ -245,25 +244,25 @@ export const fieldsOf = (
   { durable, unforced, volatile }: Pick<AnyProcess, "durable" | "unforced" | "volatile">,
 ): Fields => ({ ...durable, ...unforced, ...volatile })
 
-/** The state of a process. */
+/** The state type of the process `P`. */
 export type StateOf<P> = P extends Process<infer S, any, any, any, any, any> ? S : never
 
-/** The messages that a process understands. */
+/** The message type of the process `P`. */
 export type MessageOf<P> = P extends Process<any, infer M, any, any, any, any> ? M : never
 
-/** The fields of a process that properties look at. */
+/** The names of the observed fields of the process `P`. */
 export type ObservedOf<P> = P extends Process<any, any, infer O, any, any, any> ? O : never
 
-/** What a process replies to its environment. */
+/** The reply type of the process `P`. */
 export type ReplyOf<P> = P extends Process<any, any, any, infer R, any, any> ? R : never
 
-/** The unforced fields of a process. */
+/** The unforced fields of the process `P`. */
 export type UnforcedOf<P> = P extends Process<any, any, any, any, any, infer U> ? U : never
 
-/** The names of the timers of a process. */
+/** The timer names of the process `P`. */
 export type TimerOf<P> = P extends Process<any, any, any, any, infer T, any> ? T : never
 
-/** What a crash that loses no write leaves of a state: the fields that are not volatile. */
+/** The fields of a state that survive a crash that loses no writes: the durable and unforced ones. */
 export const surviving = <S extends object>(
   { durable, unforced }: { readonly durable: Fields; readonly unforced: Fields },
   state: S,
@@ -273,8 +272,8 @@ export const surviving = <S extends object>(
   ) as Partial<S>
 
 /**
- * The state of a process after a crash that loses no write: its durable and unforced fields as they are, its volatile ones as
- * they were at the start.
+ * Returns the state of a process after a crash that loses no writes: durable and unforced fields are unchanged, and
+ * volatile fields are reset to their values on start.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Reactions: what a process does with an event, refused where it is not as the process declares.
+ * Runs a process's handler for an event, and validates the reaction against its declarations.
  *
  * @module
  */
@@ -35,12 +35,13 @@ const isReaction = (value: unknown): value is Reaction<unknown> =>
   (value._tag === "Next" || value._tag === "Ignored" || value._tag === "Deferred")
 
 /**
- * What a process does with an event.
+ * Runs a process's handler for one event, and returns the validated reaction. Use it to unit-test a process without a
+ * system.
  *
- * @param name - the process's name, for the error.
- * @param context - the time, and for a message its sender, for a connection the process at its other end.
- * @throws {@link NotTotal} when the process has no handler for the event, or the handler gives no reaction; and
- *   InvalidReaction when the reaction's state is not as the process declares it.
+ * @param name - the name of the process, for error messages.
+ * @param context - the time and, for a message or a closed connection, the peer.
+ * @throws {@link NotTotal} if there is no handler for the event, or it does not return a reaction.
+ * @throws {@link InvalidReaction} if the next state does not match the declared fields.
  *
  * @example
  * ```ts
@@ -60,11 +61,13 @@ export const react = <S>(
   context: Context | MessageContext,
 ): Reaction<S> => {
   const on = handler(process, event)
-  if (on === undefined) throw new NotTotal({ process: name, state, event, reason: "it has no handler for it" })
+  if (on === undefined) throw new NotTotal({ process: name, state, event, reason: "it has no handler" })
   const reaction = on(state, context)
-  if (!isReaction(reaction)) throw new NotTotal({ process: name, state, event, reason: `it gives ${String(reaction)}` })
+  if (!isReaction(reaction)) {
+    throw new NotTotal({ process: name, state, event, reason: `it returns ${String(reaction)}` })
+  }
   if (reaction._tag === "Deferred" && event._tag !== "Message") {
-    throw new NotTotal({ process: name, state, event, reason: "it defers, which only a message can be" })
+    throw new NotTotal({ process: name, state, event, reason: "it defers, but only messages can be deferred" })
   }
   if (reaction._tag === "Next") checkState(name, process, event, state, reaction.state)
   return reaction as Reaction<S>

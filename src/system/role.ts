@@ -1,6 +1,5 @@
 /**
- * Roles: a process that is several things at once, such as leader, acceptor and replica, is put together from what it does as each of
- * them.
+ * Roles: builds one process from several sets of handlers that share its state, such as leader, acceptor and replica.
  *
  * @module
  */
@@ -8,15 +7,15 @@ import { InvalidDefinition } from "../model/errors.ts"
 import type { Behaviour, Machine } from "./machine.ts"
 import { andThen, type Context, ignore, type Reaction, type Tagged } from "./process.ts"
 
-/** What a process does in one of its roles. All roles share its state `S`, messages `M`, timers `T` and peers `N`. */
+/** The handlers of one role of a process. All roles share its state `S`, messages `M`, timers `T` and peers `N`. */
 export interface Role<S, M extends Tagged, T extends string, N extends string = string>
   extends Pick<Behaviour<S, M, never, never, N>, "start" | "receive" | "inputs" | "closed" | "restart">
 {
-  /** What it does when a timer fires, for those that concern it. */
+  /** The handlers for the timers that this role uses. */
   readonly timers?: { readonly [timer in T]?: (state: S, context: Context) => Reaction<S> }
 }
 
-/** A {@link Role} of the processes of a machine. */
+/** The {@link Role} type of a machine: `MachineRole<typeof myMachine>`. */
 export type MachineRole<C> = C extends Machine<infer S, infer M, infer T, infer _R, infer _U, infer N> ?
   Role<S, M, T, N>
   : never
@@ -25,7 +24,7 @@ type Handler = (state: any, ...event: ReadonlyArray<any>) => Reaction<any>
 
 type Handlers = { readonly [event: string]: Handler }
 
-/** Each reacts in the state that those before it leave. */
+/** Runs handlers in order as one step, each on the state that the previous one left. */
 export const inTurn = (handlers: ReadonlyArray<Handler>): Handler => (state, ...event) =>
   handlers.reduce<Reaction<any>>(
     (before, on) => before._tag === "Ignored" ? on(state, ...event) : andThen(before, (after) => on(after, ...event)),
@@ -40,13 +39,13 @@ const together = (all: ReadonlyArray<Handlers>): Handlers =>
   )
 
 /**
- * What a process does in several roles: part of the behaviour that its machine's `process` is given.
+ * Merges the handlers of several roles that share one state. Spread the result into the machine's `process`.
  *
- * Where several roles handle the same event, each reacts in the state that those before it leave, and all of it is one step. A role that
- * ignores the event does not keep the others from reacting; a message that one of them defers waits for all. After a crash, a role that does
- * not say what it does at a `restart` does what it does at the `start`, as a process does.
+ * If several roles handle an event, they run in order as one step, each on the state that the previous one left. A role
+ * that ignores the event does not stop the others; if one defers a message, it waits for all. After a crash, a role
+ * without a `restart` handler runs its `start` handler, as a process does.
  *
- * @throws {@link InvalidDefinition} when two roles have the same input.
+ * @throws {@link InvalidDefinition} if two roles have the same input.
  *
  * @example
  * ```ts
@@ -60,12 +59,12 @@ const together = (all: ReadonlyArray<Handlers>): Handlers =>
  * })
  * const { next, process, setTimer } = server
  *
- * // It follows the leader, until it has not heard of one for a while,
+ * // One role resets the election timer.
  * const follower: MachineRole<typeof server> = {
  *   receive: { Append: (state) => next(state, setTimer("election")) },
  *   timers: { election: (state) => next(state) },
  * }
- * // and keeps what the leader tells.
+ * // The other appends the entry to the log.
  * const replica: MachineRole<typeof server> = {
  *   receive: { Append: (state, { entry }) => next({ log: [...state.log, entry] }) },
  * }

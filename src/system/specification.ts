@@ -1,9 +1,9 @@
 /**
- * Specifications in place of parts. If a system is too large, a part is replaced by a smaller specification that has
- * all the part's observable behaviours. What holds of the whole with the specification then holds with the part.
+ * Compositional verification: a large part of a system is replaced by a smaller specification that has all its
+ * observable behaviours. A property that holds with the specification then holds with the part.
  *
- * That the part *refines* its specification is a check of its own. A {@link Specification} becomes a system only
- * together with a reference to that check, and every report says whether the check was run or is only assumed.
+ * That the part *refines* its specification is a separate check. A {@link Specification} becomes a system only together
+ * with a reference to that check, and every report says whether the check was run or is only assumed.
  *
  * @module
  */
@@ -22,7 +22,10 @@ export const implyingRefinement = <P extends Property>(specification: Specificat
   return property
 }
 
-/** A reference to properties of a suite's configuration. Made by `shown` of `touchstone/model-check`. */
+/**
+ * A reference to properties of a suite's configuration, as evidence for {@link standsFor}. Created by `shown` of
+ * `touchstone/model-check`.
+ */
 export class Shown {
   readonly #by: string
   readonly #model: Model<any> | undefined
@@ -43,7 +46,7 @@ export class Shown {
   }
 }
 
-/** A function that makes systems which stand for others. Made by {@link specification}. */
+/** A family of abstract systems that can replace a subsystem that refines them. Created by {@link specification}. */
 export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinition<any>> {
   readonly #definition: (...given: A) => D
 
@@ -63,7 +66,7 @@ export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinit
     return implyingRefinement(this, variables<any>({}).refines(abstract, mapping as never))
   }
 
-  /** The systems of the specification, each with a remark on what justifies it in place of a part. */
+  /** Returns the function that builds the specification's systems, each with a remark on the evidence for using it. */
   standing({ by, model }: Shown): (...given: A) => D {
     const isEvidence = model !== undefined &&
       Object.values(model.properties).some((property) => refined.get(property) === this)
@@ -86,7 +89,8 @@ export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinit
 }
 
 /**
- * What systems of this kind do, as far as others see: a function that makes the definition of the smallest such system.
+ * Declares an abstract specification of a subsystem, for compositional verification. `definition` builds the smallest
+ * system with the same observable behaviour. Use it through {@link standsFor}.
  *
  * @example
  * ```ts
@@ -105,12 +109,13 @@ export const specification = <const A extends ReadonlyArray<any>, D extends Syst
 ): Specification<A, D> => new Specification(definition)
 
 /**
- * Lets a specification replace a part of a system: returns the function that makes the {@link subsystem}.
+ * Substitutes a specification for a part of a system. Returns the function that builds the definition to pass to
+ * {@link subsystem}.
  *
- * Before `check` reports that the whole holds, it checks the configuration that `shownBy` names, and the report names
- * the part that was checked there. The report says "assumed, not checked" instead if that check does not hold, or if none of
- * the properties is a refinement of this specification: {@link Specification.refinement}, or for `atomicService` the
- * property `linearizable` of `replicatedService`.
+ * Before `check` reports that the composed system holds, it checks the configuration that `shownBy` names, and the
+ * report names the part that was checked there. The report says "assumed, not checked" instead if that check does not
+ * hold, or if none of the properties is a refinement of this specification: {@link Specification.refinement}, or for
+ * `atomicService` the property `linearizable` of `replicatedService`.
  *
  * @param shownBy - `shown(suite, configuration, property)` of `touchstone/model-check`.
  *

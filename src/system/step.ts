@@ -1,7 +1,7 @@
 /**
- * Steps of a system: what changes when one of its processes reacts, and when something goes wrong.
+ * Computes the updates of a system's steps: process reactions and faults.
  *
- * Everything here is a function of the state as an action sees it, and reads no more of it than it needs.
+ * Each function reads as little of the state as it can, which keeps the engine's read sets small.
  *
  * @module
  */
@@ -38,7 +38,7 @@ import { channelsOf } from "./variables.ts"
 /** A fault by which a process may crash in the middle of a step. */
 export type CrashInStep = "crashRecovery" | "crashStop"
 
-/** The steps of one system. */
+/** Computes the steps of one system. */
 export class SystemSteps {
   readonly #blueprint: Blueprint
   readonly #mayBeDown: ReadonlySet<string>
@@ -46,7 +46,7 @@ export class SystemSteps {
   /** Those of whose writes a crash may lose some. */
   readonly #mayLoseWrites: ReadonlySet<string>
   readonly #mayStop: ReadonlySet<string>
-  /** What remembers which messages have yet to arrive, if anything does. */
+  /** Tracks undelivered messages, if the model needs that. */
   readonly arrivals: Arrivals | undefined
 
   constructor(blueprint: Blueprint) {
@@ -61,12 +61,12 @@ export class SystemSteps {
     this.#mayStop = new Set(blueprint.faults.flatMap(({ kind, of }) => kind === "crashStop" ? of : []))
   }
 
-  /** Whether there is anybody of whose writes a crash may lose some. */
+  /** Whether a crash can lose writes of any process. */
   get mayLoseWrites(): boolean {
     return this.#mayLoseWrites.size > 0
   }
 
-  /** What the clock of a process shows. Where nobody can read it, all is counted from now. */
+  /** The reading of a process's clock. Without a horizon, times are relative and this is 0. */
   now(s: AnyState, process: string): number {
     const { clock, drifts } = this.#blueprint
     return clock?.horizon === undefined ? 0 : s.clock + (drifts ? s.offset[process] : 0)
@@ -80,7 +80,7 @@ export class SystemSteps {
     return this.#mayBeDown.has(process) && ["down", "stopped", "wiped"].includes(s.status[process])
   }
 
-  /** Whether a timer is as late as it may be while its process runs: unless a clock jumps, no time passes until it has fired. */
+  /** Whether a timer of a running process is as late as it may be. Unless a clock jumps, time waits for it to fire. */
   isOverdue(s: AnyState, { at, process }: Timer): boolean {
     const { late } = this.#blueprint.clock as PlannedClock
     return this.isUp(s, process) && this.now(s, process) >= (at as number) + late
@@ -92,9 +92,9 @@ export class SystemSteps {
   }
 
   /**
-   * What the receiver of a message does with it, if it can arrive now: nothing is in its way, and it need not wait.
+   * The receiver's reaction to a message, or undefined if the delivery is blocked or deferred.
    *
-   * @param state - the receiver's, if it is not the one that it has.
+   * @param state - overrides the receiver's current state.
    */
   arrival(s: AnyState, { from, message, to }: Envelope, state?: unknown): Next<any> | Ignored | undefined {
     const { ignored } = this.#blueprint.definition.network
@@ -106,7 +106,9 @@ export class SystemSteps {
     return reaction._tag === "Ignored" && ignored === "kept" ? undefined : reaction
   }
 
-  /** The messages that can be the next to arrive, as far as the others are concerned; where they stay when they have, those that have yet to. */
+  /**
+   * The messages that the ordering allows to be delivered next. If first deliveries are tracked, the undelivered ones.
+   */
   next(s: AnyState): ReadonlyArray<Travelling> {
     const { network } = this.#blueprint.definition
     if (this.arrivals !== undefined) return [...s[YET_TO_ARRIVE]]
@@ -116,7 +118,7 @@ export class SystemSteps {
     })
   }
 
-  /** Whether nothing gets from one process to another: the network has fallen apart between them, or this link is cut. */
+  /** Whether a partition or a cut link blocks messages from one process to another. */
   isCut(s: AnyState, { from, to }: { readonly from: string; readonly to: string }): boolean {
     const { links, partitions } = this.#blueprint.definition.network
     if (partitions !== 0 && s.cut !== null && s.cut.includes(from) !== s.cut.includes(to)) return true
@@ -130,7 +132,9 @@ export class SystemSteps {
       : s.channels[channelName({ from, to })].length > 0
   }
 
-  /** Lets a timer fire: in a patient system it does so too early where a message can still arrive, and that is a fault. */
+  /**
+   * Whether a timer may fire, and at what cost. In a patient system, firing while a message is deliverable is a fault.
+   */
   fires(s: AnyState, timer: Timer): Update | false {
     const suspected = this.#suspects(s, timer)
     const isEarly = this.#blueprint.isPatient && this.canDeliver(s)
@@ -183,7 +187,7 @@ export class SystemSteps {
     )
   }
 
-  /** Spends one of a budget: the update, or false if nothing is left, or the fault may not hit one more process now. */
+  /** Spends one unit of a budget. Returns false if none is left, or if the fault may not hit another process now. */
   spend(s: AnyState, kind: string, process?: string): Update | false {
     const fault = process === undefined ? undefined : this.#blueprint.faults.find((fault) => fault.kind === kind)
     const isCounted = fault !== undefined && fault.each !== "unbounded"
@@ -232,12 +236,12 @@ export class SystemSteps {
   }
 
   /**
-   * What a step of a process changes.
+   * The update for a step of a process.
    *
-   * @param event - what the process reacts to.
-   * @param seen - what a history may take note of before the process's own commands.
-   * @param besides - what the step changes elsewhere.
-   * @param crash - by which fault the process crashes when it has written its state and before it has sent anything, if it does.
+   * @param event - the event that it handles.
+   * @param seen - the observations that precede those of its commands.
+   * @param besides - the other changes of the step.
+   * @param crash - the fault, if the process crashes after writing its state and before sending anything.
    */
   step(
     s: AnyState,
@@ -270,7 +274,7 @@ export class SystemSteps {
     return merged(update, this.arrivals?.after(s, name, update) ?? {})
   }
 
-  /** What changes where a process reacts and does not crash, apart from what is remembered of messages. */
+  /** The update for a reaction without a crash, excluding the tracking of undelivered messages. */
   reacting(
     s: AnyState,
     name: string,
@@ -312,7 +316,7 @@ export class SystemSteps {
     )
   }
 
-  /** A new process starts in the place of one that is lost. What a process does at the start is no step, so no ghost sees it. */
+  /** Starts a blank process in place of a lost one. Starting is not a step, so ghosts do not observe it. */
   starts(s: AnyState, name: string): Update {
     const update = this.#goesOn(s, name, (this.#blueprint.processes.get(name) as AnyProcess).start, [], {
       status: { [name]: "up" },
@@ -338,12 +342,12 @@ export class SystemSteps {
     return this.#mayLoseWrites.has(process) ? { unforced: { remove: s.unforced.where({ process }) } } : {}
   }
 
-  /** What a process finds in its log after a crash is on the disk. */
+  /** Marks a process as up. The writes that survived its crash are now on disk. */
   up(s: AnyState, process: string): Update {
     return { status: { [process]: "up" }, ...this.#settled(s, process) }
   }
 
-  /** A process that is down had not forced a write: it and those after it are lost. */
+  /** Loses an unforced write of a crashed process, and all later ones. */
   loses(s: AnyState, { before, process }: Unforced): Update {
     return { ...this.#becomes(s, process, { ...s.state[process], ...before }), ...this.#settled(s, process) }
   }
@@ -358,7 +362,7 @@ export class SystemSteps {
     }))
   }
 
-  /** A process stops forever: nobody will ever receive what is on its way to it. */
+  /** Stops a process forever, and drops the messages in flight to it. */
   stopped(s: AnyState, name: string): Update {
     const { names, definition: { network } } = this.#blueprint
     const undeliverable = network.order === "unordered"
@@ -367,7 +371,7 @@ export class SystemSteps {
     return merged(undeliverable, this.leaves(s, name, "stopped"))
   }
 
-  /** A process is no longer there: its timers are gone, and in a network of connections those. */
+  /** Takes a process down, which drops its timers and its connections. */
   leaves(s: AnyState, name: string, status: Status): Update {
     const { names } = this.#blueprint
     return {
@@ -380,7 +384,7 @@ export class SystemSteps {
     }
   }
 
-  /** A process is lost, and its disk with it: what there is of it now is the new one, which has not yet started. */
+  /** Wipes a process and its disk. Its state becomes that of the replacement, which has not started yet. */
   wiped(s: AnyState, name: string): Update {
     return {
       ...this.#becomes(s, name, (this.#blueprint.processes.get(name) as AnyProcess).start.state),
@@ -388,7 +392,7 @@ export class SystemSteps {
     }
   }
 
-  /** A process crashes: nothing but its durable state is left. */
+  /** Crashes a process, which resets its volatile state. */
   down(s: AnyState, name: string, state: any): Update {
     return {
       ...this.#becomes(s, name, recovered(this.#blueprint.processes.get(name) as AnyProcess, state)),
@@ -396,7 +400,7 @@ export class SystemSteps {
     }
   }
 
-  /** A message is no longer on its way; of a channel, it is the first. */
+  /** Removes a message from the network; in an ordered network, the head of its channel. */
   without(s: AnyState, envelope: Envelope): Update {
     if (this.#blueprint.definition.network.order === "unordered") {
       return { network: { remove: [envelope] }, ...this.arrivals?.of([envelope]) }

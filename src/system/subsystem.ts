@@ -1,11 +1,11 @@
 /**
- * Subsystems: a whole system inside another.
+ * Subsystems: a whole system embedded in another.
  *
- * All that a system names, its processes, is named after the subsystem in the whole: `inventory.s1`. Inside nothing changes: its processes send to
- * `s1`, hear from `s1`, and may keep that name in their states and messages. A process of the whole may *play* one of them, as a role of it
- * ({@link composedProcess}); to the others that is the process that they know.
+ * In the composed system, process names are prefixed with the subsystem's name: `inventory.s1`. Inside nothing changes:
+ * its processes send to `s1`, receive from `s1`, and may store that name in states and messages. An outer process may
+ * *play* one of them as a role ({@link composedProcess}), which the other processes cannot notice.
  *
- * Its processes hear from each other alone. So messages with the same tags do not mix, however many subsystems there are of one kind.
+ * A subsystem's processes receive only from each other, so several instances can use the same message tags.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import type { PlannedFault } from "./fault.ts"
 import type { Ghost, Ghosts, GhostStep } from "./ghost.ts"
 import { type AnyProcess, awaitedBy, type Command, ignore, type MessageContext, type Reaction } from "./process.ts"
 
-/** Who plays processes of a subsystem: processes of the whole, by the names that those have inside. */
+/** Maps processes of a subsystem, by their inner names, to the outer processes that play them. */
 export type Players = { readonly [process: string]: string }
 
 /** The process of this name. */
@@ -30,16 +30,16 @@ type NamedAfter<L extends Processes, N extends string> = L[number] extends infer
   ? E extends Named<infer M, infer P> ? Named<`${N}.${M}`, P> : never
   : never
 
-/** A system inside another. Made by {@link subsystem}. */
+/** A system prepared for embedding in another. Created by {@link subsystem}. */
 export interface Subsystem<N extends string = string, L extends Processes = Processes, P extends Players = Players> {
   readonly name: N
-  /** Its processes that nobody plays, with their names in the whole. */
+  /** The processes that no outer process plays, under their prefixed names. */
   readonly processes: ReadonlyArray<NamedAfter<L, N>>
-  /** Its processes that somebody plays, by their names inside: roles of a {@link composedProcess}. */
+  /** The processes that outer processes play, by inner name. Use them as roles of a {@link composedProcess}. */
   readonly roles: { readonly [process in keyof P & string]: ProcessOf<L, process> }
-  /** Its definition. */
+  /** The original definition. */
   readonly definition: SystemDefinition<L>
-  /** What may befall its processes, what finds that out, and what is remembered of them, with their names in the whole. */
+  /** Its faults. These, the detector and the ghosts use the outer process names. */
   readonly faults: ReadonlyArray<PlannedFault>
   readonly detector: Required<Detector> | undefined
   readonly ghosts: Ghosts
@@ -47,12 +47,13 @@ export interface Subsystem<N extends string = string, L extends Processes = Proc
 }
 
 /**
- * A system that is to be part of another one, a {@link composedSystem}.
+ * Prepares a system for embedding in a {@link composedSystem}.
  *
- * @param name - what its processes are named after in the whole.
+ * @param name - the prefix of its process names in the composed system.
  * @param definition - the `definition` of the system.
- * @param players - who plays some of its processes: `{ c1: "orders" }`. Nobody, unless given.
- * @throws UnknownProcess when a player plays a process that does not exist; InvalidDefinition when one plays two of them, which nobody inside could tell apart.
+ * @param players - the outer processes that play some of its processes, such as `{ c1: "orders" }`; none by default.
+ * @throws {@link UnknownProcess} if `players` names an unknown process.
+ * @throws {@link InvalidDefinition} if one outer process plays two inner ones, which would be indistinguishable.
  *
  * @example
  * ```ts
@@ -88,16 +89,16 @@ export const subsystem = <const N extends string, const L extends Processes, con
   if (inside.size < outside.size) {
     const player = Object.values(players).find((one, index, all) => all.indexOf(one) !== index)
     throw new InvalidDefinition({
-      reason: `${player} plays two processes of ${name}, which cannot tell them apart; let it play one`,
+      reason: `${player} plays two processes of ${name}, which would be indistinguishable; it may play only one`,
     })
   }
   const all = (some: ReadonlyArray<string>) => some.map((inner) => outside.get(inner) as string)
   const ghosts = Object.entries(definition.ghosts ?? {}).map(([ghost, own]) => {
     const played = own.of.find((inner) => Object.hasOwn(players, inner))
     if (played !== undefined) {
-      const reason = `the ghost ${ghost} of ${name} remembers something of ${played}, which ${
+      const reason = `the ghost ${ghost} of ${name} belongs to ${played}, which ${
         players[played]
-      } plays; let the whole have a ghost of ${players[played]}`
+      } plays; define a ghost of ${players[played]} in the composed system instead`
       throw new InvalidDefinition({ reason })
     }
     return [`${name}.${ghost}`, seenInside({ ...own, of: all(own.of) }, inside)] as const

@@ -1,8 +1,8 @@
 /**
- * What a real network keeps sooner or later, and a claim about what happens in the end may take for granted.
+ * Liveness assumptions: faults eventually stop, and the network is eventually synchronous.
  *
- * Where a fault has no bound it can happen again and again, just when it hurts. So most protocols do nothing in the end, unless it stops at some
- * time: for as long as it takes them to do what they promise. Nothing is assumed of when, or of what has gone wrong until then.
+ * An unbounded fault can recur at the worst moment forever, so most protocols make progress only if faults stop for
+ * long enough. Nothing is assumed about when that happens, or about what went wrong before.
  *
  * @module
  */
@@ -24,10 +24,10 @@ const assuming = (model: Model<any>, assumes: string): Model<any> => {
 }
 
 /**
- * The same model, where faults end: what must happen in the end is judged by those behaviours alone in which, from some moment on, no `fault` happens.
- * Nothing else changes.
+ * Assumes that faults eventually stop: liveness is checked only on behaviours with finitely many {@link fault} steps.
+ * Nothing else about the model changes.
  *
- * @example A message that may always be lost, and arrives when no more are.
+ * @example A message that can be lost any number of times is delivered once the losses stop.
  * ```ts
  * import { check, fair, fault, faultsEnd, variables } from "touchstone"
  * import { Effect } from "effect"
@@ -50,15 +50,17 @@ const assuming = (model: Model<any>, assumes: string): Model<any> => {
 export const faultsEnd = <M extends Model<any>>(model: M): M => assuming(model, FAULTS_END) as M
 
 /**
- * The same model of a system, where the network is synchronous in the end (Dwork, Lynch and Stockmeyer, *Consensus in the presence of
- * partial synchrony*, JACM 35(2), 1988): faults end, and from then on a timer fires only when no message can arrive any more, and a
- * detector suspects nobody who is up. So a process that sends something and waits is undisturbed until all answers are there.
+ * Assumes partial synchrony for liveness (Dwork, Lynch and Stockmeyer, *Consensus in the presence of partial
+ * synchrony*, JACM 35(2), 1988). After some unknown point, the global stabilisation time, faults stop, a timer fires
+ * only when no message can be delivered, and the failure detector suspects no process that is up. So a process that
+ * sends requests receives all responses before it times out.
  *
- * Until then timers fire whenever they like, and nothing changes for what is claimed of states and steps.
+ * Before that point timers may fire at any time, so safety properties are unaffected.
  *
- * @throws {@link InvalidDefinition} for a model that is not a system's, or that has a clock: there the `delay` of the network says how long messages take.
+ * @throws {@link InvalidDefinition} unless the model is that of a system without a clock. With a clock, bound the
+ *   network's `delay` instead.
  *
- * @example A client that asks anew when it has waited for long enough, and hears no answer to what it asked before.
+ * @example A client that retries on a timeout, and ignores responses to its earlier attempts.
  * ```ts
  * import { check, eventuallySynchronous, ignore, machine, named, system, unordered } from "touchstone"
  * import { Effect, Schema } from "effect"
@@ -98,7 +100,7 @@ export const eventuallySynchronous = <M extends Model<any>>(model: M): M => {
   if (model.patient === undefined) {
     throw new InvalidDefinition({
       reason:
-        `eventuallySynchronous takes the model of a system without a clock, as the system has made it, and ${model.name} is none; where there is a clock, give the network a delay`,
+        `eventuallySynchronous needs the unmodified model of a system without a clock, which ${model.name} is not; with a clock, give the network a delay instead`,
     })
   }
   return assuming(

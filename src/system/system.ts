@@ -1,60 +1,56 @@
 /**
- * Systems: processes, a network, and what may go wrong. A system *compiles into* a model, so that there is one engine.
+ * Systems: processes, a network and faults. A system *compiles into* a model, so one engine checks both.
  *
- * The variables of the model are the processes' local states, the messages on their way, the timers that are set, what was replied to the
- * environment, which processes are up, where the network is cut, the budgets that are left, and (where they are) the clocks and the
- * history. Its actions are what can happen:
+ * The model's variables are the process states, the messages in flight, the pending timers, the replies, the process
+ * statuses, the partitions, the remaining budgets and, if declared, the clocks and the history. Its actions are:
  *
- * | action | what happens |
+ * | action | effect |
  * |---|---|
- * | `deliver(envelope)` | a message arrives, and the process reacts |
- * | `redeliver(envelope)` | the same, and the message will arrive once more |
+ * | `deliver(envelope)` | a message is delivered, and the receiver reacts |
+ * | `redeliver(envelope)` | the same, but the message stays in flight |
  * | `lose(envelope)` | a message is lost |
  * | `timeout(timer)` | a timer fires |
  * | `p.i(…)` | the environment chooses the input `i` of the process `p` |
- * | `crash(process)`, `restart(process)` | a process loses its volatile state; it starts again |
+ * | `crash(process)`, `restart(process)` | a process loses its volatile state; it restarts |
  * | `deliverAndCrash`, `redeliverAndCrash`, `closedAndCrash`, `timeoutAndCrash`, `p.iAndCrash` | a process writes its state, and crashes before it sends |
- * | `stop(process)` | a process stops forever, and what is on its way to it is gone |
+ * | `stop(process)` | a process stops forever, and the messages in flight to it are dropped |
  * | `deliverAndStop`, `redeliverAndStop`, `closedAndStop`, `timeoutAndStop`, `p.iAndStop` | a process stops forever before it sends or replies |
- * | `wipe(process)`, `replace(process)` | a process loses its state, the durable part too; a new one starts in its place |
- * | `loseUnforced(write)` | a process is down, and what it had written without forcing it was not yet on its disk |
- * | `loseUnsent(envelope)` | a process is down, wiped or stopped, and had not yet sent this when it crashed |
- * | `pause(process)`, `resume(process)` | a process does nothing for a while; it goes on |
- * | `disconnect(ends)`, `closed(end)` | a connection breaks; an end of it learns that it is closed |
- * | `cut(side)`, `heal` | the network falls into two parts; it is whole again |
- * | `cutLink(link)`, `healLink(link)` | messages from one process to another wait; they no longer do |
- * | `tick`, `tick(by)` | time passes, by a tick of the global clock; each local clock with a rate goes on by a number of its own ticks |
+ * | `wipe(process)`, `replace(process)` | a process loses all its state, including the durable part; a blank one starts in its place |
+ * | `loseUnforced(write)` | an unforced write of a crashed process had not reached the disk |
+ * | `loseUnsent(envelope)` | a message of a down, wiped or stopped process had not left it before the crash |
+ * | `pause(process)`, `resume(process)` | a process is paused; it resumes |
+ * | `disconnect(ends)`, `closed(end)` | a connection breaks; one end notices |
+ * | `cut(side)`, `heal` | the network is partitioned in two; it heals |
+ * | `cutLink(link)`, `healLink(link)` | a one-way link is cut; it heals |
+ * | `tick`, `tick(by)` | the global clock ticks once; with a rate, each local clock advances by its own number of ticks |
  * | `drift(process, by)`, `jump(process, by)` | a local clock drifts; a local clock jumps |
  *
- * In a network that keeps the order, actions have a `channel` in the place of the `envelope`: they are about the first
- * message in it, and `loseUnsent` about the last. In a network of connections nothing is unsent after a crash: all that has not
- * arrived by then is gone.
+ * In an ordered network, actions take a `channel` instead of an `envelope`, and affect its first message (`loseUnsent`
+ * its last). A network of connections has no `loseUnsent`, because a crash drops everything in flight.
  *
- * **A crash in the middle of a step.** The durable state is written first, and all at once. Of what was to be sent then, some
- * may be missing:
+ * **Crashes in the middle of a step.** The durable state is written first, atomically. Some of the step's output may
+ * then be lost:
  *
- * - `loseUnsent`: what a process had sent when it crashed may not have left its machine. It does not matter whether it was sent in
- *   the last step, at the start or restart, or long before. Any subset may be lost; of a channel that keeps the order, what was
- *   sent last. So a broadcast may reach some and not others, and a network that loses nothing keeps its promise only to processes
- *   that stay up. After a restart, what is still on its way will arrive. A pause is no crash, and loses nothing.
- * - `…AndCrash`: of one step nothing is sent, and nothing is replied to the environment; the history has
- *   neither. For the messages, the step followed by `crash` and `loseUnsent` has the same effect, where there is `loseUnsent`. But
- *   replies are lost in no other way, and a message that `loseUnsent` takes away stays in the history, as an operation that never
- *   returns.
- * - `…AndStop`: the same where a process stops forever, but only for a step with a reply, or with a message that the history notes.
+ * - `loseUnsent`: any message of a crashed process may not have left its machine, whether it was sent in the last step,
+ *   on start or restart, or long before. Any subset may be lost; in an ordered channel, a suffix. So a broadcast may
+ *   reach only some receivers, and a reliable network guarantees delivery only for senders that stay up. Messages that
+ *   are still in flight after the restart will be delivered. A pause loses nothing.
+ * - `…AndCrash`: none of the step's messages or replies are sent or recorded in the history. For messages, the step
+ *   followed by `crash` and `loseUnsent` has the same effect, if `loseUnsent` exists. But replies cannot be lost in any
+ *   other way, and a message that `loseUnsent` removes stays in the history as an operation that never returns.
+ * - `…AndStop`: the same for a crash-stop, but only for a step with a reply or a recorded message.
  *
- * What the process wrote without forcing it may be lost too, in that step and in those before it: `loseUnforced`.
+ * Unforced writes of that step and of earlier ones may be lost too: `loseUnforced`.
  *
- * A reply is thus lost with all messages of its step or not at all, and where processes are only replaced, not at all.
- * Nothing in a system reacts to a reply, so it matters only to a property that relies on one being given.
+ * A reply is therefore lost only together with all messages of its step, and never if the only fault is replacement. No
+ * process reacts to replies, so this matters only to properties that rely on one.
  *
- * There is no `loseUnsent` where it could add nothing, in unordered networks: where loss has no bound, for `lose` says the same;
- * and where duplication has none, for there a message that was never sent is like one that is never delivered, as none need be whose
- * sender has crashed. In a network that keeps the order, such a message would hold up those behind it, so there `loseUnsent` does add
- * something.
+ * An unordered network omits `loseUnsent` where it adds nothing. With unbounded loss, `lose` covers it. With unbounded
+ * duplication, an unsent message is equivalent to one that is never delivered, and messages of a crashed sender need
+ * not be. In an ordered network an undelivered message would block the channel, so `loseUnsent` is needed.
  *
- * **What may go wrong need not.** So it is no way out of a state in which all others wait: see `arrival.ts` for messages that arrive
- * again and again, and `FAULTS` of `actions.ts` for all else. What is due after the horizon of a clock is one.
+ * **Faults are optional,** so a state that only a fault can leave is a deadlock: see `arrival.ts` for duplicates, and
+ * `FAULTS` in `actions.ts` for the rest. A state in which something is due after the clock's horizon is not a deadlock.
  *
  * @module
  */
@@ -129,20 +125,20 @@ type Messages<L extends Processes> = MessageOf<L[number]["process"]>
 
 /** The variables that every system has. */
 export type CommonVariables<L extends Processes> = {
-  /** The local states. */
+  /** The state of each process. */
   readonly state: StructOf<{ readonly [E in L[number] as E["name"]]: Schema.Schema<StateOf<E["process"]>> }>
   readonly status: RecordOf<ProcessNames<L>, typeof Status>
-  /** The timers that are set. */
+  /** The pending timers. */
   readonly timers: SetOf<Timers<L>>
-  /** What was replied to the environment. */
+  /** The replies to the environment so far. */
   readonly replies: SetOf<Replies<L>>
-  /** The processes on one side of a cut, or `null`. */
+  /** The processes on one side of the current partition, or `null`. */
   readonly cut: Schema.Schema<ReadonlyArray<ProcessNames<L>> | null>
-  /** The links that are cut one by one, in the order of their names. */
+  /** The one-way links that are cut, sorted by name. */
   readonly cutLinks: Schema.Schema<ReadonlyArray<ChannelName<L>>>
-  /** What is left of each budget: 0 where it was never given. */
+  /** The remainder of each budget; 0 if it was not declared. */
   readonly left: RecordOf<BudgetName, Schema.Schema<Budget>>
-  /** What is left of each fault for each process. */
+  /** The remainder of each fault's budget, per process. */
   readonly leftOf: RecordOf<Fault, RecordOf<ProcessNames<L>, Schema.Schema<Budget>>>
 }
 
@@ -185,8 +181,8 @@ type HistoryVariables = {
 }
 
 /**
- * The variables of the model that a system compiles into. Where the compiler does not know the order of the network, it allows the
- * variables of every order; the checker refuses to read what is not there.
+ * The variables of the model that a system compiles into. If the network's ordering is not known statically, the type
+ * has the variables of every ordering, and reading one that does not exist is an error during the check.
  */
 export type SystemVariables<
   L extends Processes,
@@ -213,7 +209,7 @@ export type SystemVariables<
   }
   & { readonly [F in keyof G & string]: RecordOf<G[F]["of"][number], G[F]["schema"]> }
 
-/** A system: the constructors of properties over its variables, and the model. */
+/** The result of {@link system}: the property constructors for the system's variables, and its model. */
 export interface System<
   L extends Processes,
   N extends AnyNetwork = AnyNetwork,
@@ -237,8 +233,8 @@ export interface System<
 {
   readonly definition: SystemDefinition<L, N, C, R, G>
   /**
-   * The model that the system compiles into, with the properties that must hold, and a constraint if only the states in which
-   * it is true are to be explored further.
+   * Returns the system's model with the given properties. An optional state constraint bounds the search: see
+   * {@link Model.constraint}.
    */
   readonly model: (
     properties?: Properties,
@@ -274,10 +270,12 @@ const compile = <V extends Variables>(plan: Blueprint) => {
 }
 
 /**
- * A system of processes, and the model that it compiles into.
+ * Defines a distributed system from processes, a network and faults. Returns the property constructors for it, and
+ * `model`, which compiles it into a model whose actions deliver messages, fire timers and inject faults in every
+ * possible interleaving.
  *
- * @throws {@link DuplicateProcess}, {@link UnknownProcess}, InvalidBudget, NotTotal, or InvalidDefinition, when the
- *   definition contradicts itself.
+ * @throws {@link DuplicateProcess}, {@link UnknownProcess}, {@link InvalidBudget}, {@link NotTotal} or
+ *   {@link InvalidDefinition} if the definition is invalid.
  *
  * @example
  * ```ts

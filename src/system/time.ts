@@ -1,5 +1,5 @@
 /**
- * Time: the actions by which it passes.
+ * The actions that advance time.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import type { SystemSteps } from "./step.ts"
 /** How many ticks of its own clock pass for each process. */
 type Elapsed = { readonly [process: string]: number }
 
-/** Makes the actions by which time passes in one system. */
+/** Builds the actions that advance time in one system. */
 export class TimeActions {
   readonly #blueprint: Blueprint
   readonly #steps: SystemSteps
@@ -70,10 +70,7 @@ export class TimeActions {
       )
   }
 
-  /**
-   * Whether something is due after the horizon, beyond which no time passes: a timer, or a message that has not been on its way for long
-   * enough.
-   */
+  /** Whether something is due after the horizon: a timer, or a message that has not reached its minimum delay. */
   goesOn(s: AnyState): boolean {
     const { clock, definition: { network: { delay } } } = this.#blueprint
     if (clock?.horizon === undefined || s.clock < clock.horizon) return false

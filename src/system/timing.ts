@@ -49,15 +49,15 @@ const guarding = (
 
 const refuseWithoutTimers = (caller: string, model: Model<any>): void => {
   if (model?.processes !== undefined && "timeout" in model.actions) return
-  const reason = `${caller} takes the model of a system that has timers, and ${model?.name ?? show(model)} is none`
+  const reason = `${caller} needs the model of a system with timers, which ${model?.name ?? show(model)} is not`
   throw new InvalidDefinition({ reason })
 }
 
 /**
- * The same model of a system, in which a timer fires only if a condition is true. A timer whose condition stays false
- * never fires. With a clock, time does not pass while such a timer is overdue.
+ * Adds a timing assumption to a system's model: a timer fires only when `mayFire` is true. A timer whose condition
+ * stays false never fires. With a clock, time does not pass while such a timer is overdue.
  *
- * @param description - the assumption in words, for reports.
+ * @param description - a description of the assumption, for reports.
  * @param mayFire - a pure function of the state and the timer.
  * @throws {@link InvalidDefinition} if the model is not that of a system with timers, or an argument is missing.
  *
@@ -92,16 +92,16 @@ export const timersWhen = <M extends Model<any>>(
   refuseWithoutTimers("timersWhen", model)
   if (typeof description !== "string" || description.trim() === "" || typeof mayFire !== "function") {
     const reason =
-      "timersWhen takes a model, the assumption in words for reports, and a function (state, timer) => boolean"
+      "timersWhen takes a model, a description of the assumption for reports, and a function (state, timer) => boolean"
     throw new InvalidDefinition({ reason })
   }
   return guarding(model, description, () => mayFire) as M
 }
 
 /**
- * The same model of a system without a clock, in which timeouts are longer than any exchange of messages: a timer
- * fires only when no message can be delivered. Unlike {@link eventuallySynchronous}, this holds from the start, so
- * retransmissions do not pile up and the state space stays finite.
+ * Assumes that there are no premature timeouts in a system without a clock: a timer fires only when no message can be
+ * delivered. Unlike {@link eventuallySynchronous}, this holds from the start, so retransmissions do not pile up and the
+ * state space stays finite.
  *
  * @param options - `timers` names the timers that are long; all by default.
  * @throws {@link InvalidDefinition} if the model is not that of a system with these timers, or has a clock or unbounded
@@ -143,7 +143,7 @@ export const longTimeouts = <M extends Model<any>>(
   }
   const unknown = timers?.find((name) => !timing.timers.includes(name))
   if (unknown !== undefined) {
-    throw refuse(`${model.name} has no timer ${show(unknown)}; there are: ${timing.timers.join(", ")}`)
+    throw refuse(`${model.name} has no timer ${show(unknown)}; expected one of: ${timing.timers.join(", ")}`)
   }
   const which = timers === undefined ? "timeouts are" : `the timeouts ${timers.join(", ")} are`
   const description = `${which} longer than a round trip: they fire only when no message can be delivered`

@@ -1,13 +1,13 @@
 /**
- * Unforced writes: what a process has written to its log, and a crash may lose.
+ * Unforced writes: log writes without fsync, which a crash may lose.
  *
- * A log is written to memory, and gets to the disk later. To *force* a write is to wait until it is on the disk, and with it all that was
- * written before; a write that is not forced waits for nothing, and gets to the disk with a later one that is forced, or when there is
- * time. After a crash the log ends somewhere between the last write that was forced and the last of all. After Mohan, Lindsay and
- * Obermarck, *Transaction Management in the R\* Distributed Database Management System* (ACM TODS 11(4), 1986), section 1.
+ * A log is written to memory and reaches the disk later. *Forcing* a write waits until it and all earlier writes are on
+ * disk. An unforced write reaches the disk with the next forced one, or in the background. After a crash, the log ends
+ * somewhere between the last forced write and the last write. See Mohan, Lindsay and Obermarck, *Transaction Management
+ * in the R\* Distributed Database Management System* (ACM TODS 11(4), 1986), section 1.
  *
- * A field that is `durable` is forced whenever a step changes it, an `unforced` one is not. All fields that one step changes are
- * one write. So what a crash can lose are the last steps that changed unforced fields since a step last changed a durable one.
+ * A step that changes a `durable` field is forced; one that changes only `unforced` fields is not. All changes of a
+ * step form one write. So a crash can lose a suffix of the steps since the last change of a durable field.
  *
  * @module
  */
@@ -17,14 +17,14 @@ import { instancesOf } from "../model/instance.ts"
 import type { Update } from "../model/update.ts"
 import type { AnyProcess, Fields } from "./process.ts"
 
-/** A write that a crash may lose: what the unforced fields of a process were `before` it. */
+/** A write that was not fsynced, so a crash may lose it. `before` has the previous values of the unforced fields. */
 export interface Unforced<N extends string = string, F = { readonly [field: string]: unknown }> {
   readonly _tag: "Unforced"
   readonly process: N
   readonly before: F
 }
 
-/** The Schema of what the unforced fields of a process were. */
+/** The Schema of a process's unforced writes. */
 export const unforcedOf = (process: string, { unforced }: AnyProcess): Schema.Top =>
   Schema.TaggedStruct("Unforced", { process: Schema.Literal(process), before: Schema.Struct(unforced) })
 
@@ -48,11 +48,11 @@ const pick = ({ unforced }: AnyProcess, state: any) =>
   Object.fromEntries(Object.keys(unforced).map((field) => [field, state[field]]))
 
 /**
- * What becomes of the writes of a process that a crash may lose, when it writes once more.
+ * Updates the set of writes that a crash may lose, for a new step of the process.
  *
- * @param earlier - the writes that a crash could lose until now.
- * @param before - the state of the process until now.
- * @param after - its next state.
+ * @param earlier - the writes that a crash could lose before the step.
+ * @param before - the state before the step.
+ * @param after - the state after it.
  */
 export const written = (
   name: string,

@@ -56,7 +56,7 @@ const observedOf = ({ definition }: Blueprint): { readonly [field: string]: Stru
   )
 }
 
-/** All directions between processes. */
+/** All channels between the processes. */
 export const channelsOf = (names: ReadonlyArray<string>): ReadonlyArray<Channel> =>
   names.flatMap((from) => names.map((to): Channel => ({ _tag: "Channel", from, to })))
 
@@ -103,7 +103,7 @@ const counter = (most: Budget) => most === "unbounded" ? Schema.Literal(most) : 
 const counters = (budgets: { readonly [name: string]: Budget }) =>
   struct(Object.fromEntries(Object.entries(budgets).map(([name, most]) => [name, counter(most)])))
 
-/** The variables. */
+/** The variables of a system's model. */
 export const variablesOf = (blueprint: Blueprint): Variables => {
   const { clock, definition: { ghosts = {}, network, processes, recording }, drifts, faults, names } = blueprint
   const messages = Schema.Union([...new Set(processes.map(({ process }) => process.messages as Schema.Top))])
@@ -118,7 +118,9 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
   for (const [what, named] of [["observed field", observed], ["ghost", ghosts]] as const) {
     const taken = Object.keys(named).find((name) => COMMON.has(name))
     if (taken !== undefined) {
-      throw new InvalidDefinition({ reason: `the ${what} ${taken} has the name of a variable of every system` })
+      throw new InvalidDefinition({
+        reason: `the ${what} ${taken} has the name of a built-in variable of systems; rename it`,
+      })
     }
   }
   return {
@@ -134,7 +136,7 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
       ? {
         channels: record(
           distinctNames(
-            { named: "channels", remedy: "give the processes other names" },
+            { named: "channels", remedy: "rename the processes" },
             channelsOf(names).map(channelName),
           ),
           Schema.Array(queuedOf(network, messages)),

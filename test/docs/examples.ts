@@ -33,13 +33,20 @@ const codeBlocks = (markdown: string): ReadonlyArray<string> =>
     token.type === "code" && token["lang"] === "ts" ? [`${token["text"]}\n`] : []
   )
 
+/** A statement with its name, followed by its members if it is an interface. */
+const declarations = (statement: ts.Statement): ReadonlyArray<readonly [name: string, node: ts.Node]> => [
+  [documented(statement), statement],
+  ...(ts.isInterfaceDeclaration(statement) ? statement.members : [])
+    .map((member) => [`${documented(statement)}.${member.name?.getText()}`, member] as const),
+]
+
 const examplesOf = (file: string): ReadonlyArray<Example> => {
   const source = ts.createSourceFile(file, readFileSync(join(root, file), "utf8"), ts.ScriptTarget.Latest, true)
-  return source.statements.flatMap((statement) =>
-    ts.getJSDocTags(statement)
+  return source.statements.flatMap(declarations).flatMap(([name, node]) =>
+    ts.getJSDocTags(node)
       .filter(({ tagName }) => tagName.text === "example")
       .flatMap(({ comment }) => codeBlocks(ts.getTextOfJSDocComment(comment) ?? ""))
-      .map((code, index) => ({ name: `${file} ${documented(statement)}${index === 0 ? "" : ` ${index + 1}`}`, code }))
+      .map((code, index) => ({ name: `${file} ${name}${index === 0 ? "" : ` ${index + 1}`}`, code }))
   )
 }
 

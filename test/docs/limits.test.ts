@@ -17,7 +17,7 @@ const checked = (domain: unknown) =>
 
 /** The documented limits, each with an attempt to exceed it. Lifting one fails this test until the page is updated. */
 const refused: ReadonlyArray<readonly [claim: string, attempt: () => unknown, message: string | RegExp]> = [
-  ["Parameters must be finite", () => checked(Schema.String), "has no end"],
+  ["Parameters must be finite", () => checked(Schema.String), "is infinite"],
   [
     "An enumerated domain has at most 65,536 values",
     () => subsets(Array.from("abcdefghijklmnopqrst"), 10),
@@ -36,17 +36,17 @@ const refused: ReadonlyArray<readonly [claim: string, attempt: () => unknown, me
   [
     "`Schema.Record` cannot be enumerated",
     () => checked(Schema.Record(Schema.String, Schema.Boolean)),
-    "no greatest set of keys",
+    "an unbounded set of keys",
   ],
   [
     "`Schema.Array` and `Schema.Record` cannot be enumerated",
     () => checked(Schema.Array(Schema.Boolean)),
-    "no greatest length",
+    "no maximum length",
   ],
   ["its items cannot be split further", () => {
     const { model } = variables({ lines: list(untyped(list([1], 2)), 2) })
     return Effect.runSync(check(model({ name: "m", initial: { lines: [] }, actions: {} })))
-  }, "the items of the list lines are neither a Schema nor a list"],
+  }, "the items of the list lines must be a Schema or an array of values"],
   [
     "An initial state must satisfy the constraint",
     () => Effect.runSync(check(modelWith({ constraint: () => false }))),
@@ -57,8 +57,8 @@ const refused: ReadonlyArray<readonly [claim: string, attempt: () => unknown, me
     () => clock({ horizon: Infinity }),
     "the horizon of a clock is Infinity",
   ],
-  ["Time is in whole ticks", () => clock({ late: 0.5 }), "give a whole number of ticks"],
-  ["Time is in whole ticks", () => unordered({ delay: { min: 0, max: 1.5 } }), "give a whole number of ticks"],
+  ["Time is in whole ticks", () => clock({ late: 0.5 }), "expected a whole number of ticks"],
+  ["Time is in whole ticks", () => unordered({ delay: { min: 0, max: 1.5 } }), "expected a whole number of ticks"],
   [
     "`rate` are mutually exclusive",
     () => clock({ horizon: 3, skew: 1, rate: { min: 1, max: 2 } }),

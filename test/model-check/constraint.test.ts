@@ -79,10 +79,10 @@ describe("a constraint", () => {
 
   it("must answer true or false, and read what is declared", () => {
     expect(refusal(counter({}, (s) => (s.n < 5 ? undefined : false) as unknown as boolean)).message).toBe(
-      "the constraint of counter answers undefined; let it return true or false, and no promise",
+      "the constraint of counter returns undefined; it must return true or false, synchronously",
     )
     expect(refusal(counter({}, (s) => (s as unknown as { readonly m: number }).m < 5)).message).toContain(
-      "the constraint of counter reads m, which was never declared",
+      "the constraint of counter reads m, which is not declared",
     )
     expect(() => counter({}, 5 as unknown as () => boolean)).toThrow("the constraint of the model counter is 5")
   })

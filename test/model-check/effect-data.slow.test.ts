@@ -487,18 +487,18 @@ const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: ()
   "a label that the Schema does not know": [
     Schema.Redacted(Schema.String),
     () => Redacted.make("secret", { label: "key" }),
-    /value what it cannot hold: .* is more than what its Schema encodes/,
+    /an invalid value to value: .* does not survive a round trip through its Schema/,
   ],
   "Redacted that must not be encoded": [
     Schema.Redacted(Schema.String, { disallowJsonEncode: true }),
     () => Redacted.make("secret"),
-    /value what it cannot hold: an instance of .* cannot be encoded through its Schema/,
+    /an invalid value to value: an instance of .* cannot be encoded through its Schema/,
   ],
-  "Redacted where no Schema says so": [Schema.Unknown, () => Redacted.make("secret"), /there is no Schema/],
+  "Redacted where no Schema says so": [Schema.Unknown, () => Redacted.make("secret"), /no Schema describes/],
   "File, which can only be read asynchronously": [
     Schema.File,
     () => new File(["a"], "a"),
-    /value what it cannot hold: an instance of File/,
+    /an invalid value to value: an instance of File/,
   ],
   "FormData with a file": [
     Schema.FormData,
@@ -507,7 +507,7 @@ const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: ()
       form.append("a", new File(["a"], "a"))
       return form
     },
-    /value what it cannot hold: an instance of File/,
+    /an invalid value to value: an instance of File/,
   ],
   "a field that the Schema of a class does not know": [
     Counted,
@@ -517,41 +517,41 @@ const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: ()
   "an address whose Schema does not say how it is encoded": [
     Schema.IpAddress,
     () => Schema.decodeSync(Schema.IpAddressFromString)("10.0.0.1"),
-    /an instance of Ipv4Address is not plain data, and there is no Schema/,
+    /an instance of Ipv4Address is not plain data, and no Schema describes/,
   ],
   "an error that was given more": [
     Schema.ErrorInstance(),
     () => Object.assign(new Error("no"), { code: 1 }),
-    /an instance of Error is more than what its Schema encodes/,
+    /an instance of Error does not survive a round trip through its Schema/,
   ],
   "a class without a codec": [
     Schema.instanceOf(Plain),
     () => new Plain(),
-    /value what it cannot hold: an instance of Plain is not plain data, and there is no Schema/,
+    /an invalid value to value: an instance of Plain is not plain data, and no Schema describes/,
   ],
   "a class in what is unknown": [Schema.Unknown, () => ({ deep: [new Plain()] }), /value .* an instance of Plain/],
   "an error without a Schema": [Schema.Unknown, () => new NoSchema({ message: "no" }), /an instance of NoSchema/],
   "a promise": [Schema.Unknown, () => Promise.resolve(1), /an instance of Promise/],
   "a subclass of Map": [Schema.Unknown, () => new OwnMap(), /an instance of OwnMap/],
   "a subclass of Array": [Schema.Unknown, () => new OwnArray(), /an instance of OwnArray/],
-  "a symbol as a key": [Schema.Unknown, () => ({ [Symbol("x")]: 1 }), /an object has a symbol as a key/],
+  "a symbol as a key": [Schema.Unknown, () => ({ [Symbol("x")]: 1 }), /an object has a symbol key/],
   "a property that is not seen": [
     Schema.Unknown,
     () => Object.defineProperty({}, "x", { get: () => 1, enumerable: false }),
-    /an object has properties that are not seen/,
+    /an object has non-enumerable properties/,
   ],
-  "more than an array": [Schema.Unknown, () => Object.assign([1], { x: 1 }), /an array has properties of its own/],
+  "more than an array": [Schema.Unknown, () => Object.assign([1], { x: 1 }), /an array has own properties/],
   "more than an array that lacks an element": [
     Schema.Unknown,
     () => Object.assign(Array(1), { x: 1 }),
-    /an array has properties of its own/,
+    /an array has own properties/,
   ],
-  "more than a date": [Schema.Unknown, () => Object.assign(new Date(0), { x: 1 }), /a date has properties of its own/],
-  "more than a map": [Schema.Unknown, () => Object.assign(new Map(), { x: 1 }), /a map has properties of its own/],
+  "more than a date": [Schema.Unknown, () => Object.assign(new Date(0), { x: 1 }), /a date has own properties/],
+  "more than a map": [Schema.Unknown, () => Object.assign(new Map(), { x: 1 }), /a map has own properties/],
   "more than a set": [
     Schema.Unknown,
     () => Object.defineProperty(new Set(), "x", { value: 1 }),
-    /a set has properties of its own/,
+    /a set has own properties/,
   ],
   "another value at each look": [
     Schema.Unknown,
@@ -563,7 +563,7 @@ const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: ()
         },
       }
     },
-    /value what it cannot hold: .* changes between reads/,
+    /an invalid value to value: .* changes between reads/,
   ],
 }
 

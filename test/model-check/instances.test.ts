@@ -172,7 +172,7 @@ describe("an instance that a function changes", () => {
     })
     for (const failure of failures(changing)) {
       expect(failure.tag).toBe("InputMutated")
-      expect(failure.message).toContain("changes its input (a class instance")
+      expect(failure.message).toContain("mutates its input (a class instance")
       expect(failure.message).toContain(message)
     }
   })

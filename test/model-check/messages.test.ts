@@ -52,34 +52,34 @@ describe("a message says what is wrong, and where", () => {
           actions: { go: nested.action(() => ({ x: { message: untyped({}) } })) },
         }),
       "ValueOutsideDomain",
-      `action go gives x the value {"message":{}}, which is outside its domain: Missing key at ["message"]["n"]`,
+      `action go sets x to {"message":{}}, which is outside its domain: Missing key at ["message"]["n"]`,
     ],
     [
       "a function as a value",
       giving({ f: () => 1 }),
       "UnencodableValue",
-      "action go gives x what it cannot hold: () => 1 is not",
+      "action go assigns an invalid value to x: () => 1 is not",
     ],
     [
       "an object in itself",
       giving(cyclic),
       "UnencodableValue",
-      `x what it cannot hold: {"self":[Circular]} contains itself`,
+      `to x: {"self":[Circular]} is circular`,
     ],
-    ["an array in itself", giving([cyclic]), "UnencodableValue", "contains itself, or is nested too deeply"],
-    ["a map in itself", giving(cyclicMap), "UnencodableValue", "contains itself, or is nested too deeply"],
-    ["a value without end", giving(deep), "UnencodableValue", "contains itself, or is nested too deeply"],
+    ["an array in itself", giving([cyclic]), "UnencodableValue", "is circular, or nested too deeply"],
+    ["a map in itself", giving(cyclicMap), "UnencodableValue", "is circular, or nested too deeply"],
+    ["a value without end", giving(deep), "UnencodableValue", "is circular, or nested too deeply"],
     [
       "an initial state in itself",
       () => any.model({ name: "m", initial: { x: cyclic }, actions: {} }),
       "UnencodableValue",
-      "the initial state gives x what it cannot hold",
+      "the initial state assigns an invalid value to x",
     ],
     [
       "the second of two initial states",
       () => few.model({ name: "m", initial: [{ x: "a" }, { x: untyped("z") }], actions: {} }),
       "ValueOutsideDomain",
-      `initial state 2 gives x the value "z", which is outside its domain: one of "a", "b"`,
+      `initial state 2 sets x to "z", which is outside its domain: one of "a", "b"`,
     ],
     [
       "no initial state",
@@ -91,13 +91,13 @@ describe("a message says what is wrong, and where", () => {
       "an element that cannot be there",
       looking("z"),
       "ValueOutsideDomain",
-      `property missing looks in s for "z", which is`,
+      `property missing searches s for "z", which is`,
     ],
     [
       "a function in a set",
       looking(() => 1),
       "UnencodableValue",
-      "property missing looks in s for what cannot be there",
+      "property missing searches s for an invalid value",
     ],
     ["an unknown change of a set", setting({ list: 7 }), "UnknownVariable", "returns s.list, which the model does not"],
     ["a change of a set without elements", setting({ add: 7 }), "ValueOutsideDomain", "a list of elements, or { add,"],
@@ -112,7 +112,7 @@ describe("a message says what is wrong, and where", () => {
       "parameters that are null",
       () => few.model({ name: "m", initial: { x: "a" }, actions: { go: few.action(untyped(null), () => false) } }),
       "InvalidDefinition",
-      "the parameters of action go are null; give an object with a domain for each",
+      "the parameters of action go are null; expected an object with a domain for each parameter",
     ],
     [
       "a parameter without a domain",
@@ -124,13 +124,13 @@ describe("a message says what is wrong, and where", () => {
           properties: { p: few.always(untyped({ n: 7 }), () => true) },
         }),
       "InvalidDefinition",
-      "the parameter n of property p is 7; give a list of values, a finite Schema, or each(…)",
+      "the parameter n of property p is 7; expected an array of values, a finite Schema, or each(…)",
     ],
     [
       "no definition",
       () => few.model(untyped(null)),
       "InvalidDefinition",
-      "the definition of a model is null; give an",
+      "the definition of a model is null; expected an",
     ],
     [
       "no actions",
@@ -142,7 +142,7 @@ describe("a message says what is wrong, and where", () => {
       "a variable that is null",
       () => variables({ x: untyped(null) }).model({ name: "m", initial: { x: untyped(1) }, actions: {} }),
       "InvalidDefinition",
-      "the variable x is neither a Schema nor a record, struct, set, bag or list",
+      "the variable x must be a Schema, an array of values, or a record, struct, set, bag or list",
     ],
     [
       "a variable without values",
@@ -153,13 +153,13 @@ describe("a message says what is wrong, and where", () => {
           actions: {},
         }),
       "InvalidDefinition",
-      "the variable x.y has an empty list of values; give at least one",
+      "the variable x.y has an empty domain; list at least one value",
     ],
     [
       "a list of what is no value",
       () => variables({ x: [() => 1] }).model({ name: "m", initial: { x: untyped(1) }, actions: {} }),
       "UnencodableValue",
-      "x cannot be given this value: () => 1 is not plain data",
+      "invalid value for x: () => 1 is not plain data",
     ],
     [
       "a value that is not in the list",
@@ -172,25 +172,25 @@ describe("a message says what is wrong, and where", () => {
         })
       },
       "ValueOutsideDomain",
-      "action tick gives hour the value 4, which is outside its domain: one of 1, 2, 3",
+      "action tick sets hour to 4, which is outside its domain: one of 1, 2, 3",
     ],
     [
       "an initial value that is not in the list",
       () => variables({ hour: [1, 2, 3] }).model({ name: "m", initial: { hour: untyped(4) }, actions: {} }),
       "ValueOutsideDomain",
-      "the initial state gives hour the value 4, which is outside its domain: one of 1, 2, 3",
+      "the initial state sets hour to 4, which is outside its domain: one of 1, 2, 3",
     ],
     [
       "variables that are null",
       () => variables<any>(untyped(null)).model({ name: "m", initial: {}, actions: {} }),
       "InvalidDefinition",
-      "the variables of a model are not an object",
+      "the variables of a model must be an object",
     ],
     [
       "a set of nothing",
       () => variables({ x: set(untyped(null)) }).model({ name: "m", initial: { x: [] }, actions: {} }),
       "InvalidDefinition",
-      "the elements of the set x are neither a Schema nor a list",
+      "the elements of the set x must be a Schema or an array of values",
     ],
   ])("%s", async ([, make, tag, message]) => {
     const reason = await said(make)
@@ -242,7 +242,7 @@ describe("a message about a process says that the process is at fault", () => {
     [
       "a message with another value",
       next({ n: 1 }, send("b", untyped({ ...ping, n: "x" }))),
-      `to b, which does not understand it: Expected number at ["n"]`,
+      `to b, which does not accept it: Expected number at ["n"]`,
     ],
     [
       "a message of another kind",
@@ -257,12 +257,12 @@ describe("a message about a process says that the process is at fault", () => {
     [
       "a timer",
       next({ n: 1 }, setTimer(untyped("rety"))),
-      "names the timer rety, for which it has no handler; there are: retry",
+      "uses the timer rety, for which it has no handler; expected one of: retry",
     ],
-    ["a reply", next({ n: 1 }, reply(untyped(1))), "the process a replies 1, which is none of its replies"],
-    ["a field", next(untyped({ n: 1, m: 1 })), "gives the field m, which it does not declare; there are: n"],
-    ["a value", next({ n: 0.5 }), "gives the field n a value outside its Schema: Expected an integer"],
-    ["no reaction", null, "it gives null; let it return next(…) or ignore"],
+    ["a reply", next({ n: 1 }, reply(untyped(1))), "the process a replies 1, which is not a declared reply"],
+    ["a field", next(untyped({ n: 1, m: 1 })), "returns the undeclared field m; expected one of: n"],
+    ["a value", next({ n: 0.5 }), "sets the field n to a value outside its Schema: Expected an integer"],
+    ["no reaction", null, "it returns null; return next(…) or ignore"],
   ])("%s", async ([, reaction, message]) => {
     const reason = await said(reacting(reaction))
     expect(reason.message).toContain(message)

@@ -72,20 +72,28 @@ describe("a search for what no element can be", () => {
 
   it.each(
     [
-      [{ _tag: "Vot" }, "sent", `no element has the tag "Vot"; there are: Vote, Note`],
-      [{ _tag: "Vote", form: "a" }, "sent", `no element with the tag "Vote" has a field form; there are: by, ballot`],
-      [{ _tag: "Vote", text: "a" }, "sent", `no element with the tag "Vote" has a field text; there are: by, ballot`],
-      [{ _tag: "Vote", by: "c" }, "sent", `the by of no element with the tag "Vote" is "c"; there are: a, b`],
-      [{ by: "a", text: "" }, "sent", "no element has a field text; there are: by, ballot"],
-      [{ to: "b" }, "sent", `the to of no element is "b"; there are: a`],
-      [{ z: 1 }, "listed", "no element has a field z; there are: x, y"],
-      [{ x: "of" }, "listed", `the x of no element is "of"; there are: on, off`],
+      [{ _tag: "Vot" }, "sent", `no element has the tag "Vot"; expected one of: Vote, Note`],
+      [
+        { _tag: "Vote", form: "a" },
+        "sent",
+        `no element with the tag "Vote" has a field form; expected one of: by, ballot`,
+      ],
+      [
+        { _tag: "Vote", text: "a" },
+        "sent",
+        `no element with the tag "Vote" has a field text; expected one of: by, ballot`,
+      ],
+      [{ _tag: "Vote", by: "c" }, "sent", `no element with the tag "Vote" has by equal to "c"; expected one of: a, b`],
+      [{ by: "a", text: "" }, "sent", "no element has a field text; expected one of: by, ballot"],
+      [{ to: "b" }, "sent", `no element has to equal to "b"; expected one of: a`],
+      [{ z: 1 }, "listed", "no element has a field z; expected one of: x, y"],
+      [{ x: "of" }, "listed", `no element has x equal to "of"; expected one of: on, off`],
       [{ x: 1 }, "names", "no element has a field x"],
       ["c", "names", `one of "a", "b"`],
     ] as const,
   )("is refused: %j in %s", (sought, of, reason) => {
     for (const message of refusals(asked(sought, of))) {
-      expect(message).toMatch(/^property none looks in \w+ for .*, which is outside its domain: /)
+      expect(message).toMatch(/^property none searches \w+ for .*, which is outside its domain: /)
       expect(message.endsWith(reason)).toBe(true)
     }
   })
@@ -115,7 +123,7 @@ describe("a search for what no element can be", () => {
       Array.from(
         { length: 5 },
         () =>
-          "parameter vote of action count searches sent with a pattern that can never match: no element has the tag \"Vot\"; there are: Vote, Note",
+          "parameter vote of action count searches sent with a pattern that can never match: no element has the tag \"Vot\"; expected one of: Vote, Note",
       ),
     )
   })
@@ -160,17 +168,17 @@ describe("a function that does not answer as it should is refused by name", () =
     })
 
   it.each([
-    ["a promise", always(untyped(async (s: { n: number }) => s.n < 1)), /property p answers Promise/],
+    ["a promise", always(untyped(async (s: { n: number }) => s.n < 1)), /property p returns Promise/],
     [
       "a generator",
       always(untyped(function*(s: { n: number }) {
         yield s.n < 1
       })),
-      /property p answers/,
+      /property p returns/,
     ],
-    ["a number", always(untyped((s: { n: number }) => s.n)), /property p answers 0/],
-    ["nothing", reachable(untyped(() => undefined)), /property p answers undefined/],
-    ["text", step(untyped(() => "yes")), /property p answers "yes"/],
+    ["a number", always(untyped((s: { n: number }) => s.n)), /property p returns 0/],
+    ["nothing", reachable(untyped(() => undefined)), /property p returns undefined/],
+    ["text", step(untyped(() => "yes")), /property p returns "yes"/],
   ])("%s for a property", (_, p, message) => {
     for (const refusal of refusals(with_({ p }))) expect(refusal).toMatch(message)
   })
@@ -185,7 +193,7 @@ describe("a function that does not answer as it should is refused by name", () =
   )
 
   it("a property of a kind that there is not", () => {
-    expect(() => with_({ p: { ...always(() => true), about: "sttaes" as "states" } })).toThrow("p is no property")
+    expect(() => with_({ p: { ...always(() => true), about: "sttaes" as "states" } })).toThrow("p is not a property")
   })
 })
 
@@ -208,24 +216,24 @@ describe("what was never declared cannot be read", () => {
     [
       "a key",
       always(untyped((s: any) => !(s.x.n2 === 2 || s.x.n3 === 2))),
-      "property p reads x.n3, which was never declared; there are: n1, n2",
+      "property p reads x.n3, which is not declared; expected one of: n1, n2",
     ],
     [
       "a variable",
       always(untyped((s: any) => s.statsu !== 1)),
-      "property p reads statsu, which was never declared; there are: x, local",
+      "property p reads statsu, which is not declared; expected one of: x, local",
     ],
     [
       "a field",
       always(untyped((s: any) => s.local.no !== true)),
-      "reads local.no, which was never declared; there are: on, seen",
+      "reads local.no, which is not declared; expected one of: on, seen",
     ],
     [
       "a part of a set",
       always(untyped((s: any) => !(s.local.seen.length > 0))),
-      "reads local.seen.length, which was never declared; there are: has, where, some, size, count",
+      "reads local.seen.length, which is not declared; expected one of: has, where, some, size, count",
     ],
-    ["after a step", step(untyped((_: any, after: any) => after.y === undefined)), "reads y, which was never declared"],
+    ["after a step", step(untyped((_: any, after: any) => after.y === undefined)), "reads y, which is not declared"],
   ])("%s", (_, p, message) => {
     for (const refusal of refusals(reading({ p }))) expect(refusal).toContain(message)
   })
@@ -236,7 +244,7 @@ describe("what was never declared cannot be read", () => {
       initial: { x: () => 0, local: { on: false, seen: [] } },
       actions: { go: action(untyped((s: any) => s.x.n7 === 0 && { local: { on: true } })) },
     })
-    for (const refusal of refusals(lost)) expect(refusal).toContain("action go reads x.n7, which was never declared")
+    for (const refusal of refusals(lost)) expect(refusal).toContain("action go reads x.n7, which is not declared")
   })
 
   it("while spreading, listing and printing a part of the state go on as ever", () => {
@@ -275,6 +283,6 @@ describe("a state in which nothing can change any more", () => {
     const lenient = idling(deadlockFree(() => false, { stutters: "allowed" }))
     for (const { verdict } of reports(lenient)) expect(verdict).toBe("holds")
     expect(walks(lenient)([0, 1, 2, 3]).violation).toBeUndefined()
-    expect(() => deadlockFree(() => false, { stutters: untyped("no") })).toThrow("stutters are")
+    expect(() => deadlockFree(() => false, { stutters: untyped("no") })).toThrow("the option stutters is")
   })
 })

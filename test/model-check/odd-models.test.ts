@@ -234,14 +234,14 @@ describe("an odd definition is refused", () => {
   const { action, always, model, refines } = variables({ n: Schema.Boolean })
   const initial = { n: false }
   it.each<readonly [what: string, define: () => unknown, message: RegExp]>([
-    ["a key twice", () => record(["a", "a"], Schema.Boolean), /the key a of a record is given twice/],
-    ["a number and its name as keys", () => record([1, "1"], Schema.Boolean), /the key 1 of a record is given twice/],
-    ["zeros of both signs as keys", () => record([0, -0], Schema.Boolean), /the key 0 of a record is given twice/],
-    ["a zero and its name", () => record([-0, "0"], Schema.Boolean), /the key 0 of a record is given twice/],
+    ["a key twice", () => record(["a", "a"], Schema.Boolean), /the key a of a record is listed twice/],
+    ["a number and its name as keys", () => record([1, "1"], Schema.Boolean), /the key 1 of a record is listed twice/],
+    ["zeros of both signs as keys", () => record([0, -0], Schema.Boolean), /the key 0 of a record is listed twice/],
+    ["a zero and its name", () => record([-0, "0"], Schema.Boolean), /the key 0 of a record is listed twice/],
     [
       "a key that is no number",
       () => record([Number.NaN, "NaN"], Schema.Boolean),
-      /the key NaN of a record is given twice/,
+      /the key NaN of a record is listed twice/,
     ],
     [
       "objects as keys",
@@ -251,17 +251,17 @@ describe("an odd definition is refused", () => {
     ["a symbol as a key", () => record(untyped([Symbol.iterator]), Schema.Boolean), /is neither a string nor a number/],
     ["a record without keys", () => record([], Schema.Boolean), /a record has no keys/],
     ["a struct without fields", () => struct({}), /a struct has no fields/],
-    ["an action without a function", () => action(untyped({ n: range(1, 2) })), /without a function of the state/],
-    ["a property without a function", () => always(untyped("n")), /without a function of the state/],
+    ["an action without a function", () => action(untyped({ n: range(1, 2) })), /is missing its function/],
+    ["a property without a function", () => always(untyped("n")), /is missing its function/],
     [
       "a function for an action",
       () => model({ name: "m", initial, actions: { go: untyped(() => ({})) } }),
-      /in the model m, go is no action; make it with action/,
+      /in the model m, go is not an action; create it with action/,
     ],
     [
       "a function for a property",
       () => model({ name: "m", initial, actions: {}, properties: { p: untyped(() => true) } }),
-      /in the model m, p is no property/,
+      /in the model m, p is not a property/,
     ],
     [
       "an action and a property of one name",
@@ -271,22 +271,22 @@ describe("an odd definition is refused", () => {
     [
       "a model with an unknown key",
       () => model(untyped({ name: "m", initial, actions: {}, propertes: { p: always(() => false) } })),
-      /there is no propertes in the definition of the model m; there are: name, initial, actions, properties/,
+      /unknown key propertes in the definition of the model m;; expected one of: name, initial, actions, properties/,
     ],
     [
       "a variant with an unknown key",
       () => variant(model({ name: "m", initial, actions: {} }), "v", () => untyped({ action: {} })),
-      /there is no action in what differs in the model v/,
+      /unknown key action in the changes of the variant v/,
     ],
     [
       "a mapping of a variable that there is not",
       () => refines(model({ name: "m", initial, actions: {} }), untyped({ n: () => true, m: () => true })),
-      /there is no m in the mapping to m; there are: n/,
+      /unknown key m in the mapping to m;; expected one of: n/,
     ],
     [
       "a mapping that lacks a variable",
       () => refines(model({ name: "m", initial, actions: {} }), untyped({})),
-      /the mapping to m says nothing of its variable n/,
+      /the mapping to m has no function for its variable n/,
     ],
   ])("%s", (_, define, message) => {
     expect(define).toThrow(InvalidDefinition)
@@ -311,7 +311,7 @@ describe("an odd definition is refused", () => {
     })
     const bare = variables({ n: untyped(7) }).model({ name: "m", initial: untyped({ n: 1 }), actions: {} })
     expect((await Effect.runPromise(Effect.flip(check(bare)))).message).toMatch(
-      /the variable n is neither a Schema nor/,
+      /the variable n must be a Schema/,
     )
   })
 })

@@ -88,11 +88,11 @@ describe.concurrent("touchstone check", () => {
     expect(stdout).toContain("2 configurations: 2 as expected, 0 not")
     expect(stderr).toBe(
       ["a", "b"].map((name) =>
-        `touchstone: idle: ${name}: timer nap is not exercised by any configuration that holds: it never gave \`next\` for it\n`
+        `touchstone: idle: ${name}: timer nap is not exercised by any configuration that holds: its handler never returned \`next\`\n`
       ).join("") + [
         "idle: if this is intended, give the reasons in the suite:",
         "unreachable: {",
-        ...["a", "b"].map((name) => `  "${name}: timer nap": "", // it never gave \`next\` for it`),
+        ...["a", "b"].map((name) => `  "${name}: timer nap": "", // its handler never returned \`next\``),
         "},\n",
       ].join("\n"),
     )

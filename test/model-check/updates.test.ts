@@ -146,7 +146,7 @@ describe("a function of what is there", () => {
     const failing = (n: unknown) =>
       model({ name: "failing", initial: { log: [], n: 0 }, actions: { act: action(() => ({ n: untyped(n) })) } })
     for (const refusal of refusals(failing(() => "one"))) {
-      expect(refusal).toContain("action act gives n the value \"one\"")
+      expect(refusal).toContain("action act sets n to \"one\"")
     }
     for (const refusal of refusals(failing(() => () => 1))) expect(refusal).toContain("action act")
     for (
@@ -208,7 +208,7 @@ describe("what a sequence would lose is an error that names it", () => {
   ])("%s", (_, updates, lost) => {
     for (const refusal of refusals(having(...updates))) {
       expect(refusal).toBe(
-        `action write writes ${lost} twice in a sequence, so the first value is lost; let the second be a function of it`,
+        `action write writes ${lost} twice in a sequence, so the first value is lost; make the second update a function of the current value`,
       )
     }
   })
@@ -226,7 +226,7 @@ describe("what a sequence would lose is an error that names it", () => {
     })
     for (const refusal of refusals(spreading)) {
       expect(refusal).toBe(
-        "action write spreads a sequence into an object, where some of the updates are lost; make a sequence of both: sequence(one, other)",
+        "action write spreads a sequence into an object, which loses updates; combine them with sequence(one, other)",
       )
     }
   })
@@ -235,7 +235,7 @@ describe("what a sequence would lose is an error that names it", () => {
     ["a variable", [{ x: { a: 1 } }, { y: 1 }], "action write returns y, which the model does not declare"],
     ["a key", [{}, { x: { c: () => 1 } }], "action write returns x.c, which the model does not declare"],
     ["what is no update", [false], "action write returns false where"],
-    ["a function for a record", [{ x: () => ({}) }], "action write gives x the value"],
+    ["a function for a record", [{ x: () => ({}) }], "action write sets x to"],
   ])("as is %s that was never declared", (_, updates, message) => {
     for (const refusal of refusals(having(...updates))) expect(refusal).toContain(message)
   })
@@ -259,12 +259,12 @@ describe("what an update says of something that there is not is refused by name"
     [
       "a variable without a value",
       { y: undefined },
-      "returns y, which the model does not declare; there are: x, one, local",
+      "returns y, which the model does not declare; expected one of: x, one, local",
     ],
     [
       "a key without a value",
       { x: { c: undefined } },
-      "returns x.c, which the model does not declare; there are: a, b",
+      "returns x.c, which the model does not declare; expected one of: a, b",
     ],
     ["a field", { local: { n: 1, m: 1 } }, "returns local.m, which the model does not declare"],
     ["a symbol", { one: 1, [odd]: 1 }, "returns Symbol(odd), which the model does not declare"],
@@ -272,15 +272,15 @@ describe("what an update says of something that there is not is refused by name"
     ["a symbol in the change of a set", { local: { sent: { [odd]: [1] } } }, "returns local.sent.Symbol(odd), which"],
     ["another change of a set", { local: { sent: { added: [1] } } }, "returns local.sent.added, which"],
     ["one more change of a bag", { local: { had: { add: [1], extra: undefined } } }, "returns local.had.extra, which"],
-    ["no value", { one: undefined }, "gives one the value undefined"],
-    ["no record", { x: undefined }, "gives x the value undefined"],
-    ["no members", { local: { sent: undefined } }, "gives local.sent the value undefined"],
-    ["no members to add", { local: { sent: { add: undefined } } }, "gives local.sent the value {\"add\":undefined}"],
-    ["one member to add", { local: { sent: { add: 1 } } }, "gives local.sent the value {\"add\":1}"],
-    ["a text of members", { local: { sent: { add: "12" } } }, "gives local.sent the value {\"add\":\"12\"}"],
-    ["an instance for a set", { local: { sent: /add/ } }, "gives local.sent the value /add/"],
-    ["a promise for a set", { local: { sent: Promise.resolve([1]) } }, "gives local.sent the value"],
-    ["a list for a record", { x: [1] }, "gives x the value [1]"],
+    ["no value", { one: undefined }, "sets one to undefined"],
+    ["no record", { x: undefined }, "sets x to undefined"],
+    ["no members", { local: { sent: undefined } }, "sets local.sent to undefined"],
+    ["no members to add", { local: { sent: { add: undefined } } }, "sets local.sent to {\"add\":undefined}"],
+    ["one member to add", { local: { sent: { add: 1 } } }, "sets local.sent to {\"add\":1}"],
+    ["a text of members", { local: { sent: { add: "12" } } }, "sets local.sent to {\"add\":\"12\"}"],
+    ["an instance for a set", { local: { sent: /add/ } }, "sets local.sent to /add/"],
+    ["a promise for a set", { local: { sent: Promise.resolve([1]) } }, "sets local.sent to"],
+    ["a list for a record", { x: [1] }, "sets x to [1]"],
     ["a list of updates", [{ one: 1 }], "returns [{\"one\":1}] where"],
   ])("%s", (_, update, message) => {
     for (const refusal of refusals(returning(update))) expect(refusal).toContain(`action write ${message}`)

@@ -128,7 +128,7 @@ describe("a domain that is enumerated", () => {
         actions: { act: action(() => change) },
       })
       expect(await failure(gives)).toMatch(
-        /^action act gives (value|seen) the value .*, which is outside its domain: one of/,
+        /^action act sets (value|seen) to .*, which is outside its domain: one of/,
       )
     }
   })
@@ -146,7 +146,7 @@ describe("a domain that is not enumerated", () => {
         actions: { act: action(() => ({ value: value as never })) },
       })
     expect(await failure(gives({ n: 1, m: 2 }))).toBe(
-      "action act gives value the value {\"n\":1,\"m\":2}, which is outside its domain: "
+      "action act sets value to {\"n\":1,\"m\":2}, which is outside its domain: "
         + "Expected no excess property at [\"m\"]",
     )
     expect(await failure(gives({ n: 1, more: [{ n: 1, m: 2 }] }))).toContain(

@@ -83,7 +83,7 @@ describe("a check", () => {
 
   it("refuses an option that there is not: it would limit nothing", async () => {
     const misspelt: object = { maxState: 3 }
-    expect((await failure(counter, misspelt)).message).toContain("there is no maxState in the options of check")
+    expect((await failure(counter, misspelt)).message).toContain("unknown key maxState in the options of check")
   })
 
   it("says how often each action was enabled and what it found, never-enabled ones included", async () => {
@@ -436,7 +436,7 @@ describe("a model at fault", () => {
       actions: { increment, reset: digits.action({ to: [10] }, (s, { to }) => s.n === 4 && { n: to }) },
     })
     expect(message).toMatch(
-      /^action reset\(to: 10\) gives n the value 10, which is outside its domain: one of 0, 1, 2, .*, 9$/,
+      /^action reset\(to: 10\) sets n to 10, which is outside its domain: one of 0, 1, 2, .*, 9$/,
     )
     expect(error).toMatchObject({ _tag: "ValueOutsideDomain", variable: "n", value: 10 })
     expect("trace" in error && error.trace.steps.map(({ state }) => state["n"])).toEqual([0, 1, 2, 3, 4])
@@ -444,23 +444,23 @@ describe("a model at fault", () => {
   })
 
   it.each<readonly [what: string, returned: unknown, message: RegExp]>([
-    ["an unknown variable", { vlaue: 1 }, /^action act returns vlaue, which .* there are: value, list, by$/],
-    ["an unknown key", { by: { b: 1 } }, /^action act returns by\.b, which .* there are: a, 1$/],
-    ["an unknown change of a set", { list: { put: [1] } }, /returns list\.put, which .* there are: add, remove$/],
+    ["an unknown variable", { vlaue: 1 }, /^action act returns vlaue, which .* expected one of: value, list, by$/],
+    ["an unknown key", { by: { b: 1 } }, /^action act returns by\.b, which .* expected one of: a, 1$/],
+    ["an unknown change of a set", { list: { put: [1] } }, /returns list\.put, which .* expected one of: add, remove$/],
     ["what is no object", 7, /^action act returns 7 where an object with some of value, list, by is expected$/],
     ["true", true, /returns true where/],
     ["an array", [], /returns \[\] where/],
     ["a promise", Promise.resolve({}), /returns .*Promise.* where an object with some of/],
     ["a map", new Map([["value", 1]]), /returns Map/],
-    ["one value for a record", { by: 7 }, /gives by the value 7, .*: an object with some of a, 1$/],
-    ["undefined for a record", { by: undefined }, /gives by the value undefined/],
-    ["one value for a set", { list: 7 }, /gives list the value 7/],
-    ["a string for a set", { list: "ab" }, /gives list the value "ab"/],
-    ["what is no list of additions", { list: { add: "ab" } }, /gives list the value {.*add.*}/],
+    ["one value for a record", { by: 7 }, /sets by to 7, .*: an object with some of a, 1$/],
+    ["undefined for a record", { by: undefined }, /sets by to undefined/],
+    ["one value for a set", { list: 7 }, /sets list to 7/],
+    ["a string for a set", { list: "ab" }, /sets list to "ab"/],
+    ["what is no list of additions", { list: { add: "ab" } }, /sets list to {.*add.*}/],
     [
       "a function that gives a function",
       { value: () => () => 1 },
-      /^action act gives .* what it cannot hold: .* is not plain data, so it cannot be part of a state/,
+      /^action act assigns an invalid value to .*: .* is not plain data, so it cannot be part of a state/,
     ],
     ["a function in an element", { list: add({ f: () => 1 }) }, /is not plain data/],
     ["a symbol", { value: Symbol("x") }, /Symbol\(x\) is not plain data/],
@@ -481,7 +481,7 @@ describe("a model at fault", () => {
     expect(await message(throwing("plain text"))).toBe("action act threw: \"plain text\"")
     expect(await message(throwing(undefined))).toBe("action act threw: undefined")
     expect(await message(doing((s) => s.nothing.at.all))).toBe(
-      "action act reads nothing, which was never declared; there are: value, list, by",
+      "action act reads nothing, which is not declared; expected one of: value, list, by",
     )
     const property = { ...counter, properties: { p: digits.always({ m: [3] }, (s, { m }) => s.n < m || null!["x"]) } }
     const { reason: error, message: text } = await failure(property)
@@ -519,7 +519,7 @@ describe("a model at fault", () => {
       },
     })
     expect(await message(mutating)).toMatch(
-      /^action act\(list: .*\) changes its input \(.*\); return what changes instead$/,
+      /^action act\(list: .*\) mutates its input \(.*\); return an update instead$/,
     )
   })
 
@@ -543,7 +543,9 @@ describe("a model at fault", () => {
     })
     const { message, reason: error, report } = await failure(moody)
     expect(error._tag).toBe("ImpureFunction")
-    expect(message).toMatch(/^action flip is not a pure function: .* then no change; make each choice a parameter$/)
+    expect(message).toMatch(
+      /^action flip is not a pure function: .* then no change; make each nondeterministic choice a parameter$/,
+    )
     expect(report.distinct).toBeGreaterThan(1_000)
   })
 
@@ -557,7 +559,7 @@ describe("a model at fault", () => {
   it("has a domain that cannot be enumerated where it must be", async () => {
     const action = (parameters: object) => doing(() => ({}), parameters)
     expect(await message(action({ n: Schema.Int }))).toMatch(
-      /^the domain of parameter n of action act cannot be enumerated: a number has no end/,
+      /^the domain of parameter n of action act cannot be enumerated: a number is finite only if/,
     )
     expect(await message(action({ n: range(1, 2_000), m: range(1, 2_000) }))).toMatch(
       /^the domain of action act cannot be enumerated: its parameters have 4000000 bindings/,
@@ -571,11 +573,11 @@ describe("a model at fault", () => {
   it("has initial states that are none", async () => {
     const initial = (initial: unknown) => ({ ...counter, initial: [initial] as typeof counter.initial })
     expect(await message({ ...counter, initial: [] })).toBe("the model counter has no initial state")
-    expect(await message(initial({}))).toBe("the initial state gives no value to n; every variable needs one")
+    expect(await message(initial({}))).toBe("the initial state has no value for n; every variable needs one")
     expect(await message(initial({ n: 1, m: 1 }))).toBe(
-      "the initial state has m, which the model does not declare; there are: n",
+      "the initial state has m, which the model does not declare; expected one of: n",
     )
-    expect(await message(initial({ n: 10 }))).toMatch(/^the initial state gives n the value 10, which is outside/)
+    expect(await message(initial({ n: 10 }))).toMatch(/^the initial state sets n to 10, which is outside/)
     expect(await message(initial(undefined))).toMatch(
       /^the initial state is undefined where an object with some of n is expected$/,
     )
@@ -585,7 +587,7 @@ describe("a model at fault", () => {
       initial: { by: { 1: { on: true }, 2: {} as { on: true } } },
       actions: {},
     })
-    expect(await message(lacking)).toBe("the initial state gives no value to by.2.on; every variable needs one")
+    expect(await message(lacking)).toBe("the initial state has no value for by.2.on; every variable needs one")
   })
 })
 

@@ -314,7 +314,7 @@ describe.concurrent("bad input", () => {
     [
       "a value outside its domain",
       fixture("outside-domain.ts"),
-      /action increment\(by: 1\) gives n the value 3, which is outside its domain: one of 0, 1, 2[^]*2 increment\(by: 1\)/,
+      /action increment\(by: 1\) sets n to 3, which is outside its domain: one of 0, 1, 2[^]*2 increment\(by: 1\)/,
     ],
     [
       "an action that throws",
@@ -344,9 +344,9 @@ describe.concurrent("bad input", () => {
     [
       "an unknown variable",
       fixture("unknown-variable.ts"),
-      /action set returns m, which the model does not declare; there are: n/,
+      /action set returns m, which the model does not declare; expected one of: n/,
     ],
-    ["a mutated input", fixture("mutates.ts"), /action push changes its input/],
+    ["a mutated input", fixture("mutates.ts"), /action push mutates its input/],
     ["an impure action", fixture("impure.ts"), /action jump is not a pure function/],
     [
       "a domain without end",

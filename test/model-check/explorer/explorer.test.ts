@@ -262,7 +262,7 @@ describe("the shortest way", () => {
       "expression working.w1.length.x threw: Cannot read properties of undefined (reading 'x')",
     )
     expect(await none(`lease === "w2" && working.w3.x`)).toMatch(
-      /^property .* reads working\.w3, which was never declared/,
+      /^property .* reads working\.w3, which is not declared/,
     )
   })
 })

@@ -123,7 +123,7 @@ describe("the constants of a suite", () => {
         const size = OtherSchema.Int.annotate({ description: "" }) as unknown as typeof Schema.Int
         return suite({ ...about, constants: { size }, configurations: [] })
       },
-      "the constant size of the suite sizes cannot be used: its Schema comes from another copy of effect",
+      "the constant size of the suite sizes cannot be used: its Schema comes from a different copy of effect",
     ],
   ])("are refused when %s", (_, define, message) => {
     expect(define).toThrow(InvalidDefinition)

@@ -310,12 +310,12 @@ describe("what says nothing, or cannot be", () => {
     [
       locked,
       { unreachable: { aquire: "" } },
-      "locked: there is no aquire in what is unreachable in locked; there are: acquire, release",
+      "locked: unknown key aquire in what is unreachable in locked; expected one of: acquire, release",
     ],
     [
       locked,
       { walk: 3 },
-      "locked: there is no walk in what conforms is told of locked; there are: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable",
+      "locked: unknown key walk in what conforms is told of locked; expected one of: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable",
     ],
     [locked, { milliseconds: NaN }, "locked: milliseconds is NaN; give a positive number"],
     [locked, { walks: 0 }, "locked: the number of walks is 0; give a whole number from 1"],
@@ -323,7 +323,7 @@ describe("what says nothing, or cannot be", () => {
     [
       locked,
       { actions: { ...whole.actions, tock: () => {} } },
-      "locked: there is no tock in the actions that the system does for locked; there are: acquire, release",
+      "locked: unknown key tock in the actions that the system does for locked; expected one of: acquire, release",
     ],
   ])("is refused: %#", async (model, options, said) => {
     expect(await refusal(conforms(model as Model<any>, { ...nothing, ...options } as typeof nothing))).toBe(said)

@@ -77,7 +77,7 @@ describe("holds", () => {
 
   it("fails with what is wrong with a model, and the path that led there", () => {
     expect(refusal(holds(counter({ natural }, 9)))).toMatch(
-      /^a counter: action increment gives n the value 6, which is outside its domain: .*\n {2}trace to the error:\n/,
+      /^a counter: action increment sets n to 6, which is outside its domain: .*\n {2}trace to the error:\n/,
     )
   })
 })
@@ -142,7 +142,7 @@ describe("checkSuite", () => {
 
   it("fails with all that is not as expected", () => {
     expect(refusal(checkSuite(counters(4, unreachable), { all: true }))).toMatch(
-      /^counters\/two: 3 distinct states, expected 4\n\ncounters\/nine: action increment gives n the value 6/,
+      /^counters\/two: 3 distinct states, expected 4\n\ncounters\/nine: action increment sets n to 6/,
     )
   })
 

@@ -45,6 +45,6 @@ it("what contains itself has none, and is refused as everywhere", () => {
   const endless: Array<unknown> = []
   endless.push(endless)
   const numbered = new Numbered()
-  expect(() => numbered.of(endless)).toThrow("contains itself, or is nested too deeply")
+  expect(() => numbered.of(endless)).toThrow("is circular, or nested too deeply")
   expect(numbered.of([1])).toBe(numbered.of([1]))
 })

@@ -115,11 +115,11 @@ describe("a semaphore", () => {
     [{ permits: Infinity }, "permits is Infinity; a semaphore needs at least 1"],
     [{ clients: 0 }, "clients is 0; a semaphore needs at least 1"],
     [{ requests: NaN }, "requests is NaN; a semaphore needs at least 1"],
-    [{ lease: { term: 0, lease: 3 } }, "the term of a lease is 0; give a whole number of ticks, 1 or more"],
-    [{ lease: { term: 1, lease: 1.5 } }, "a lease is 1.5; give a whole number of ticks, 1 or more"],
+    [{ lease: { term: 0, lease: 3 } }, "the term of a lease is 0; expected a whole number of ticks, 1 or more"],
+    [{ lease: { term: 1, lease: 1.5 } }, "a lease is 1.5; expected a whole number of ticks, 1 or more"],
     [{ delay: { min: -1, max: 1 } }, "the min of the delay of messages is -1"],
     [{ delay: { min: 0, max: 0 } }, "the max of the delay of messages is 0"],
-    [{ delay: { min: 2, max: 1 } }, "the min of the delay of messages is 2 and its max is 1"],
+    [{ delay: { min: 2, max: 1 } }, "the min of the delay of messages is 2, but its max is 1"],
   ])("is refused with %j", (wrong, reason) => {
     const make = () => semaphore({ permits: 1, clients: 1, requests: 1, ...times, ...wrong })
     expect(make).toThrow(InvalidDefinition)

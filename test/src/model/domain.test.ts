@@ -206,17 +206,17 @@ describe("the values of a finite Schema", () => {
   })
 
   it.each<readonly [string, Schema.Top, RegExp]>([
-    ["strings", Schema.String, /String, which has no end/],
-    ["integers", Schema.Int, /no end unless it is an integer between two bounds/],
+    ["strings", Schema.String, /String, which is infinite/],
+    ["integers", Schema.Int, /finite only if it is an integer with a lower and an upper bound/],
     ["numbers between bounds", Schema.Number.check(Schema.isBetween({ minimum: 0, maximum: 1 })), /integer/],
-    ["a half-open range", Schema.Int.check(Schema.isGreaterThan(0)), /no end/],
-    ["arrays", Schema.Array(Schema.Boolean), /no greatest length/],
-    ["records", Schema.Record(Schema.String, Schema.Boolean), /no greatest set of keys/],
-    ["what contains them", Schema.Struct({ a: Schema.Boolean, b: Schema.Tuple([Schema.String]) }), /no end/],
+    ["a half-open range", Schema.Int.check(Schema.isGreaterThan(0)), /a lower and an upper bound/],
+    ["arrays", Schema.Array(Schema.Boolean), /no maximum length/],
+    ["records", Schema.Record(Schema.String, Schema.Boolean), /an unbounded set of keys/],
+    ["what contains them", Schema.Struct({ a: Schema.Boolean, b: Schema.Tuple([Schema.String]) }), /is infinite/],
     [
       "too many",
       Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 65_537 })),
-      /has 65537 values, more than 65536/,
+      /has 65537 values, more than the limit of 65536/,
     ],
     [
       "too many with those that lack an element",
@@ -226,38 +226,42 @@ describe("the values of a finite Schema", () => {
       ]),
       /has 65792 values/,
     ],
-    ["a recursive schema", Tree, /^it contains itself, or is nested too deeply$/],
-    ["a schema that is recursive in an option", Schema.Tuple([Schema.Null, endless()]), /contains itself/],
-    ["an option of strings", Schema.Option(Schema.String), /^it is String, which has no end$/],
-    ["a result without end", Schema.Result(Schema.Boolean, Schema.Int), /a number has no end/],
-    ["what is suspended and has no end", Schema.suspend(() => Schema.String), /String, which has no end/],
-    ["a template literal of strings", Schema.TemplateLiteral(["a", Schema.String]), /String, which has no end/],
+    ["a recursive schema", Tree, /^it is recursive, or nested too deeply$/],
+    ["a schema that is recursive in an option", Schema.Tuple([Schema.Null, endless()]), /is recursive/],
+    ["an option of strings", Schema.Option(Schema.String), /^it is String, which is infinite$/],
+    ["a result without end", Schema.Result(Schema.Boolean, Schema.Int), /a number is finite only if/],
+    ["what is suspended and has no end", Schema.suspend(() => Schema.String), /String, which is infinite/],
+    ["a template literal of strings", Schema.TemplateLiteral(["a", Schema.String]), /String, which is infinite/],
     [
       "a template literal of numbers",
       Schema.TemplateLiteral(["a", Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 1 }))]),
-      /a number in a template literal may be written in many ways/,
+      /a number in a template literal has many spellings/,
     ],
     [
       "a template literal of numbers within another",
       Schema.TemplateLiteral([Schema.Union([Schema.Literal("x"), Schema.TemplateLiteral(["a", Schema.Number])])]),
-      /written in many ways/,
+      /has many spellings/,
     ],
     [
       "a template literal that is too long",
       Schema.TemplateLiteral(range(1, 17).map(() => Schema.Literals([0, 1]))),
       /131072/,
     ],
-    ["a class with a string", Named, /String, which has no end/],
-    ["dates", Schema.Date, /^it is a valid Date, which has no end$/],
-    ["chunks", Schema.Chunk(Schema.Boolean), /no greatest length/],
-    ["what no codec describes", Schema.instanceOf(Map), /of which no codec says what it is made of/],
+    ["a class with a string", Named, /String, which is infinite/],
+    ["dates", Schema.Date, /^it is a valid Date, which is infinite$/],
+    ["chunks", Schema.Chunk(Schema.Boolean), /no maximum length/],
+    ["what no codec describes", Schema.instanceOf(Map), /which has no codec to describe its contents/],
     [
       "a class that only its Schema knows",
       money(SchemaGetter.transform((cents) => new Money(cents))),
       /of Money is not plain/,
     ],
-    ["a class that cannot be made", money(SchemaGetter.forbidden(() => "no")), /^no instances of Money can be made$/],
-    ["a class whose constructor throws", Picky, /^no instances of Picky can be made$/],
+    [
+      "a class that cannot be made",
+      money(SchemaGetter.forbidden(() => "no")),
+      /^no instances of Money can be constructed$/,
+    ],
+    ["a class whose constructor throws", Picky, /^no instances of Picky can be constructed$/],
     ["a class whose instances are never the same", Timed, /^an instance of Timed is not plain data/],
     [
       "too many with the one that is none",
@@ -271,8 +275,10 @@ describe("the values of a finite Schema", () => {
 
   slow("may be more where somebody asks for it", () => {
     expect(range(1, 70_000, { most: 70_000 })).toHaveLength(70_000)
-    expect(() => range(1, 70_001, { most: 70_000 })).toThrow("it has 70001 values, more than 70000; ask for so many by")
-    expect(() => range(1, 70_000)).toThrow("ask for so many by { most: 70000 }")
+    expect(() => range(1, 70_001, { most: 70_000 })).toThrow(
+      "it has 70001 values, more than the limit of 70000; raise the limit with",
+    )
+    expect(() => range(1, 70_000)).toThrow("raise the limit with { most: 70000 }")
     const bits = Schema.Tuple(Array.from({ length: 17 }, () => Schema.Boolean))
     expect(Result.getOrThrow(values(bits, { most: 2 ** 17 }))).toHaveLength(2 ** 17)
     expect(Result.isFailure(values(bits, { most: 2 ** 17 - 1 }))).toBe(true)
@@ -281,7 +287,9 @@ describe("the values of a finite Schema", () => {
     expect(majorities(range(1, 19), { most: 92_378 })).toHaveLength(92_378)
     expect(() => range(1, 2, { most: 1 })).toThrow(DomainNotEnumerable)
     for (const most of [Number.NaN, -1, 1.5, Infinity]) {
-      expect(() => range(1, 2, { most })).toThrow(`the most values of a domain are ${most}; give a whole number from 0`)
+      expect(() => range(1, 2, { most })).toThrow(
+        `the size limit of a domain (most) is ${most}; expected a non-negative integer`,
+      )
     }
   })
 
@@ -303,7 +311,7 @@ describe("the values of a finite Schema", () => {
   it("are asked for by name", () => {
     expect(() => enumerate(Schema.String, "parameter who of action greet")).toThrow(DomainNotEnumerable)
     expect(() => enumerate(Schema.String, "parameter who of action greet")).toThrow(
-      "the domain of parameter who of action greet cannot be enumerated: it is String, which has no end; give a finite",
+      "the domain of parameter who of action greet cannot be enumerated: it is String, which is infinite; use a finite",
     )
     expect(enumerate([1, 2, 1, -0, 0, { a: 1 }, { a: 1 }], "x")).toEqual([1, 2, 0, { a: 1 }])
   })
@@ -358,7 +366,7 @@ describe("parameters and variables over finite Schemas", () => {
         actions: { go: action(() => update as never) },
       })
     const said = (update: object) => Effect.runSync(Effect.flip(check(strays(update)))).message
-    expect(said({ of: Option.some(3) })).toContain("of the value some(3), which is outside its domain: one of")
+    expect(said({ of: Option.some(3) })).toContain("of to some(3), which is outside its domain: one of")
     expect(said({ to: new Far({ x: 1, far: true }) })).toContain("which is outside its domain")
   })
 })

@@ -24,7 +24,7 @@ describe("a Schema of another copy of effect is refused by name", () => {
   ])("%s", (of, define) => {
     expect(define).toThrow(InvalidDefinition)
     expect(define).toThrow(
-      `${of} cannot be used: its Schema comes from another copy of effect than Touchstone's; install one copy`,
+      `${of} cannot be used: its Schema comes from a different copy of effect than Touchstone's; install a single copy`,
     )
   })
 

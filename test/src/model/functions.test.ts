@@ -61,6 +61,6 @@ describe("functions", () => {
     )
     expect(() => functions(["a"], Schema.Int)).toThrow(DomainNotEnumerable)
     expect(() => functions(["a", "a"], [0])).toThrow(InvalidDefinition)
-    expect(() => functions([1, "1"], [0])).toThrow("two keys of functions of 2 keys are named 1; give each key once")
+    expect(() => functions([1, "1"], [0])).toThrow("two keys of functions of 2 keys are named 1; list each key once")
   })
 })

@@ -210,14 +210,14 @@ describe("a refinement", () => {
   it.each<readonly [line: any, message: string]>([
     [
       [1, 1, 1, 1],
-      "mapping refines of line gives line the value [1,1,1,1], which is outside its domain: a list of at most 3 items",
+      "mapping refines of line sets line to [1,1,1,1], which is outside its domain: a list of at most 3 items",
     ],
     [
       "11",
-      "mapping refines of line gives line the value \"11\", which is outside its domain: a list of at most 3 items",
+      "mapping refines of line sets line to \"11\", which is outside its domain: a list of at most 3 items",
     ],
-    [1, "mapping refines of line gives line the value 1, which is outside its domain: a list of at most 3 items"],
-    [["1"], "mapping refines of line[0] gives line[0] the value \"1\", which is outside its domain: Expected number"],
+    [1, "mapping refines of line sets line to 1, which is outside its domain: a list of at most 3 items"],
+    [["1"], "mapping refines of line[0] sets line[0] to \"1\", which is outside its domain: Expected number"],
   ])("may not map to %j", (line, message) => {
     const wrong = variant(desk, "wrong", () => ({
       properties: { refines: refines(lineOf(true), { line: () => line, served: (s) => s.done }) },
@@ -234,7 +234,7 @@ describe("of a list it is an error", () => {
       expect(reason).toBeInstanceOf(ValueOutsideDomain)
       // The whole of it is shown, however it came to be so long.
       expect(reason).toMatchObject({ variable: "queue", value: [one, one, one, one] })
-      expect(reason.message).toMatch(/^action step gives queue the value .*: a list of at most 3 items$/)
+      expect(reason.message).toMatch(/^action step sets queue to .*: a list of at most 3 items$/)
     }
     expect(() => checked(model({ name: "m", initial: { queue: [one, one, one, one], done: 0 }, actions: {} })))
       .toThrow(/a list of at most 3 items/)
@@ -242,7 +242,7 @@ describe("of a list it is an error", () => {
 
   it("to have what is no item, or to be no list", () => {
     expect(refused(() => ({ queue: [one, { _tag: "Job", n: 3 }] })).message).toMatch(
-      "action step gives queue[1] the value {\"_tag\":\"Job\",\"n\":3}, which is outside its domain: one of",
+      "action step sets queue[1] to {\"_tag\":\"Job\",\"n\":3}, which is outside its domain: one of",
     )
     expect(refused(() => ({ queue: append({ _tag: "Jab" }) })).message).toMatch(/queue\[1\].*Jab/s)
     expect(refused(() => ({ queue: "none" })).message).toMatch(/queue.*a list of at most 3 items/s)
@@ -261,7 +261,7 @@ describe("of a list it is an error", () => {
     for (const change of changes) {
       const reason = refused((s) => ({ done: Number(change(s.queue as Array<typeof one>)) }))
       expect(reason).toBeInstanceOf(InputMutated)
-      expect(reason.message).toContain("action step changes its input (Cannot")
+      expect(reason.message).toContain("action step mutates its input (Cannot")
     }
     expect(refused(() => sequence({ queue: append(two) }, { queue: [one] }))).toBeInstanceOf(LostUpdate)
   })
@@ -269,13 +269,13 @@ describe("of a list it is an error", () => {
   it.each([0, -1, 1.5, Number.NaN, Infinity, 65_537])("to have a greatest length of %s", (most) => {
     expect(() => list(Job, most)).toThrow(InvalidDefinition)
     expect(() => list(Job, most)).toThrow(
-      `the greatest length of a list is ${most}; give a whole number from 1 to 65536`,
+      `the maximum length of a list is ${most}; expected an integer from 1 to 65536`,
     )
   })
 
   it("to have items that are neither a Schema nor values", () => {
     const odd = variables({ queue: list("abc" as unknown as ReadonlyArray<string>, 2) })
     const wrong = odd.model({ name: "odd", initial: { queue: [] }, actions: {} })
-    expect(() => checked(wrong)).toThrow("the items of the list queue are neither a Schema nor a list")
+    expect(() => checked(wrong)).toThrow("the items of the list queue must be a Schema or an array of values")
   })
 })

@@ -35,9 +35,9 @@ describe("fairness", () => {
   })
 
   it.each([
-    [() => fair(finish, untyped("week")), "there is no fairness \"week\"; there are: weak, strong"],
-    [() => fair(finish, "weak", untyped(["v"])), "there is no parameter \"v\"; there are: w"],
-    [() => fair(untyped("finish"), "weak"), "is no action"],
+    [() => fair(finish, untyped("week")), "unknown fairness \"week\"; expected one of: weak, strong"],
+    [() => fair(finish, "weak", untyped(["v"])), "unknown parameter \"v\"; expected one of: w"],
+    [() => fair(untyped("finish"), "weak"), "is not an action"],
   ])("%s is refused", (attempt, message) => {
     expect(attempt).toThrow(message)
   })

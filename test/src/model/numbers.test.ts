@@ -135,12 +135,12 @@ describe("a view", () => {
     const step: Step = { phases: [0], gaps: [0], phase: 0, one: "higher", other: "higher", fairness: "weak" }
     const by = { difference: ["one", "other"] }
     expect(errorOf(view(counters([step], [0], 500), by))).toMatch(
-      /^action a0 can tell states apart that the view takes for one: with other numbers it comes to something else/,
+      /^action a0 distinguishes states that the view treats as equivalent: after renumbering it returns a different result/,
     )
     const { always } = variables({ one: Schema.Int })
     const low = variant(counters([step], [0]), "low", () => ({ properties: { low: always((s) => s.one < 1_000) } }))
-    expect(errorOf(view(low, by))).toContain("property low can tell states apart")
-    expect(errorOf(view(counters([step], [0]), { nothing: ["one", "other"] }))).toContain("can tell states apart")
+    expect(errorOf(view(low, by))).toContain("property low distinguishes states")
+    expect(errorOf(view(counters([step], [0]), { nothing: ["one", "other"] }))).toContain("distinguishes states")
   })
 
   it("lets the order alone matter where new numbers are above all others", () => {
@@ -245,10 +245,10 @@ describe("a view", () => {
 
   it("must say something, and of each name once", () => {
     const model = counters([], [])
-    expect(() => view(model, {})).toThrow("says of no number what matters of it")
-    expect(() => view(model, { order: ["one"], nothing: ["one"] })).toThrow("says twice what matters of one")
-    expect(() => view(model, { difference: ["one"], multiplesOf: 0 })).toThrow("give a whole number from 1")
-    expect(() => view(model, { odrer: ["one"] } as {})).toThrow("there is no odrer in a view")
+    expect(() => view(model, {})).toThrow("names no counters")
+    expect(() => view(model, { order: ["one"], nothing: ["one"] })).toThrow("lists one twice")
+    expect(() => view(model, { difference: ["one"], multiplesOf: 0 })).toThrow("expected a positive integer")
+    expect(() => view(model, { odrer: ["one"] } as {})).toThrow("unknown key odrer in a view")
     const { refines } = variables({ one: Schema.Int })
     const abstract = variables({ n: Schema.Int }).model({ name: "abstract", initial: { n: 0 }, actions: {} })
     const refining = variant(
@@ -256,6 +256,6 @@ describe("a view", () => {
       "refining",
       () => ({ properties: { same: refines(abstract, { n: (s) => s.one }) } }),
     )
-    expect(() => view(refining, { order: ["one"] })).toThrow("same is not judged under a view")
+    expect(() => view(refining, { order: ["one"] })).toThrow("same cannot be checked under a view")
   })
 })

@@ -27,10 +27,10 @@ it("a process that cannot run says why, and leaves nothing behind", async () => 
     "the address of p2 is \"nowhere\"; give host:port",
   )
   expect(await refusal({ name: "p2", milliseconds: { coordinater: 1 } })).toBe(
-    "there is no coordinater in milliseconds of p2; there are: coordinator",
+    "unknown key coordinater in milliseconds of p2; expected one of: coordinator",
   )
   expect(await refusal({ name: "p2", millisecond: 1 } as object)).toContain(
-    "there is no millisecond in how p2 runs; there are: name, ",
+    "unknown key millisecond in how p2 runs; expected one of: name, ",
   )
   await p1.close()
   expect((await p1.stopped).message).toBe("p1 has stopped: it was closed")

@@ -70,6 +70,6 @@ describe("a saga without an orchestrator", () => {
     expect(() =>
       choreographedSaga({ sagas: { order1: steps }, services: { payment: 1, stock: 1 }, network: unordered() })
     )
-      .toThrow("send is a step of shipping, which does not exist; there are: payment, stock")
+      .toThrow("send is a step of shipping, which does not exist; expected one of: payment, stock")
   })
 })

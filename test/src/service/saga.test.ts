@@ -133,7 +133,7 @@ describe("steps that cannot be a saga are refused:", () => {
   it("one of a service that does not exist, or does not know it", () => {
     expect(() => shop({ stock: 1, payment: 1 })).toThrow(InvalidSaga)
     expect(() => shop({ stock: 1, payment: 1 })).toThrow(
-      "ship is a step of van, which does not exist; there are: stock, payment",
+      "ship is a step of van, which does not exist; expected one of: stock, payment",
     )
     const stock = sagaParticipant({ self: "stock", keeps: 1, steps: [take] })
     const run = new HandDriven({

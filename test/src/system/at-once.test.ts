@@ -91,19 +91,21 @@ describe("refused is", () => {
   it.each([-1, 0.5, Number.NaN, Infinity])("a number that is no natural one: %s", (atOnce) => {
     expect(() => plan({ pause: { total: 1, atOnce } }, names)).toThrow(InvalidBudget)
     expect(() => three({ crashStop: { total: 1, groups: [{ of: ["a"], atOnce }] } })).toThrow(
-      /budget for crashStop at once is/,
+      /budget for atOnce of crashStop is/,
     )
   })
 
   it("more at once than there are", () => {
     expect(() => three({ crashRecovery: { total: 1, atOnce: 4 } })).toThrow(
       new InvalidDefinition({
-        reason: "4 processes at once are more than crashRecovery concerns: a, b, c; give at most 3",
+        reason: "atOnce is 4, but crashRecovery applies only to: a, b, c; use at most 3",
       }),
     )
-    expect(() => plan({ pause: { total: 1, of: ["a"], atOnce: 2 } }, names)).toThrow(/concerns: a; give at most 1/)
+    expect(() => plan({ pause: { total: 1, of: ["a"], atOnce: 2 } }, names)).toThrow(
+      /applies only to: a; use at most 1/,
+    )
     expect(() => plan({ pause: { total: 1, of: ["a"], groups: [{ of: ["b"], atOnce: 1 }] } }, names)).toThrow(
-      /concerns: none; give at most 0/,
+      /applies only to: none; use at most 0/,
     )
     expect(() => three({ pause: { total: 0, atOnce: 4 } })).toThrow(InvalidDefinition)
   })
@@ -111,12 +113,12 @@ describe("refused is", () => {
   it("a process that does not exist", () => {
     const unknown = () => three({ pause: { total: 1, groups: [{ of: ["a", "d"], atOnce: 1 }] } })
     expect(unknown).toThrow(UnknownProcess)
-    expect(unknown).toThrow("the faults of the system: there is no process d; there are: a, b, c")
+    expect(unknown).toThrow("the faults of the system: unknown process d;; expected one of: a, b, c")
     expect(() => three({ pause: { total: 1, of: ["d"] } })).toThrow(/no process d/)
   })
 
   it("what is misspelt", () => {
-    expect(() => three({ pause: { total: 1, atonce: 1 } as {} as { total: 1 } })).toThrow(/there is no atonce/)
+    expect(() => three({ pause: { total: 1, atonce: 1 } as {} as { total: 1 } })).toThrow(/unknown key atonce/)
     const group = { of: ["a"], most: 1 } as {} as { of: ReadonlyArray<string>; atOnce: number }
     expect(() => three({ pause: { total: 1, groups: [group] } })).toThrow(/no most in a group of pause/)
   })

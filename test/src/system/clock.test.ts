@@ -292,7 +292,7 @@ describe("time without a horizon", () => {
 
   it("has clocks that nobody can read", () => {
     expect(Object.keys(blinking({}).variables)).not.toContain("clock")
-    expect(() => distinct(sleeping({}))).toThrow(/the clock has no horizon; give it one/)
+    expect(() => distinct(sleeping({}))).toThrow(/the clock has no horizon; add one/)
   })
 
   it("counts a timer that is overdue by as much as it may be late, however long its process was paused", () => {
@@ -303,9 +303,11 @@ describe("time without a horizon", () => {
 
 describe("a clock cannot be", () => {
   it.each([-1, 0.5, Number.NaN, Infinity])("of %s ticks", (ticks) => {
-    expect(() => clock({ horizon: ticks })).toThrow(/the horizon of a clock is .*; give a whole number of ticks, 0 or/)
+    expect(() => clock({ horizon: ticks })).toThrow(
+      /the horizon of a clock is .*; expected a whole number of ticks, 0 or/,
+    )
     expect(() => clock({ horizon: 1, skew: ticks })).toThrow(/the skew of a clock is /)
-    expect(() => clock({ late: ticks })).toThrow(/the late of a clock is /)
+    expect(() => clock({ late: ticks })).toThrow(/the option late of a clock is /)
     expect(() => clock({ rate: { min: ticks, max: 2 } })).toThrow(/the min of the rate of a clock is .*, 1 or more/)
     expect(() => clock({ rate: { min: 1, max: ticks } })).toThrow(/the max of the rate of a clock is .*, 1 or more/)
     expect(() => clock({ horizon: 1, jumps: { total: ticks, by: [1] } })).toThrow(/budget for jumps/)
@@ -316,20 +318,20 @@ describe("a clock cannot be", () => {
     [
       "a rate of 0",
       { rate: { min: 0, max: 1 } },
-      "the min of the rate of a clock is 0; give a whole number of ticks, 1",
+      "the min of the rate of a clock is 0; expected a whole number of ticks, 1",
     ],
     [
       "a rate above its bound",
       { rate: { min: 3, max: 2 } },
-      "the min of the rate of a clock is 3 and its max is 2; give a max of 3 or more",
+      "the min of the rate of a clock is 3, but its max is 2; the max must be at least 3",
     ],
-    ["a rate that is none", { rate: 2 } as {}, "the rate of a clock is 2; give an object with min, max"],
-    ["a rate with a skew", { horizon: 2, skew: 1, rate: { min: 1, max: 2 } }, "a clock has a skew and a rate"],
-    ["a skew without a horizon", { skew: 1 }, "a clock without a horizon cannot be read, so it has no skew"],
+    ["a rate that is none", { rate: 2 } as {}, "the rate of a clock is 2; expected an object with min, max"],
+    ["a rate with a skew", { horizon: 2, skew: 1, rate: { min: 1, max: 2 } }, "a clock has both a skew and a rate"],
+    ["a skew without a horizon", { skew: 1 }, "a clock without a horizon cannot be read, so it cannot have skew"],
     [
       "jumps without a horizon",
       { jumps: { total: 1, by: [1] } },
-      "a clock without a horizon cannot be read, so it has no jumps",
+      "a clock without a horizon cannot be read, so it cannot have jumps",
     ],
   ])("%s", (_, definition, message) => {
     expect(() => clock(definition)).toThrow(InvalidDefinition)

@@ -354,26 +354,26 @@ describe("a process that plays several roles", () => {
   it("hears only in those roles that have the sender as a peer", () => {
     expect(told({ _tag: "Paid" }, "bank")).toMatchObject({ commands: [{ _tag: "SendReply", value: "paid" }] })
     expect(() => told({ _tag: "Paid" }, "ann")).toThrow(
-      "the process ann sends Paid to a process of whose roles only payer understands it, and hears it from others",
+      "the process ann sends Paid to a process in which only the role payer handles it, and only from other peers",
     )
     expect(() => composedProcess({ one: taker, other: taker })).toThrow(SharedMessage)
     expect(() => composedProcess({ one: taker, other: taker })).toThrow(
-      "the roles one and other of a process both understand Order, and from the same sender",
+      "the roles one and other of a process both handle Order from the same sender",
     )
   })
 
   it("refuses wires that lead nowhere, come from nobody, run in a circle or begin before all is there", () => {
     const wired = (wires: object) => () => composedProcess({ taker, payer }, wires as {})
     expect(wired({ "payr.charge": {} })).toThrow(
-      "a wire leads to payr.charge, but there is no role payr; there are: taker, payer",
+      "a wire leads to payr.charge, but there is no role payr; expected one of: taker, payer",
     )
-    expect(wired({ "payer.chrage": {} })).toThrow("there is no input chrage of payer; there are: charge, audit")
-    expect(wired({ "payer.audit": { clerk: () => ({}) } })).toThrow("there is no role clerk from which it could come")
-    expect(() => composedProcess({ "a.b": taker })).toThrow("the role a.b has a dot in its name")
+    expect(wired({ "payer.chrage": {} })).toThrow("there is no input chrage of payer;; expected one of: charge, audit")
+    expect(wired({ "payer.audit": { clerk: () => ({}) } })).toThrow("there is no source role clerk")
+    expect(() => composedProcess({ "a.b": taker })).toThrow("the role a.b contains a dot")
     const misspelt = composedProcess({ taker, payer }, { "payer.charge": { taker: ({ price }) => ({ pric: price }) } })
     const order = { _tag: "Message", message: { _tag: "Order", price: 2 } } as const
     expect(() => react("clerk", misspelt, misspelt.start.state, order, { now: 0, from: "ann" })).toThrow(
-      "and its wire gives payer.charge pric, which takes price",
+      "and its wire calls payer.charge with pric, but that input takes price",
     )
     const circle = composedProcess({ payer }, { "payer.audit": { payer: () => ({}) } })
     expect(() =>
@@ -382,14 +382,14 @@ describe("a process that plays several roles", () => {
         from: "bank",
       })
     )
-      .toThrow("is in a circle of wires: its replies lead to its inputs without an end")
+      .toThrow("is in a cycle of wires: its replies trigger its own inputs forever")
     const eager = taking.process({
       initial: { taken: 0 },
       start: (state) => taking.next(state, taking.reply({ price: 1 })),
       timers: { bank: () => ignore },
     })
     expect(() => composedProcess({ eager, payer }, { "payer.charge": { eager: () => ({ price: 1 }) } })).toThrow(
-      "the role eager replies at its start, and a wire leads from there to payer; let payer begin by itself",
+      "the role eager replies on start, and a wire leads from that reply to payer; let payer act in its own start handler instead",
     )
   })
 })
@@ -418,29 +418,29 @@ describe("a subsystem", () => {
     expect(a?.name).toBe("x.a")
     expect(a?.process.start.commands[0]).toEqual({ _tag: "Send", to: "x.b", message: { _tag: "Ping" } })
     expect(whole({ processes: [named("c", pinging("x.a"))] })).toThrow(
-      "to x.a, which does not understand it: its machine names as peers x.a, x.b",
+      "to x.a, which does not accept it: its declared peers are: x.a, x.b",
     )
   })
 
   it("is refused where somebody plays a process that is not there, or two", () => {
-    expect(() => subsystem("x", definition, { c: "clerk" })).toThrow("the players of x: there is no process c")
+    expect(() => subsystem("x", definition, { c: "clerk" })).toThrow("the players of x: unknown process c")
     expect(() => subsystem("x", definition, { a: "clerk", b: "clerk" })).toThrow("clerk plays two processes of x")
   })
 
   it("is refused by a whole that promises less than it was made for", () => {
     const made = (other: object) => [subsystem("x", system({ ...given, ...other }).definition)] as any
     expect(whole({ network: unordered({ loss: 1 }) })).toThrow(
-      "the subsystem x was made for a network with loss: 0, and the whole has one with 1; give both the same",
+      "the subsystem x assumes a network with loss: 0, but the composed system's has 1; use the same in both",
     )
     expect(whole({}, made({ network: fifo() }))).toThrow(
-      "was made for a network that is fifo, and the whole has one that is unordered",
+      "assumes a network that is fifo, but the composed system's is unordered",
     )
     expect(whole({ network: fifo() })).not.toThrow()
     expect(whole({}, made({ clock: { late: 1 } }))).toThrow(
-      "the subsystem x was made for a clock that the whole does not have",
+      "the subsystem x assumes a clock that the composed system does not have",
     )
     expect(whole({ detector: "unreliable" }, made({ detector: "perfect" }))).toThrow(
-      "the subsystem x has a detector that is perfect, and the whole one that is unreliable",
+      "the subsystem x has a detector that is perfect, but the composed system has one that is unreliable",
     )
     expect(
       whole({}, [
@@ -448,11 +448,11 @@ describe("a subsystem", () => {
         subsystem("y", system({ ...given, detector: "failStop" }).definition),
       ]),
     )
-      .toThrow("the subsystem y has a detector that is failStop, and x one that is perfect")
+      .toThrow("the subsystem y has a detector that is failStop, but x has one that is perfect")
     const recording = { invocation: () => undefined, response: () => undefined }
     expect(whole({}, [...made({ recording }), subsystem("y", system({ ...given, recording }).definition)]))
       .toThrow(
-        "the subsystems x and y both have a recording, and there is one history; give the whole a recording of its own",
+        "the subsystems x and y both have a recording, but a system has only one history; give the composed system its own recording",
       )
   })
 

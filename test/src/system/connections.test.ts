@@ -251,15 +251,15 @@ describe("refused is", () => {
 
   it("what no connection does, and what only a connection does", () => {
     expect(() => connections({ loss: 1 } as {})).toThrow(InvalidDefinition)
-    expect(() => connections({ loss: 1 } as {})).toThrow(/there is no loss in a network/)
-    expect(() => connections({ duplication: 1 } as {})).toThrow(/there is no duplication/)
-    expect(() => fifo({ disconnects: 1 } as {})).toThrow(/there is no disconnects/)
+    expect(() => connections({ loss: 1 } as {})).toThrow(/unknown key loss in a network/)
+    expect(() => connections({ duplication: 1 } as {})).toThrow(/unknown key duplication/)
+    expect(() => fifo({ disconnects: 1 } as {})).toThrow(/unknown key disconnects/)
   })
 
   it("to defer, and to throw, when a connection is closed", () => {
     const model = (closed: () => never | typeof defer) => () =>
       two(connections({ disconnects: 1 }), {}, sender([], { closed }))
-    expect(model(() => defer)).toThrow(/only a message/)
+    expect(model(() => defer)).toThrow(/only messages can be deferred/)
     expect(model(() => {
       throw new Error("what?")
     })).toThrow(NotTotal)

@@ -42,13 +42,13 @@ describe("the milestones of a system", () => {
     expect(vacuous([named("d", dispatcher("w1")), named("w1", worker), named("w2", worker)])).toEqual([
       "action: d.recall: it was never enabled",
       "milestone: Stop is sent: no process ever sent it",
-      "milestone: d receives Run: it never gave `next` for it",
-      "milestone: d: timer retry: it never gave `next` for it",
-      "milestone: d: timer hasty: it never gave `next` for it",
-      "milestone: w1 receives Stop: it never gave `next` for it",
-      "milestone: w2 receives Run: it never gave `next` for it",
-      "milestone: w2 receives Stop: it never gave `next` for it",
-      "milestone: w2 takes a step: it never gave `next` for anything",
+      "milestone: d receives Run: its handler never returned `next`",
+      "milestone: d: timer retry: its handler never returned `next`",
+      "milestone: d: timer hasty: its handler never returned `next`",
+      "milestone: w1 receives Stop: its handler never returned `next`",
+      "milestone: w2 receives Run: its handler never returned `next`",
+      "milestone: w2 receives Stop: its handler never returned `next`",
+      "milestone: w2 takes a step: none of its handlers ever returned `next`",
     ])
   })
 
@@ -60,7 +60,7 @@ describe("the milestones of a system", () => {
     })
     expect(vacuous([named("eager", eager), named("w", worker)])).toEqual([
       "milestone: Stop is sent: no process ever sent it",
-      "milestone: w receives Stop: it never gave `next` for it",
+      "milestone: w receives Stop: its handler never returned `next`",
     ])
   })
 })

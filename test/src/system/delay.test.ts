@@ -160,21 +160,21 @@ describe("a delay cannot be", () => {
     for (const network of [unordered, fifo, connections]) {
       expect(() => network({ delay: { min: 0, max } })).toThrow(InvalidDefinition)
       expect(() => network({ delay: { min: 0, max } })).toThrow(
-        `the max of the delay of messages is ${max}; give a whole number of ticks, 1 or more`,
+        `the max of the delay of messages is ${max}; expected a whole number of ticks, 1 or more`,
       )
     }
   })
 
   it("longer at least than at most", () => {
     expect(() => unordered({ delay: { min: 3, max: 2 } })).toThrow(
-      "the min of the delay of messages is 3 and its max is 2; give a max of 3 or more",
+      "the min of the delay of messages is 3, but its max is 2; the max must be at least 3",
     )
     expect(() => unordered({ delay: { min: Number.NaN, max: 2 } })).toThrow("the min of the delay of messages is NaN")
   })
 
   it("where duplication has no bound", () => {
-    expect(() => unordered({ ...upToTwo, duplication: "unbounded" })).toThrow(/a message is on its way forever/)
-    expect(() => fifo({ ...upToTwo, duplication: "unbounded" })).toThrow(/a message is on its way forever/)
+    expect(() => unordered({ ...upToTwo, duplication: "unbounded" })).toThrow(/a message stays in flight forever/)
+    expect(() => fifo({ ...upToTwo, duplication: "unbounded" })).toThrow(/a message stays in flight forever/)
   })
 
   it("where there is no clock", () => {

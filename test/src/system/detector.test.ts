@@ -210,25 +210,25 @@ describe("refused is", () => {
   it("a detector over a process that does not exist", () => {
     const unknown = () => pair({ kind: "perfect", of: ["c"] })
     expect(unknown).toThrow(UnknownProcess)
-    expect(unknown).toThrow("the detector: there is no process c; there are: a, b")
+    expect(unknown).toThrow("the detector: unknown process c;; expected one of: a, b")
   })
 
   it("a detector over a process for which nobody waits", () => {
     expect(() => pair({ kind: "perfect", of: ["b"] })).toThrow(
       new InvalidDefinition({
-        reason: "the detector watches b, and no process waits for it: no other one has a timer of that name",
+        reason: "the detector monitors b, but no other process has a timer of that name",
       }),
     )
     expect(() => system({ name: "alone", processes: [named("a", primary)], network: unordered(), detector: "perfect" }))
-      .toThrow(/watches a, and no process waits for it/)
+      .toThrow(/monitors a, but no other process has a timer of that name/)
   })
 
   it("a kind that does not exist, and what belongs to another one", () => {
     expect(() => pair("omniscient" as DetectorKind)).toThrow(
-      /no detector "omniscient"; there are: failStop, perfect, eventuallyPerfect, unreliable/,
+      /unknown detector "omniscient"; expected one of: failStop, perfect, eventuallyPerfect, unreliable/,
     )
-    expect(() => pair({ kind: "perfect", wrongSuspicions: 1 })).toThrow(/that is perfect has no wrongSuspicions/)
-    expect(() => pair("eventuallyPerfect")).toThrow(/say how many wrongSuspicions/)
+    expect(() => pair({ kind: "perfect", wrongSuspicions: 1 })).toThrow(/that is perfect takes no wrongSuspicions/)
+    expect(() => pair("eventuallyPerfect")).toThrow(/set wrongSuspicions to their number/)
     expect(() => pair({ kind: "perfect", wrong: 1 } as {} as Detector)).toThrow(/no wrong in a detector/)
   })
 
@@ -237,13 +237,13 @@ describe("refused is", () => {
     expect(suspecting("perfect", { crashRecovery: 1 })).toThrow(
       new InvalidDefinition({
         reason:
-          "to suspect a process that has recovered, a detector needs a count for each process: give crashRecovery a number for `each`",
+          "to suspect recovered processes, the detector needs a budget per process; set `each` of crashRecovery to a number",
       }),
     )
     expect(suspecting("perfect", { crashStop: 1 })).toThrow(/no process recovers in this system/)
-    expect(suspecting("unreliable", { crashRecovery: { total: 1, each: 1 } })).toThrow(/suspects every process/)
+    expect(suspecting("unreliable", { crashRecovery: { total: 1, each: 1 } })).toThrow(/may suspect any process/)
     expect(() => pair({ kind: "perfect", recovered: "no" } as {} as Detector)).toThrow(
-      /trusts or suspects a process that has recovered; recovered is "no"/,
+      /recovered of a detector is "no"; expected "trusted" or "suspected"/,
     )
   })
 
@@ -260,7 +260,9 @@ describe("refused is", () => {
         clock: { horizon: 1 },
         detector: "perfect",
       })
-    expect(clocked).toThrow(/a system with a clock has no detector/)
-    expect(() => pair("failStop", { network: unordered({ duplication: "unbounded" }) })).toThrow(/no failStop detector/)
+    expect(clocked).toThrow(/a system with a clock cannot have a detector/)
+    expect(() => pair("failStop", { network: unordered({ duplication: "unbounded" }) })).toThrow(
+      /a failStop detector would never suspect/,
+    )
   })
 })

@@ -143,7 +143,7 @@ describe("a reaction", () => {
     ["a restart", { restart: () => defer }],
   ])("defer is an error of %s", (_, behaviour) => {
     expect(() => after(modelOf({ faults: { crashRecovery: 1 } }, behaviour), "crash(process: p)")).toThrow(
-      /only a message/,
+      /only messages can be deferred/,
     )
   })
 

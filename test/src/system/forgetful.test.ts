@@ -58,12 +58,12 @@ it.each<readonly [string, Parameters<typeof worker>[0]]>([
   ["defers", () => defer],
 ])("a handler that %s outside an open instance is an error", (_, handler) => {
   const own = worker(handler)
-  expect(() => on(own.start.state, ask, own)).toThrow("has nowhere to keep that")
+  expect(() => on(own.start.state, ask, own)).toThrow("so that cannot be stored")
   expect(() => on(on(own.start.state, "open").state, ask, own)).not.toThrow()
 })
 
 it("its field and its inputs must be new", () => {
-  expect(() => forgetful(answering, { blank: answering.start.state, isDone: () => true })).toThrow("has a field life")
+  expect(() => forgetful(answering, { blank: answering.start.state, isDone: () => true })).toThrow("needs a field life")
   const own = process({ initial: blank, timers: { retry: (s) => next(s) }, inputs: { open: input((s) => next(s)) } })
-  expect(() => forgetful(own, { blank, isDone: () => true })).toThrow("has an input open")
+  expect(() => forgetful(own, { blank, isDone: () => true })).toThrow("needs an input open")
 })

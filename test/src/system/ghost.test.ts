@@ -148,29 +148,29 @@ describe("a ghost is refused", () => {
 
   it.each(["written", "count"])("with the name of a field: %s", (name) => {
     expect(refusal(() => counted({ [name]: highest }))).toBe(
-      `the ghost ${name} has the name of a field of the process p, which is no ghost; give it another name`,
+      `the ghost ${name} has the same name as a field of the process p; rename it`,
     )
   })
 
   it.each(["state", "history", "replies"])("with the name of a variable of every system: %s", (name) => {
     expect(refusal(() => counted({ [name]: highest }))).toBe(
-      `the ghost ${name} has the name of a variable of every system`,
+      `the ghost ${name} has the name of a built-in variable of systems; rename it`,
     )
   })
 
   it("of nobody, of somebody who does not exist, and of somebody twice", () => {
     expect(refusal(() => counted(changed({ of: [] })))).toBe(
-      "the ghost highest belongs to no process; name in `of` those that have it",
+      "the ghost highest belongs to no process; list its processes in `of`",
     )
     expect(refusal(() => counted(changed({ of: ["p", "r"] })))).toBe(
-      "the ghost highest belongs to r, which does not exist; there are: p, q",
+      "the ghost highest belongs to r, which does not exist; expected one of: p, q",
     )
     expect(refusal(() => counted(changed({ of: ["p", "p"] })))).toMatch(/p/)
   })
 
   it("with a key that is unknown", () => {
     expect(refusal(() => ghost({ ...highest, start: 0 } as never))).toBe(
-      "there is no start in a ghost; there are: of, schema, initial, next",
+      "unknown key start in a ghost;; expected one of: of, schema, initial, next",
     )
   })
 
@@ -193,7 +193,7 @@ describe("a ghost is refused", () => {
     expect(asked).toMatchObject({ kind: "action", name: "p.add" })
     expect(cause).toBeInstanceOf(InvalidGhost)
     expect((cause as InvalidGhost).message).toMatch(
-      /^the ghost highest of p, told of a step on \{.*"add".*\}, throws Error: boo$/,
+      /^the ghost highest of p, on the event \{.*"add".*\}, throws Error: boo$/,
     )
     expect(at).toMatch(/test\/src\/system\/ghost\.test\.ts:\d+:\d+$/)
     expect((cause as InvalidGhost).at).toBe(at)
@@ -202,7 +202,7 @@ describe("a ghost is refused", () => {
   it("that gives what its Schema does not describe", () => {
     const { cause } = caught(changed({ next: () => "high" }))
     expect(cause).toBeInstanceOf(InvalidGhost)
-    expect((cause as InvalidGhost).message).toMatch(/gives a value outside its Schema: Expected number/)
+    expect((cause as InvalidGhost).message).toMatch(/returns a value outside its Schema: Expected number/)
   })
 
   it("that changes what it is given", () => {

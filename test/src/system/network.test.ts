@@ -143,9 +143,9 @@ describe("a message that is ignored", () => {
 
   it("is dropped or kept, and nothing else", () => {
     expect(() => unordered({ ignored: "lost" as never })).toThrow(
-      new InvalidDefinition({ reason: `ignored messages are "lost"; let them be "dropped" or "kept"` }),
+      new InvalidDefinition({ reason: `the option ignored is "lost"; expected "dropped" or "kept"` }),
     )
-    expect(() => fifo({ ignored: "kept" } as {})).toThrow(/there is no ignored in a network/)
+    expect(() => fifo({ ignored: "kept" } as {})).toThrow(/unknown key ignored in a network/)
   })
 })
 

@@ -84,7 +84,7 @@ describe("a process", () => {
       { _tag: "Input", input: "constructor", args: {} },
     ] as const
     for (const event of events) {
-      expect(() => react("p", inherited, state, event, context)).toThrow(/it has no handler for it/)
+      expect(() => react("p", inherited, state, event, context)).toThrow(/it has no handler/)
     }
     expect(() => system({ name: "s", processes: [named("p", inherited)], network: unordered() })).not.toThrow()
   })
@@ -119,18 +119,18 @@ describe("a process that is not total", () => {
     ] as const
     for (const event of cases) {
       expect(() => asked(event)).toThrow(
-        new NotTotal({ process: "p", state, event, reason: "it has no handler for it" }),
+        new NotTotal({ process: "p", state, event, reason: "it has no handler" }),
       )
     }
     expect(() => asked({ _tag: "Message", message: Stop.make({}) })).toThrow(
-      /^the process p is not total: in the state \{.*"sum": ?1.*\}, asked about \{.*"Stop".*\}, it has no handler for it/,
+      /^the process p is not total: in the state \{.*"sum": ?1.*\}, on the event \{.*"Stop".*\}, it has no handler/,
     )
   })
 
   it("is told what it gives instead of a reaction", () => {
     const vague = { ...adder, timers: { tired: () => undefined as never } }
     expect(() => react("p", vague, { sum: 0, last: null }, { _tag: "Timer", timer: "tired" }, context)).toThrow(
-      /asked about .*"Timer".*, it gives undefined; let it return next\(…\) or ignore/,
+      /on the event .*"Timer".*, it returns undefined; return next\(…\) or ignore/,
     )
   })
 })
@@ -156,7 +156,7 @@ describe("a process that defers", () => {
       { _tag: "Restart" },
     ] as const,
   )("cannot let anything else wait: $_tag", (event) => {
-    const reason = "it defers, which only a message can be"
+    const reason = "it defers, but only messages can be deferred"
     expect(() => asked(event)).toThrow(
       new NotTotal({ process: "p", state: { sum: 0, last: null }, event, reason }),
     )
@@ -181,24 +181,24 @@ describe("a machine", () => {
   it("needs a handler for each timer that it declares, and for no other", () => {
     const { process } = machine({ ...few, timers: ["retry", "rest"] })
     expect(() => process({ initial: { x: 0 }, timers: { retry: () => ignore } as never })).toThrow(
-      new InvalidDefinition({ reason: "a process declares the timer rest, and has no handler for it" }),
+      new InvalidDefinition({ reason: "a process declares the timer rest, but has no handler for it" }),
     )
     const both = { retry: () => ignore, rest: () => ignore }
     expect(process({ initial: { x: 0 }, timers: both }).timers).toBe(both)
     expect(() => process({ initial: { x: 0 }, timers: { ...both, rety: () => ignore } as never })).toThrow(
       new InvalidDefinition({
-        reason: "a process handles the timer rety, which its machine does not declare; there are: retry, rest",
+        reason: "a process handles the timer rety, which its machine does not declare; expected one of: retry, rest",
       }),
     )
     expect(() => machine(few).process({ initial: { x: 0 }, timers: { retry: () => ignore } as never })).toThrow(
-      /handles the timer retry, which its machine does not declare; there are: none$/,
+      /handles the timer retry, which its machine does not declare; expected one of: none$/,
     )
   })
 
   it("lets nothing be observed that it does not declare", () => {
     expect(() => machine(few).process({ initial: { x: 0 }, observed: ["y" as "x"] })).toThrow(
       new InvalidDefinition({
-        reason: "a process observes the field y, which its machine does not declare; there are: x",
+        reason: "a process observes the field y, which its machine does not declare; expected one of: x",
       }),
     )
   })
@@ -227,7 +227,7 @@ describe("a durable part that cannot be encoded", () => {
   it("is refused, and named", () => {
     expect(logging(() => 1, Schema.Unknown)).toThrow(DurableNotEncodable)
     expect(logging(Symbol("s"), Schema.Unknown)).toThrow(
-      /^the durable field log cannot be encoded: .*; give it a schema of plain data$/,
+      /^the durable field log cannot be encoded: .*; use a Schema of plain data$/,
     )
   })
 

@@ -62,7 +62,7 @@ describe("a process in several roles", () => {
     expect(Object.keys(both.timers)).toEqual(["election", "audit"])
     expect(both.start).toEqual(next(initial, election))
     expect(() => process({ initial, ...roles(follower) })).toThrow(
-      "a process declares the timer audit, and has no handler for it",
+      "a process declares the timer audit, but has no handler for it",
     )
   })
 

@@ -108,7 +108,7 @@ describe("where nobody goes on unless something goes wrong", () => {
     const crashing = isAnswered("none", 2, unordered(), { crashRecovery: ofServer }, { faults: "allowed" })
     expect(said(crashing)).toEqual({ ...holds, untested: ["no behaviour terminates"] })
     const { deadlockFree } = variables({})
-    expect(() => deadlockFree(() => true, { faults: "none" as "stuck" })).toThrow(`faults are "none"; let them be`)
+    expect(() => deadlockFree(() => true, { faults: "none" as "stuck" })).toThrow(`faults is "none"; expected`)
   })
 
   it("whoever comes back goes on: the end of a fault is a way out", () => {

@@ -123,7 +123,7 @@ describe("what is assumed of a network in the end", () => {
       initial: { on: false },
       actions: { light: fair(action(() => ({ on: true })), "weak") },
     })
-    expect(() => eventuallySynchronous(lamp)).toThrow("takes the model of a system without a clock")
+    expect(() => eventuallySynchronous(lamp)).toThrow("needs the unmodified model of a system without a clock")
     const timed = system({ name: "timed", ...impatient(), network: unordered(), clock: {} }).model()
     expect(() => eventuallySynchronous(timed)).toThrow("give the network a delay")
   })

@@ -132,7 +132,7 @@ describe("a system", () => {
     const reading = model({ reads: always((s) => (s as any)[variable] !== null) })
     expect(Object.keys(reading.variables)).not.toContain(variable)
     expect(() => distinct(reading)).toThrow(UndeclaredRead)
-    expect(() => distinct(reading)).toThrow(`reads ${variable}, which was never declared; there are: state, `)
+    expect(() => distinct(reading)).toThrow(`reads ${variable}, which is not declared; expected one of: state, `)
   })
 
   it("lets properties observe fields of the local states", () => {
@@ -293,14 +293,14 @@ describe("a system", () => {
     it("with processes that are no list", () => {
       const byName: any = { a: idle }
       expect(() => system({ name: "s", processes: byName, network })).toThrow(
-        "the processes of the system s are no list; give one: [named(\"a\", process), …]",
+        "the processes of the system s must be an array: [named(\"a\", process), …]",
       )
     })
 
     it("with two processes of one name", () => {
       const twice = () => system({ name: "s", processes: [named("a", idle), named("a", idle)], network })
       expect(twice).toThrow(DuplicateProcess)
-      expect(twice).toThrow("two processes are named a; give each a name of its own")
+      expect(twice).toThrow("two processes are named a; process names must be unique")
     })
 
     it("with a message to an unknown process, at the start", () => {
@@ -317,7 +317,7 @@ describe("a system", () => {
         },
       })
       expect(() => pair(shy, idle)).toThrow(
-        /^the process a sends \{.*\} to c, which does not exist; there are: a, b$/,
+        /^the process a sends \{.*\} to c, which does not exist; expected one of: a, b$/,
       )
       const late = process({ initial: {}, restart: (state) => next(state, send("c", Ask.make({ n: 1 }))) })
       const pairOf = (faults: Faults) => () =>
@@ -341,33 +341,33 @@ describe("a system", () => {
           timers,
           inputs: { go: input(() => next(state as { readonly x: 0 | 1 }, ...commands)) },
         })
-      const went = /^the process a, asked about .*"go".*, gives /
+      const went = /^the process a, on the event .*"go".*, (returns|sets) /
 
       it("a field of a state", () => {
         const run = () => pair(giving({ x: 1, y: 2 }), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(went)
-        expect(run).toThrow(/gives the field y, which it does not declare; there are: x$/)
+        expect(run).toThrow(/returns the undeclared field y; expected one of: x$/)
       })
 
       it("a state that lacks a field", () => {
         const run = () => pair(giving({}), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(went)
-        expect(run).toThrow(/gives a state without the field x$/)
+        expect(run).toThrow(/returns a state without the field x$/)
       })
 
       it("a value of a field", () => {
         const run = () => pair(giving({ x: 2 }), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(went)
-        expect(run).toThrow(/gives the field x a value outside its Schema: Expected 0 \| 1$/)
+        expect(run).toThrow(/sets the field x to a value outside its Schema: Expected 0 \| 1$/)
       })
 
       it("a state in which it starts", () => {
         const starting = process({ initial: { x: 0 }, timers, start: () => next({ x: 1, ...{ y: 1 } }) })
         expect(() => pair(starting, idle)).toThrow(
-          /^the process a gives the field y, which it does not declare/,
+          /^the process a returns the undeclared field y/,
         )
       })
 
@@ -379,13 +379,13 @@ describe("a system", () => {
         const run = () => pair(giving({ x: 0 }, command), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(
-          `the process a names the timer ${command.timer}, for which it has no handler; there are: retry, rest`,
+          `the process a uses the timer ${command.timer}, for which it has no handler; expected one of: retry, rest`,
         )
       })
 
       it.each([
-        [{ _tag: "Asl", n: 1 }, /"Asl".* to b, which does not understand it: Expected .*"Ask".*"Answer"/],
-        [{ _tag: "Ask", n: "one" }, /"one".* to b, which does not understand it: Expected number at \["n"\]/],
+        [{ _tag: "Asl", n: 1 }, /"Asl".* to b, which does not accept it: Expected .*"Ask".*"Answer"/],
+        [{ _tag: "Ask", n: "one" }, /"one".* to b, which does not accept it: Expected number at \["n"\]/],
       ])("a message: %j", (message, reason) => {
         const run = () => pair(giving({ x: 0 }, send("b", message as never)), idle)
         expect(run).toThrow(InvalidReaction)
@@ -396,7 +396,7 @@ describe("a system", () => {
         const shy = machine({ messages: Talk, peers: ["b"] }).process({ initial: {}, receive: { Ask: () => ignore } })
         expect(() => pair(asker("b"), shy)).toThrow(InvalidReaction)
         expect(() => pair(asker("b"), shy)).toThrow(
-          /^the process a sends .* to b, which does not understand it: its machine names as peers b$/,
+          /^the process a sends .* to b, which does not accept it: its declared peers are: b$/,
         )
         const open = machine({ messages: Talk, peers: ["a"] }).process({ initial: {}, receive: { Ask: () => ignore } })
         expect(() => pair(asker("b"), open)).not.toThrow()
@@ -405,7 +405,7 @@ describe("a system", () => {
       it("an answer", () => {
         const run = () => pair(giving({ x: 0 }, reply("perhaps" as never)), idle)
         expect(run).toThrow(InvalidReaction)
-        expect(run).toThrow(/^the process a replies "perhaps", which is none of its replies: Expected "yes" \| "no"/)
+        expect(run).toThrow(/^the process a replies "perhaps", which is not a declared reply: Expected "yes" \| "no"/)
         expect(() => pair(giving({ x: 0 }, reply("no")), idle)).not.toThrow()
       })
 
@@ -414,14 +414,16 @@ describe("a system", () => {
         const telling = process({ initial: {}, start: (state) => next(state, reply("yes" as never)) })
         expect(() => pair(telling, idle).model()).toThrow(InvalidReaction)
         expect(() => pair(telling, idle).model()).toThrow(
-          `the process a replies "yes", which is none of its replies: it declares none`,
+          `the process a replies "yes", which is not a declared reply: it declares none`,
         )
       })
 
       it("an input that is deferred, since only messages can wait", () => {
         const deferring = process({ initial: { x: 0 }, timers, inputs: { go: input(() => defer) } })
         expect(() => pair(deferring, idle)).toThrow(NotTotal)
-        expect(() => pair(deferring, idle)).toThrow(/asked about .*"go".*, it defers, which only a message can be/)
+        expect(() => pair(deferring, idle)).toThrow(
+          /on the event .*"go".*, it defers, but only messages can be deferred/,
+        )
       })
 
       it("the time, where there is no clock", () => {
@@ -430,7 +432,7 @@ describe("a system", () => {
         const run = () => pair(looking, idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(
-          /^the process a, asked about .*"go".*, reads the time, but the system has no clock; give it one, say clock: /,
+          /^the process a, on the event .*"go".*, reads the time, but the system has no clock; add one, such as clock: /,
         )
         const timed = { name: "s", processes: [named("a", looking)], network, clock: { horizon: 1 } } as const
         expect(seen(system(timed).model(), (s) => s.state.a.at)).toEqual(["0", "1"])
@@ -462,14 +464,14 @@ describe("a system", () => {
       })
       expect(() => pair(vague, idle)).toThrow(NotTotal)
       expect(() => pair(vague, idle)).toThrow(
-        /^the process a is not total: .*"votes".*0.*asked about .*"vote".*false/,
+        /^the process a is not total: .*"votes".*0.*on the event .*"vote".*false/,
       )
       const tired = () => {
         throw new Error("too tired")
       }
       const throwing = (...at: Parameters<typeof next> extends [any, ...infer C] ? C : never) =>
         process({ initial: { votes: 0 }, start: (state) => next(state, ...at), timers: { t: tired } })
-      expect(() => pair(throwing(setTimer("t")), idle)).toThrow(/asked about .*"t".*, it throws Error: too tired/)
+      expect(() => pair(throwing(setTimer("t")), idle)).toThrow(/on the event .*"t".*, it throws Error: too tired/)
       // The timer is not set.
       expect(() => pair(throwing(), idle)).not.toThrow()
     })
@@ -551,7 +553,9 @@ describe("a system", () => {
         () => machine({ messages: Talk, ...{ timer: ["retry"] } }),
       ],
     ])("with %s in %s", (unknown, of, known, define) => {
-      expect(define).toThrow(new InvalidDefinition({ reason: `there is no ${unknown} in ${of}; there are: ${known}` }))
+      expect(define).toThrow(
+        new InvalidDefinition({ reason: `unknown key ${unknown} in ${of}; expected one of: ${known}` }),
+      )
     })
 
     describe("with names that collide", () => {
@@ -574,7 +578,7 @@ describe("a system", () => {
           })
         expect(choices(1)).toThrow(InvalidDefinition)
         expect(choices(1)).toThrow(
-          "two actions of the system are named p.iAndCrash; give the processes or their inputs other names",
+          "two actions of the system are named p.iAndCrash; rename the processes or their inputs",
         )
         expect(choices(0)).not.toThrow()
       })
@@ -592,7 +596,7 @@ describe("a system", () => {
 
       it("of channels", () => {
         expect(called("a", "a → a", fifo())).toThrow(InvalidDefinition)
-        expect(called("a", "a → a", fifo())).toThrow("two channels are named a → a → a; give the processes other names")
+        expect(called("a", "a → a", fifo())).toThrow("two channels are named a → a → a; rename the processes")
         expect(called("a", "a → a", unordered())).not.toThrow()
       })
     })
@@ -624,7 +628,7 @@ describe("a system", () => {
       const { asked, cause, message } = caught(exploring(asker("b"), misled))
       expect(asked).toMatchObject({ kind: "action", name: "deliver" })
       expect(cause).toBeInstanceOf(UnknownProcess)
-      expect(message).toMatch(/the process b sends .* to c, which does not exist; there are: a, b/)
+      expect(message).toMatch(/the process b sends .* to c, which does not exist; expected one of: a, b/)
     })
 
     it("with a message that a process has no handler for: the state and the event are named", () => {
@@ -635,10 +639,10 @@ describe("a system", () => {
           process: "b",
           state: { x: 4 },
           event: { _tag: "Message", message: Ask.make({ n: 5 }) },
-          reason: "it has no handler for it",
+          reason: "it has no handler",
         }),
       )
-      expect(message).toMatch(/the process b is not total: in the state .*"x".*4.*, asked about .*"Ask".*5/)
+      expect(message).toMatch(/the process b is not total: in the state .*"x".*4.*, on the event .*"Ask".*5/)
     })
 
     it("with a state that it does not declare", () => {
@@ -653,14 +657,14 @@ describe("a system", () => {
         new InvalidReaction({
           process: "b",
           event: { _tag: "Message", message: Ask.make({ n: 7 }) },
-          reason: "gives the field last a value outside its Schema: Expected 0 | 1",
+          reason: "sets the field last to a value outside its Schema: Expected 0 | 1",
         }),
       )
     })
 
     it("with a handler that gives no reaction", () => {
       const vague = process({ initial: {}, receive: { Ask: () => "yes" as never } })
-      expect(caught(exploring(asker("b"), vague)).message).toMatch(/it gives yes; let it return next\(…\) or ignore/)
+      expect(caught(exploring(asker("b"), vague)).message).toMatch(/it returns yes; return next\(…\) or ignore/)
     })
   })
 })

@@ -81,14 +81,14 @@ describe("a timing assumption", () => {
 
   it("is rejected where it makes no sense", () => {
     const lamp = variables({ on: Schema.Boolean }).model({ name: "lamp", initial: { on: false }, actions: {} })
-    expect(() => longTimeouts(lamp)).toThrow("takes the model of a system that has timers")
+    expect(() => longTimeouts(lamp)).toThrow("needs the model of a system with timers")
     expect(() => longTimeouts(waiting({ clock: {} }))).toThrow("has a clock")
     expect(() => longTimeouts(waiting({ network: unordered({ duplication: "unbounded" }) }))).toThrow(
       "duplication is unbounded",
     )
-    expect(() => longTimeouts(waiting(), { timers: ["lnog"] })).toThrow("there are: long, short")
+    expect(() => longTimeouts(waiting(), { timers: ["lnog"] })).toThrow("expected one of: long, short")
     expect(() => longTimeouts(waiting(), { timers: [] })).toThrow("list at least one name")
-    expect(() => timersWhen(waiting(), isQuiet as never, undefined as never)).toThrow("the assumption in words")
+    expect(() => timersWhen(waiting(), isQuiet as never, undefined as never)).toThrow("a description of the assumption")
   })
 })
 

@@ -229,7 +229,7 @@ describe("a question", () => {
     questions.crossCheck(turning, words, 0)
     late = true
     expect(() => questions.crossCheck(turning, words, 0)).toThrow(
-      "property turning is not a pure function: asked twice about one state, it answered 0, then 1",
+      "property turning is not a pure function: for the same state it returned 0, then 1",
     )
   })
 })

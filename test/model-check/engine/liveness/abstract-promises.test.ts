@@ -113,6 +113,6 @@ describe("a refinement that carries liveness over", () => {
   it("is refused where it is misspelt", () => {
     const { model, refines } = variables({ at: STATES })
     const abstract = model({ name: "abstract", initial: { at: 0 }, actions: {} })
-    expect(() => refines(abstract, { at: (s) => s.at }, { livenes: true } as {})).toThrow("there is no livenes in")
+    expect(() => refines(abstract, { at: (s) => s.at }, { livenes: true } as {})).toThrow("unknown key livenes in")
   })
 })

@@ -76,7 +76,7 @@ describe("who is special is named", () => {
     [
       "by an initial state",
       model({ ...usual, initial: { ...start, leader: "p1" } }),
-      "the initial state does not treat p1, p2 alike, which are declared symmetric: after permuting them, leader is different and the result is not an initial state",
+      "the initial state is not symmetric in p1, p2, which are declared symmetric: after permuting them, leader is different and the result is not an initial state",
     ],
     [
       "by an action that takes the first",
@@ -87,7 +87,7 @@ describe("who is special is named", () => {
           elect: action((s) => s.leader === "none" && { leader: P.find((p) => s.up.has(p)) ?? "none" }),
         },
       }),
-      "action elect does not treat",
+      "action elect is not symmetric",
     ],
     [
       "by an action that not all can take",
@@ -97,12 +97,12 @@ describe("who is special is named", () => {
     [
       "by a property",
       model({ ...usual, properties: { never: always((s) => s.leader !== "p3") } }),
-      "property never does not treat",
+      "property never is not symmetric",
     ],
     [
       "by a constraint",
       model({ ...usual, constraint: (s) => s.leader !== "p3" }),
-      "the constraint of election does not",
+      "the constraint of election is not symmetric",
     ],
   ])("%s", (_, special, message) => {
     expect(() => explored(special)).toThrow(NotSymmetric)
@@ -123,7 +123,7 @@ describe("who is special is named", () => {
       properties: { nobodyWins: always((s) => !s.won) },
     })
     expect(explored(race, { symmetry: false }).verdict).toBe("violated")
-    expect(() => explored(race)).toThrow("action win does not treat")
+    expect(() => explored(race)).toThrow("action win is not symmetric")
   })
 
   it("by a process that does something else than the others", () => {
@@ -148,7 +148,7 @@ describe("who is special is named", () => {
     expect(explored(talk(true, true)).distinct).toBe(16)
     expect(explored(talk(true, true), { symmetry: true }).distinct).toBeLessThan(16)
     expect(() => explored(talk(true, false), { symmetry: true })).toThrow(
-      "the initial state does not treat p1, p2 alike",
+      "the initial state is not symmetric in p1, p2",
     )
   })
 })
@@ -181,7 +181,7 @@ describe("instances over the members of a set", () => {
     [
       "a pattern",
       dropping({ drop: { m: each("sent", { to: "p3" }) } }),
-      "action drop does not treat p2, p3 alike, which are declared symmetric: after permuting them, " +
+      "action drop is not symmetric in p2, p3, which are declared symmetric: after permuting them, " +
       `m should range over the members of sent that match {"to":"p2"}, not the members of sent that match {"to":"p3"}`,
     ],
     [
@@ -210,7 +210,7 @@ describe("instances over the members of a set", () => {
     const properties = { none: always({ m: each("sent", { to: "p3" }) }, () => false) }
     const special = { ...dropping({}), properties }
     expect(explored(special, { symmetry: false }).verdict).toBe("violated")
-    expect(() => explored(special)).toThrow("property none does not treat p2, p3 alike")
+    expect(() => explored(special)).toThrow("property none is not symmetric in p2, p3")
   })
 
   it.each([

@@ -383,10 +383,14 @@ describe("is refused", () => {
     const history = [ok("a", 0, 1, read, { _tag: "ReadOk", value: 9 })]
     const told = (options: object) => () => judge(register(0), history, options)
     expect(told({ consistency: "linearisable" })).toThrow(
-      `there is no consistency "linearisable"; there are: linearizable,`,
+      `unknown consistency "linearisable"; expected one of: linearizable,`,
     )
-    expect(told({ consistancy: "causal" })).toThrow("there is no consistancy in how a history is judged; there are: ")
-    expect(told({ staleness: { version: 2 } })).toThrow("there is no version in staleness; there are: versions, time")
+    expect(told({ consistancy: "causal" })).toThrow(
+      "unknown key consistancy in how a history is judged; expected one of: ",
+    )
+    expect(told({ staleness: { version: 2 } })).toThrow(
+      "unknown key version in staleness; expected one of: versions, time",
+    )
   })
 
   it("an operation that should overwrite all, and does not", () => {

@@ -288,9 +288,9 @@ describe("leased", () => {
     expect(() => leased(byTime, { milliseconds: 1 })).toThrow("leased already")
     expect(() => leased(mutex(), { milliseconds: 0 })).toThrow("a lease of 0 milliseconds is none")
     expect(() => leased(mutex(), { seconds: 1 } as any)).toThrow(
-      "there is no seconds in a lease; there are: milliseconds, unit",
+      "unknown key seconds in a lease;; expected one of: milliseconds, unit",
     )
-    expect(() => leased(mutex(), { milliseconds: 1, unit: "ms" as any })).toThrow(`there is no unit of time "ms"`)
+    expect(() => leased(mutex(), { milliseconds: 1, unit: "ms" as any })).toThrow(`unknown unit of time "ms"`)
     const history: History = [asked("a", "Lock", 0, 1)]
     expect(() => judge(leased(mutex(), { milliseconds: 1 }), history)).toThrow(
       "operation 0: it matters how long something takes",

@@ -325,11 +325,11 @@ describe("a judge of traces", () => {
       { action: undefined, time: 5 } as unknown as TraceEvent,
       "an event says nothing, so anything would explain it; give its action, or something of the state",
     ],
-    [null as unknown as TraceEvent, "an event is null; give an object with its action or state"],
+    [null as unknown as TraceEvent, "an event is null; expected an object with its action or state"],
     [{ action: 5 } as unknown as TraceEvent, "action of an event is 5; give the name of an action"],
     [
       { action: "tmAbort", parameters: null } as unknown as TraceEvent,
-      "parameters of an event is null; give an object with some of the arguments",
+      "parameters of an event is null; expected an object with some of the arguments",
     ],
     [{ sends: "m1" } as unknown as TraceEvent, `sends of an event is "m1"; give a list of identifiers`],
     [{ parameters: { rm: "rm1" } }, "there are parameters, and no action that they are of"],
@@ -354,7 +354,7 @@ describe("a judge of traces", () => {
   it.each<[object, string]>([
     [
       { unloged: 1 },
-      "there is no unloged in how traces are judged; there are: unlogged, unloggedActions, milliseconds, bytes",
+      "unknown key unloged in how traces are judged; expected one of: unlogged, unloggedActions, milliseconds, bytes",
     ],
     [{ unlogged: -1 }, "unlogged is -1; give a whole number from 0"],
     [{ unlogged: 0.5 }, "unlogged is 0.5; give a whole number from 0"],

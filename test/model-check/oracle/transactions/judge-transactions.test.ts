@@ -464,7 +464,7 @@ describe("a history", () => {
   it("is not judged by a level that does not exist", () => {
     const history = together([write("x", 1)], [read("x", 2)])
     expect(() => judgeTransactions("serialisable" as "serializable", history)).toThrow(
-      `there is no isolation level "serialisable"; there are: read-uncommitted,`,
+      `unknown isolation level "serialisable"; expected one of: read-uncommitted,`,
     )
   })
 

@@ -138,7 +138,7 @@ it("a fault that cannot be is refused before anything starts", async () => {
   const server = { name: "redis", pid: 0, port: 1 }
   const refused = (fault: ReturnType<typeof kill>, message: string) =>
     expect(tried({ object: mutex(), faults: [fault] })).rejects.toThrow(message)
-  await refused(kill({ after: "Lokc" }), "there is no step \"Lokc\"; there are: Lock, TryLock, Unlock")
+  await refused(kill({ after: "Lokc" }), "unknown step \"Lokc\"; expected one of: Lock, TryLock, Unlock")
   await refused(kill({ client: 1 }), "kill({ client: 1 }): there is no client 1; they are 0 to 0")
   await refused(kill({ turn: 2 }), "there is no turn 2; they are 0 to 1")
   await refused(kill({ before: "Lock", after: "Unlock" }), "give one of before, after and during")

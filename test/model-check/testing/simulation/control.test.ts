@@ -335,7 +335,7 @@ it.each<[string, (world: any) => unknown]>([
   ["added too late", (world) => world.process("a", () => world.process("b", () => {}))],
   ["is a generator", (world) => world.process("a", function*() {})],
   ["return nothing, or a function", (world) => (world.process("a", () => {}), true)],
-  ["there is no method in", (world) => world.remote("db", {}, { method: [] })],
+  ["unknown key method in", (world) => world.remote("db", {}, { method: [] })],
   ["it must be a list", (world) => world.remote("db", {}, { methods: "get" })],
   ["give an object with methods", (world) => world.remote("db", Promise.resolve({}))],
   ["such as mutex()", (world) => world.record(() => {})],

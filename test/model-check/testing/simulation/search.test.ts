@@ -207,8 +207,8 @@ describe("assertions", () => {
 })
 
 it.each<[object, string]>([
-  [{ fault: {} }, "there is no fault in the options"],
-  [{ faults: { lose: 1 } }, "there is no lose in faults"],
+  [{ fault: {} }, "unknown key fault in the options"],
+  [{ faults: { lose: 1 } }, "unknown key lose in faults"],
   [{ faults: { late: -1 } }, "faults.late is -1"],
   [{ faults: { lost: true } }, "faults.lost is true"],
   [{ maxExecutions: 0 }, "maxExecutions is 0"],
