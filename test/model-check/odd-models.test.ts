@@ -271,7 +271,7 @@ describe("an odd definition is refused", () => {
     [
       "a model with an unknown key",
       () => model(untyped({ name: "m", initial, actions: {}, propertes: { p: always(() => false) } })),
-      /unknown key propertes in the definition of the model m;; expected one of: name, initial, actions, properties/,
+      /unknown key propertes in the definition of the model m; expected one of: name, initial, actions, properties/,
     ],
     [
       "a variant with an unknown key",
@@ -281,7 +281,7 @@ describe("an odd definition is refused", () => {
     [
       "a mapping of a variable that there is not",
       () => refines(model({ name: "m", initial, actions: {} }), untyped({ n: () => true, m: () => true })),
-      /unknown key m in the mapping to m;; expected one of: n/,
+      /unknown key m in the mapping to m; expected one of: n/,
     ],
     [
       "a mapping that lacks a variable",

@@ -26,7 +26,7 @@ export const checkKeys = (what: string, given: unknown, known: ReadonlyArray<str
     throw invalid(`${what} must be an object with any of: ${known.join(", ")}`)
   }
   for (const key in given) {
-    if (!known.includes(key)) throw invalid(`there is no ${key} in ${what}; there are: ${known.join(", ")}`)
+    if (!known.includes(key)) throw invalid(`unknown key ${key} in ${what}; expected one of: ${known.join(", ")}`)
   }
 }
 

@@ -113,13 +113,13 @@ describe("refused is", () => {
   it("a process that does not exist", () => {
     const unknown = () => three({ pause: { total: 1, groups: [{ of: ["a", "d"], atOnce: 1 }] } })
     expect(unknown).toThrow(UnknownProcess)
-    expect(unknown).toThrow("the faults of the system: unknown process d;; expected one of: a, b, c")
+    expect(unknown).toThrow("the faults of the system: unknown process d; expected one of: a, b, c")
     expect(() => three({ pause: { total: 1, of: ["d"] } })).toThrow(/no process d/)
   })
 
   it("what is misspelt", () => {
     expect(() => three({ pause: { total: 1, atonce: 1 } as {} as { total: 1 } })).toThrow(/unknown key atonce/)
     const group = { of: ["a"], most: 1 } as {} as { of: ReadonlyArray<string>; atOnce: number }
-    expect(() => three({ pause: { total: 1, groups: [group] } })).toThrow(/no most in a group of pause/)
+    expect(() => three({ pause: { total: 1, groups: [group] } })).toThrow(/unknown key most in a group of pause/)
   })
 })

@@ -367,7 +367,7 @@ describe("a process that plays several roles", () => {
     expect(wired({ "payr.charge": {} })).toThrow(
       "a wire leads to payr.charge, but there is no role payr; expected one of: taker, payer",
     )
-    expect(wired({ "payer.chrage": {} })).toThrow("there is no input chrage of payer;; expected one of: charge, audit")
+    expect(wired({ "payer.chrage": {} })).toThrow("there is no input chrage of payer; expected one of: charge, audit")
     expect(wired({ "payer.audit": { clerk: () => ({}) } })).toThrow("there is no source role clerk")
     expect(() => composedProcess({ "a.b": taker })).toThrow("the role a.b contains a dot")
     const misspelt = composedProcess({ taker, payer }, { "payer.charge": { taker: ({ price }) => ({ pric: price }) } })

@@ -210,7 +210,7 @@ describe("refused is", () => {
   it("a detector over a process that does not exist", () => {
     const unknown = () => pair({ kind: "perfect", of: ["c"] })
     expect(unknown).toThrow(UnknownProcess)
-    expect(unknown).toThrow("the detector: unknown process c;; expected one of: a, b")
+    expect(unknown).toThrow("the detector: unknown process c; expected one of: a, b")
   })
 
   it("a detector over a process for which nobody waits", () => {
@@ -229,7 +229,7 @@ describe("refused is", () => {
     )
     expect(() => pair({ kind: "perfect", wrongSuspicions: 1 })).toThrow(/that is perfect takes no wrongSuspicions/)
     expect(() => pair("eventuallyPerfect")).toThrow(/set wrongSuspicions to their number/)
-    expect(() => pair({ kind: "perfect", wrong: 1 } as {} as Detector)).toThrow(/no wrong in a detector/)
+    expect(() => pair({ kind: "perfect", wrong: 1 } as {} as Detector)).toThrow(/unknown key wrong in a detector/)
   })
 
   it("one that suspects who has recovered, and cannot know who has, or need not", () => {

@@ -170,7 +170,7 @@ describe("a ghost is refused", () => {
 
   it("with a key that is unknown", () => {
     expect(refusal(() => ghost({ ...highest, start: 0 } as never))).toBe(
-      "unknown key start in a ghost;; expected one of: of, schema, initial, next",
+      "unknown key start in a ghost; expected one of: of, schema, initial, next",
     )
   })
 
