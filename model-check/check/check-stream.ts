@@ -1,5 +1,5 @@
 /**
- * A check as a stream of its progress.
+ * Runs a check as a stream of progress updates.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import type { Progress, Report } from "../engine/report.ts"
 import { begin, type CheckFailed, type CheckOptions } from "./check.ts"
 
 /**
- * Checks a model as {@link check} does, and tells after each slice where it stands. The last element, and no other, is the report: it has
- * a `verdict`. Whoever takes no more elements ends the check.
+ * Checks a model as {@link check} does, and emits the progress after each time slice. The last element is the report,
+ * and is the only one with a `verdict`. Closing the stream cancels the check.
  *
- * @param options - those of `check`, but `onProgress`.
+ * @param options - the options of `check`, except `onProgress`.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Checking a model: the engine as an Effect.
+ * The model checker as an Effect.
  *
  * @module
  */
@@ -25,13 +25,13 @@ import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
 
 export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./chosen-search.ts"
 
-/** The memory limit leaves no room for a search. */
+/** The memory limit is too small to start a search. */
 export class MemoryTooSmall extends Data.TaggedError("MemoryTooSmall")<{
   /** The limit, in bytes. */
   readonly memory: number
-  /** What the process uses before the search begins, and the least that a search needs, in bytes. */
+  /** The bytes that the process already uses, plus the minimum that a search needs. */
   readonly needed: number
-  /** Whether nobody gave the limit: then it is what the process uses, and nine tenths of what is free. */
+  /** Whether the limit is the default: the process's current usage plus 90% of free memory. */
   readonly isGuessed?: boolean
 }> {
   override get message(): string {
@@ -43,7 +43,7 @@ export class MemoryTooSmall extends Data.TaggedError("MemoryTooSmall")<{
   }
 }
 
-/** The callback `onProgress` of a check threw. */
+/** The `onProgress` callback of a check threw. */
 export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly cause: unknown }> {
   override get message(): string {
     return `onProgress threw: ${this.cause instanceof Error ? this.cause.message : show(this.cause)}`
@@ -51,8 +51,8 @@ export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly 
 }
 
 /**
- * A check could not be carried out, for a reason that `Effect.catchReason` finds by its tag. What was found until then is in
- * `report`.
+ * A check failed to finish. `Effect.catchReason` matches the `reason` by its tag, and `report` holds the partial
+ * results.
  *
  * @example
  * ```ts
@@ -74,7 +74,7 @@ export class CheckFailed extends Data.TaggedError("CheckFailed")<{
   readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed | ClusterFailed
   readonly report: Report
 }> {
-  /** A program that `runMain` runs ends with the status of the command `touchstone check`. */
+  /** Under `runMain`, the program exits with the same code as `touchstone check`. */
   override get [Runtime.errorExitCode](): number {
     return ExitStatus.notCarriedOut
   }
@@ -84,12 +84,12 @@ export class CheckFailed extends Data.TaggedError("CheckFailed")<{
   }
 }
 
-/** A state graph has more states than the limit that was given, or does not fit into the memory that may be used. */
+/** A state graph exceeds the given number of states, or the memory limit. */
 export class GraphTooLarge extends Data.TaggedError("GraphTooLarge")<{
   readonly limit: number
   readonly reached: "states" | "memory"
 }> {
-  /** As of the command `touchstone check`. */
+  /** Under `runMain`, the program exits with the same code as `touchstone check`. */
   override get [Runtime.errorExitCode](): number {
     return ExitStatus.notCarriedOut
   }
@@ -107,7 +107,7 @@ const LEAST = 16 * 2 ** 20
 /** The part of the memory left, and of the heap that JavaScript allows itself, that a search takes before it ends. */
 const MOST = 0.9
 
-/** The report of a check that could not begin, or did not come to its end. */
+/** The empty report of a check that failed to start or finish. */
 export const nothingFound = (model: Model<any>): Report => ({
   model: model.name,
   verdict: "incomplete",
@@ -127,8 +127,9 @@ export const nothingFound = (model: Model<any>): Report => ({
 })
 
 /**
- * Lets the engine do something. What a user's function throws is wrapped where it is called; of a Schema's own functions some
- * are called before, and what they throw is a fault of the model too. All else is a defect.
+ * Runs engine code, and turns model errors into {@link CheckFailed}. Exceptions from a model's functions are wrapped at
+ * the call site; those from a Schema's functions may arrive unwrapped, and count as model errors too. Any other
+ * exception is a defect.
  */
 export const attempt = <A>(model: Model<any>, engine: () => A, report: () => Report): Effect.Effect<A, CheckFailed> =>
   Effect.suspend(() => {
@@ -203,9 +204,9 @@ const exploredAgain = (options: CheckOptions) => {
 }
 
 /**
- * Begins a check. `next` works for one slice, lets other fibers have their turn, and gives the report if the check is over.
+ * Starts a check. `next` runs one time slice, yields to other fibers, and returns the report once the check is over.
  *
- * @param isFirst - whether traces with fewer faults are looked for in the end.
+ * @param isFirst - whether to search for counterexamples with fewer faults afterwards.
  * @internal
  */
 export const begin = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, isFirst = true) {
@@ -264,20 +265,21 @@ const explored = Effect.fnUntraced(function*(
 /**
  * Explores the reachable states of a model and checks its properties.
  *
- * The search is breadth-first unless `search` says otherwise, so that a counterexample is a shortest one; and of the shortest, one
- * with the fewest faults, if that is found within a million states. A violation is a result, not a failure: it ends the search with
- * the verdict `violated`. A limit that is reached ends it with `incomplete`, never with `holds`; and walks that find no violation
- * end with `incomplete` too.
+ * The default search is breadth-first, so counterexamples are as short as possible. Among the shortest, the checker
+ * reports one with the fewest faults, if it finds one within a million further states. A violation is a result, not a
+ * failure: it ends the search with the verdict `violated`. Reaching a limit gives `incomplete`, never `holds`, and so
+ * do random walks that find no violation.
  *
- * It works in slices of a tenth of a second, unless `slice` says otherwise, between which other fibers have their turn:
- * `Effect.timeout` or an interrupt ends it there. A slice lasts longer only while a single call of a function of the model does; only another
- * thread can stop one that never returns, as the command `touchstone check` does.
+ * The check runs in time slices (100 ms, or `slice`) and yields to other fibers between them, so `Effect.timeout` and
+ * interruption take effect there. A slice overruns only during a single call of a model function. A function that never
+ * returns can be stopped only from another thread, as `touchstone check` does.
  *
- * A span `touchstone.check` has the model, the verdict and the number of states.
+ * The tracing span `touchstone.check` records the model, the verdict and the number of states.
  *
- * @param options - the search order, the limits, cancellation and progress.
- * @returns the report; fails with {@link CheckFailed} when the model is at fault (a value outside its domain, an action
- *   that throws or is not pure, …), the memory limit leaves no room, or `onProgress` throws. What else is thrown is a defect.
+ * @param options - search strategy, limits, cancellation and progress reporting.
+ * @returns the report. Fails with {@link CheckFailed} if the model is invalid (for example a value outside its domain,
+ *   or an action that throws or is impure), if the memory limit is too small, or if `onProgress` throws. Any other
+ *   exception is a defect.
  *
  * @example
  * ```ts
@@ -301,11 +303,11 @@ export const check = <M extends Model<any>>(
   )
 
 /**
- * The state graph of a small model, listed in slices, as {@link check} explores it.
+ * Computes the state graph of a small model. Like {@link check}, it runs in time slices.
  *
- * @param limit - the most states; more fail with {@link GraphTooLarge}.
- * @param options - the memory that may be used, and the slice, as in {@link CheckOptions}; where memory is not enough, that fails with
- *   {@link GraphTooLarge} too.
+ * @param limit - the maximum number of states; a larger graph fails with {@link GraphTooLarge}.
+ * @param options - `memory` and `slice`, as in {@link CheckOptions}. Exceeding the memory limit also fails with
+ *   {@link GraphTooLarge}.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * What a check can be asked for, and the search that does it.
+ * The options of a check, their validation, and the choice of a search strategy.
  *
  * @module
  */
@@ -20,81 +20,94 @@ import { MOST_THREADS } from "../engine/threads/shared-memory.ts"
 import { Threads } from "../engine/threads/threads.ts"
 import { type WalkOptions, WalkSearch } from "../engine/walk/walk-search.ts"
 
-/** Threads that search together. */
+/** Options for a multi-threaded search. */
 export interface ThreadOptions {
-  /** How many, this one included. */
+  /** The number of threads, including the calling thread. */
   readonly count: number
   /**
-   * The address of a module from which the others load the model, since functions cannot be sent to them. It exports the model, or a function `load` that makes the
-   * model of what is `given`; and it does nothing else when it is loaded.
+   * The URL of the module from which worker threads load the model, because functions cannot be sent between threads.
+   * It must export the model, or a function `load` that builds the model from `given`, and must have no other side
+   * effects.
    */
   readonly module: string | URL
-  /** Plain data. */
+  /** The argument of `load`. It must be plain data. */
   readonly given?: unknown
 }
 
-/** Where a search is kept. */
+/** Options for checkpointing a search. */
 export interface CheckpointOptions {
-  /** A folder of its own; it is created if necessary, with its parents. */
+  /** A folder used only for this search. It is created, with its parents, if necessary. */
   readonly folder: string
-  /** What the search depends on besides the model and the options, by names that a refusal can use: `{ "the region": "eu" }`. */
+  /**
+   * Further inputs on which the search depends, such as `{ "the region": "eu" }`. If one changes, the checkpoint is
+   * rejected with its name.
+   */
   readonly given?: { readonly [name: string]: string }
 }
 
-/** How to check a model. */
+/** The options of a check. */
 export interface CheckOptions
   extends Omit<SearchOptions, "memory" | "search">, Pick<WalkOptions, "walks" | "depth" | "replay">
 {
   /**
-   * - `bfs`, unless given: breadth-first, with shortest counterexamples;
+   * The search strategy:
+   * - `bfs` (default): breadth-first, which finds shortest counterexamples;
    * - `dfs`: depth-first;
-   * - `dfid`: depth-first iterative deepening, with shortest counterexamples, and few states that wait to be expanded;
-   * - `walk`: guided walks, as many as `walks`, of at most `depth` steps each. Never `holds`; a counterexample is shortened, and
-   *   need not be a shortest one.
+   * - `dfid`: depth-first iterative deepening, which finds shortest counterexamples with a small frontier;
+   * - `walk`: guided random walks, limited by `walks` and `depth`. The verdict is never `holds`. A counterexample is
+   *   shrunk, but may not be the shortest.
    */
   readonly search?: "bfs" | "dfs" | "dfid" | "walk"
   /**
-   * Lets several threads search a large state space together: in less time, and with the same verdicts, counts and lengths of traces. The first 500,000 states are found by
-   * one thread. One thread also looks again for a counterexample that lies further, so that it is always the same one, unless there are more than 50 million states. One thread
-   * searches alone where `search` is not `bfs`, with `exact`, and where something must happen in the end or a property is about the whole state graph.
+   * Searches a large state space on several threads, with the same verdicts, counts and trace lengths as one thread.
+   * The first 500,000 states are explored on one thread. A counterexample found later is searched for again on one
+   * thread, to make it deterministic, unless there are more than 50 million states. The search stays single-threaded if
+   * `search` is not `bfs`, with `exact`, and if the model has a liveness property or another property of the whole
+   * state graph.
    */
   readonly threads?: ThreadOptions
   /**
-   * Writes checkpoints, so that a search survives its process: at the end of a level, and when it stops at a limit or is
-   * cancelled. If the folder has one already, the search resumes from it, and ends with the verdicts, counts and trace
-   * lengths of an uninterrupted one. A checkpoint of another model or other options is rejected, by the name of what
-   * differs; limits, threads and the version of Touchstone may differ. `maxStates` may be exceeded, since no state is
-   * dropped. The search must be breadth-first and not `exact`, no property may be about the whole state graph, and
-   * states may hold only instances of classes that the Schemas of the variables describe.
+   * Writes checkpoints at the end of a level, and when the search hits a limit or is cancelled. If the folder already
+   * has a checkpoint, the search resumes from it, and ends with the same verdicts, counts and trace lengths as an
+   * uninterrupted search. A checkpoint of a different model or different options is rejected with an error that names
+   * the difference; limits, threads and the version of Touchstone may differ. `maxStates` may be exceeded, because no
+   * state is dropped.
+   *
+   * The search must be breadth-first and not `exact`, no property may need the whole state graph (as liveness does),
+   * and any class instances in states must be described by the Schemas of the variables.
    */
   readonly checkpoint?: CheckpointOptions
   /**
-   * Searches together with other processes, each of which makes the same check: `joinCluster` of `touchstone/cluster` finds them. Each holds a part of the states, and reports all.
-   * The check is asynchronous then. It must be one that can be kept in a `checkpoint`; where it is, each runner has a folder of its own.
+   * Distributes the search over several processes, joined with `joinCluster` from `touchstone/cluster`. Each runs the
+   * same check, stores a part of the states, and returns the full report. The check is then asynchronous, and has the
+   * same restrictions as `checkpoint`. With checkpoints, each runner needs its own folder.
    */
   readonly cluster?: Runners
-  /** The bytes that the whole process may use. Default: nine tenths of what the machine, or its container, has left. */
+  /**
+   * The memory limit of the whole process, in bytes. Default: 90% of the memory that is free on the machine or in its
+   * container.
+   */
   readonly memory?: number
   /**
-   * Cancels the check: what was found so far is reported, with the verdict `incomplete` unless a property is violated. (A fiber that is
-   * interrupted ends its check too, but reports to no caller.)
+   * Cancels the check, which then returns a partial report: its verdict is `incomplete` unless a property is already
+   * violated. Interrupting the fiber also ends the check, but returns no report.
    */
   readonly signal?: AbortSignal
   /**
-   * Called after each slice, and so about ten times a second.
+   * Called after each time slice, about ten times a second.
    *
-   * @param progress - where the check stands.
-   * @param report - gives what was found until now.
+   * @param progress - the current counts.
+   * @param report - returns the partial report.
    */
   readonly onProgress?: (progress: Progress, report: () => Report) => void
   /**
-   * Milliseconds between two looks at the world: progress, cancellation, other fibers. Less makes a server that checks models beside
-   * its work answer sooner. Default: 100.
+   * The length of a time slice in milliseconds. Between slices, the check reports progress, handles cancellation and
+   * yields to other fibers. Use a lower value to keep a server responsive while it checks a model. Default: 100.
    */
   readonly slice?: number
 }
 
-/** All options: one that is misspelt would limit nothing, in silence. */
+/** All option names. Unknown options are rejected, because a misspelt limit would silently have no effect. */
 export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
   "search",
   "maxDepth",
@@ -173,7 +186,7 @@ const refuseUnkept = (
   }
 }
 
-/** The search that the options ask for. */
+/** Validates the options and creates the search that they select. */
 export const searchOf = (
   model: Model<any>,
   { checkpoint, cluster, depth, replay, search = "bfs", threads, walks, ...options }:

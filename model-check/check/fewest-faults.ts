@@ -1,5 +1,5 @@
 /**
- * Of several shortest traces, the one in which the least goes wrong, as far as there is time to look for it.
+ * Counterexample minimisation: among the shortest traces, finds one with the fewest faults, within a budget.
  *
  * @module
  */
@@ -23,7 +23,7 @@ interface Searched {
   readonly again: (model: Model<any>, limits: SearchOptions) => Effect.Effect<Report>
 }
 
-/** Of each property that has a trace, the one with the fewest faults among those of its length, as far as there is time. */
+/** Replaces each trace in a report with one of the same length and the fewest faults, as far as the budget allows. */
 export const withFewestFaults = Effect.fnUntraced(function*(
   model: Model<any>,
   { again, faults, maxSeconds = Infinity, report }: Searched,

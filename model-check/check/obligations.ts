@@ -1,5 +1,5 @@
 /**
- * Discharges the obligations of a model, and says in its report which of them hold.
+ * Discharges the proof obligations of a model, and records in its report which of them hold.
  *
  * @module
  */
@@ -33,9 +33,10 @@ const failureOf = Effect.fnUntraced(function*(
 })
 
 /**
- * Updates the remarks of a report with the outcomes of the model's obligations. Only a `holds` rests on them.
+ * Checks the model's obligations and updates the report's remarks with the results. Only a `holds` verdict depends on
+ * them.
  *
- * @param maxSeconds - the time limit of all searches together.
+ * @param maxSeconds - the total time limit of all searches.
  */
 export const withObligations = Effect.fnUntraced(function*(
   { obligations = [] }: Model<any>,

@@ -1,5 +1,5 @@
 /**
- * The memory of the process that checks, as far as it is known: a browser does not say.
+ * Measures the memory of the process. In a browser, where it cannot be measured, defaults apply.
  *
  * @module
  */
@@ -13,13 +13,13 @@ const YOUNG = 192 * 2 ** 20
 /** Bytes that a search takes at most where nobody knows what there is. */
 const UNKNOWN = 2 ** 30
 
-/** The bytes that the process uses. */
+/** The resident set size of the process, in bytes. */
 export const usedMemory = (): number => node?.memoryUsage.rss() ?? 0
 
 /**
- * The bytes that Linux counts as used by a container, and gives to whoever needs them: copies of files that were read some time ago.
+ * The bytes of inactive page cache, which Linux counts as used by a container but reclaims on demand.
  *
- * @param read - the text of a file, or nothing if there is none.
+ * @param read - returns the contents of a file, or `undefined` if it does not exist.
  */
 export const cachedFiles = (read: (path: string) => string | undefined): number => {
   // `0::/path` in a system with one tree of control groups, `4:memory:/path` in one where memory has a tree of its own.
@@ -32,7 +32,7 @@ export const cachedFiles = (read: (path: string) => string | undefined): number 
   return Number(bytes)
 }
 
-/** The bytes that the machine, or its container, has left. */
+/** The free memory of the machine or its container, in bytes. */
 export const availableMemory = (): number => {
   if (node === undefined) return UNKNOWN
   const { freemem, totalmem } = node.getBuiltinModule("node:os")
@@ -50,8 +50,8 @@ export const availableMemory = (): number => {
 }
 
 /**
- * Whether so large a part of JavaScript's own heap is full. That is where interned values lie, and it has a limit of its own, beyond which
- * the process would be killed.
+ * Whether the JavaScript heap is fuller than the fraction `part`. Interned values are stored there, and exceeding its
+ * separate limit would kill the process.
  */
 export const isHeapFull = (part: number): boolean => {
   if (node === undefined) return false

@@ -1,6 +1,6 @@
 /**
- * What `effect/cli` asks of its platform: it can put questions to whoever types, and read arguments that are files. This command line does
- * neither, so nothing stands behind these services, and no package that has them for Node is needed.
+ * Stubs for the platform services that `effect/cli` requires for interactive prompts and file arguments. This command
+ * uses neither, so it needs no Node platform package.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { FileSystem, Layer, Path, Stdio, Terminal } from "effect"
 import { CliConfig, GlobalFlag } from "effect/cli"
 import { ChildProcessSpawner } from "effect/process"
 
-/** The services that a command has to be given. Whoever used one would be told that there is none. */
+/** The services that a command requires. Calling one of them fails. */
 export const cliServices = Layer.mergeAll(
   // Its wizard asks questions, and nothing is logged here.
   Layer.succeed(CliConfig.CliConfig, { builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),

@@ -1,5 +1,5 @@
 /**
- * The command line: its commands, and what it says of a wrong one. What a command needs to do its work is loaded when it is given.
+ * The subcommands of `touchstone`, and usage errors. The implementation of each subcommand is loaded on demand.
  *
  * @module
  */
@@ -120,7 +120,7 @@ const suiteName = Effect.map(
   (suites) => Argument.Literals("suite", suites.flatMap(({ aliases, name }) => [name, ...aliases])),
 )
 
-/** The command `touchstone`, as far as these words need it. */
+/** Builds the `touchstone` command, loading only what these arguments need. */
 export const touchstoneFor = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
   const completed = args.some((arg) => arg.startsWith("--completions")) ? yield* suiteName : undefined
   const target = completed ?? Argument.String("suite | suite/configuration | file | folder")
@@ -150,7 +150,7 @@ const wordsOf = (error: CliError.CliError): string => {
   return `unknown ${kind} ${name}${instead}`
 }
 
-/** Says what is wrong with a command line on standard error, and nothing on standard output: that is for results. */
+/** Prints usage errors to standard error, keeping standard output for results. */
 export const presenter: CliOutput.Presenter = {
   present: (event) =>
     event._tag === "InvalidInvocation"
@@ -166,7 +166,7 @@ const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url) ?? 
   readonly version: string
 }
 
-/** Parses the words behind `touchstone`, and runs the command that they name. What is wrong with the words is shown at once, and comes to an exit status. */
+/** Parses the arguments and runs the subcommand. A usage error is printed immediately and becomes an exit code. */
 export const parseAndRun = (args: ReadonlyArray<string>) =>
   noShortFlags(args).pipe(
     Effect.andThen(touchstoneFor(args)),

@@ -1,11 +1,11 @@
 /**
- * Output that somebody stops reading, as in `touchstone check | head`.
+ * Handles a closed output pipe, as in `touchstone check | head`.
  *
  * @module
  */
 import { ExitStatus } from "../report/exit-status.ts"
 
-/** From now on the process ends, without a complaint, when its output is closed. */
+/** Makes the process exit silently when its output is closed. */
 export const endWhenOutputCloses = (): void => {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {

@@ -1,5 +1,5 @@
 /**
- * The command line, run to its end: what it says is said to the console of who runs it, and it comes to an exit status.
+ * Runs the command line to completion, printing to the caller's console, and returns an exit code.
  *
  * @module
  */
@@ -21,8 +21,8 @@ const carriedOut = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
 /**
  * Runs the command line.
  *
- * @param args - the words behind `touchstone`.
- * @returns the exit status, as far as it is known here: of a check it is the supervisor that judges.
+ * @param args - the arguments after `touchstone`.
+ * @returns the exit code, as far as it is known here: the supervisor derives that of a check from its outcomes.
  */
 export const run = (args: ReadonlyArray<string>): Effect.Effect<number> =>
   Effect.catch(

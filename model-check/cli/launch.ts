@@ -1,5 +1,5 @@
 /**
- * The start of the command: checks are run in a worker, all else here.
+ * Starts the command: checks run in a supervised worker thread, and everything else in the main thread.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The program of the executable: runs the command line, in whichever thread.
+ * The main program of the executable, which runs the command line in the current thread.
  *
  * @module
  */

@@ -1,11 +1,11 @@
 /**
- * What the command line says where it cannot do what was asked.
+ * The error type for user errors on the command line.
  *
  * @module
  */
 import { Data } from "effect"
 
-/** The command cannot do what was asked: its message names what is wrong, and what to do instead. */
+/** The command cannot be carried out. The message says what is wrong and how to fix it. */
 export class Refused extends Data.TaggedError("Refused")<{ readonly message: string }> {
   constructor(message: string) {
     super({ message })

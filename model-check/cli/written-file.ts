@@ -1,5 +1,5 @@
 /**
- * Files that the command line writes.
+ * Writes the command's output files.
  *
  * @module
  */

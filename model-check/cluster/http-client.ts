@@ -1,5 +1,5 @@
 /**
- * How a runner sends requests: by the global `fetch`, or with TLS by `node:https`, since `fetch` takes no TLS options.
+ * The HTTP client of a runner: the global `fetch`, or `node:https` for TLS, because `fetch` takes no TLS options.
  *
  * @module
  */
@@ -65,7 +65,7 @@ const secure = (tls: TlsSettings, agent: Agent, warn: Transport["warn"]): Fetch 
     sent.end(body)
   })
 
-/** The function by which a runner sends requests. Its connections are closed with the scope. */
+/** Creates the `fetch` function of a runner. Its connections are closed with the scope. */
 export const fetchFor = ({ tls, warn }: Transport): Effect.Effect<Fetch, never, Scope.Scope> =>
   tls === undefined ? Effect.succeed(plain(warn)) : Effect.acquireRelease(
     Effect.sync(() => new Agent({ ...tls.client, keepAlive: true, keepAliveMsecs: KEEP_ALIVE, maxCachedSessions: 0 })),

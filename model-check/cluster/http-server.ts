@@ -1,5 +1,5 @@
 /**
- * Where a runner listens: Node's HTTP or HTTPS server, which Effect has no layer for without another package.
+ * The HTTP or HTTPS server of a runner. It uses Node directly, because Effect's server layer is in another package.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { buffer } from "node:stream/consumers"
 import { exposureWarning, handshakeFailure, isLoopback, looksLikeTls, type TlsSettings } from "../../src/runtime/tls.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
 
-/** Where a runner is. */
+/** The address of a runner. */
 export interface Address {
   /** As it was given: `host:port`. */
   readonly name: string
@@ -20,17 +20,17 @@ export interface Address {
   readonly port: number
 }
 
-/** How a runner is connected. */
+/** The network settings of a runner. */
 export interface Transport {
-  /** Where it listens, which need not be the address by which the others reach it. */
+  /** The address to listen on, which may differ from the address that other runners use. */
   readonly listen: Address
   /** Absent for plain HTTP. */
   readonly tls: TlsSettings | undefined
-  /** Reports a rejected connection, or a doubtful address. */
+  /** Reports a rejected connection or a suspicious address. */
   readonly warn: (sentence: string) => void
 }
 
-/** The bytes of the largest message. */
+/** The maximum message size, in bytes. */
 export const LARGEST = 2 ** 28
 
 /** Milliseconds of silence after which TCP probes a connection, and for which a connection may take to open. */
@@ -64,7 +64,7 @@ const serverFor = ({ tls, warn }: Transport, listener: RequestListener): Server 
 const ownHost = ({ address, family }: AddressInfo): string =>
   family === "IPv6" ? `[${address === "::" ? "::1" : address}]` : address === "0.0.0.0" ? "127.0.0.1" : address
 
-/** Answers requests until the scope ends. */
+/** Serves requests until the scope ends. */
 export const serve = Effect.fnUntraced(
   function*(transport: Transport, handler: (request: Request) => Promise<Response>) {
     const { listen: { host, name, port }, tls, warn } = transport
@@ -105,7 +105,7 @@ export const serve = Effect.fnUntraced(
   },
 )
 
-/** What is doubtful about the IP address on which a runner has come to listen. */
+/** Warnings about the IP address to which a runner is bound. */
 export const addressWarnings = (
   { listen: { host }, tls }: Pick<Transport, "listen" | "tls">,
   bound: string,

@@ -1,5 +1,5 @@
 /**
- * A search on several machines: each runs the same check, and holds a part of the states.
+ * Distributed model checking: several machines run the same check, and each stores a part of the state space.
  *
  * @module touchstone/cluster
  */

@@ -1,8 +1,9 @@
 /**
- * Joining a cluster: exchanges among runners that may die, and be replaced.
+ * Cluster membership and all-to-all exchanges between runners that may crash and be replaced.
  *
- * A *view* is the incarnations of all runners. Exchanges have numbers within a view, and a letter counts only in its own. While a runner waits, it asks the others now and then who
- * they are: where one is another than it was, the view is over. So a runner learns of that from the new one itself, whatever it has missed.
+ * A *view* is the list of all runners' incarnations. Exchanges are numbered within a view, and a message is valid only
+ * in its own view. A waiting runner polls the others for their incarnations, and ends the view if one has changed. It
+ * therefore learns of a replacement from the new runner itself, whichever messages it has missed.
  *
  * @module
  */
@@ -17,19 +18,25 @@ import { ClusterFailed, Regrouped, type Runners } from "../engine/cluster/runner
 import { type Address, LARGEST, type Transport } from "./http-server.ts"
 import { type Letter, openMailbox } from "./mailbox.ts"
 
-/** Which cluster to join. */
+/** The options of {@link joinCluster}. */
 export interface ClusterOptions extends SecurityOptions {
-  /** Where all runners listen, this one too, each as `host:port`. All runners give the same list. */
+  /** The `host:port` addresses of all runners, including this one. The list must be identical on every runner. */
   readonly runners: ReadonlyArray<string>
-  /** Which of these this process is. It listens there, unless `listen` is given. */
+  /** This runner's entry in `runners`, and the default for `listen`. */
   readonly self: string
-  /** Where this process listens, as `host` or `host:port`: `0.0.0.0` for all interfaces. The default port is that of `self`. */
+  /**
+   * The address to listen on, as `host` or `host:port`; `0.0.0.0` means all interfaces. The default port is that of
+   * `self`.
+   */
   readonly listen?: string | undefined
-  /** What the search depends on besides the model and the options, by names that a refusal can use. All runners give the same. */
+  /**
+   * Further named inputs on which the search depends. They must be equal on all runners; an error names any that
+   * differs.
+   */
   readonly given?: Runners["given"]
   /**
-   * Receives a sentence when this runner waits for another one, and when that one arrives. It also gets the warnings:
-   * a rejected connection, or an exposed port. Without it, these go to `process.emitWarning`.
+   * Receives a message when this runner starts waiting for another, and when that runner responds. It also receives
+   * warnings about rejected connections and exposed ports, which otherwise go to `process.emitWarning`.
    */
   readonly onNotice?: (sentence: string) => void
 }
@@ -119,10 +126,12 @@ class Inbox {
 }
 
 /**
- * Makes this process a runner of a cluster, until the scope ends: give what comes of it to `check` as `cluster`. The runners may start in any order.
- * Give all of them the same `secret`, or `tls` certificates: without either, they trust anyone who reaches their ports.
+ * Joins a cluster as a runner until the scope ends. Pass the result to `check` as the `cluster` option. Runners may
+ * start in any order. Give all of them the same `secret`, or `tls` certificates: without either, they trust anyone who
+ * can reach their ports.
  *
- * @returns fails with {@link ClusterFailed} where an address or a secret is invalid, or this process cannot listen at its own.
+ * @returns the runners. Fails with {@link ClusterFailed} if an address or secret is invalid, or this process cannot
+ *   listen on its address.
  *
  * @example
  * ```ts
@@ -132,7 +141,7 @@ class Inbox {
  * import { Effect } from "effect"
  *
  * const runners = ["127.0.0.1:7701", "127.0.0.1:7702"]
- * // Each of these would be a process on a machine of its own.
+ * // In practice, each runner is a process on its own machine.
  * const runner = (self: string) =>
  *   Effect.scoped(Effect.flatMap(joinCluster({ runners, self }), (cluster) => check(TwoPhase({ rms: 3 }), { cluster })))
  *

@@ -1,8 +1,8 @@
 /**
- * Mailboxes: each runner has one, an entity of Effect Cluster, in which the others leave what they tell it.
+ * Mailboxes: each runner has one Effect Cluster entity that receives the other runners' messages.
  *
- * A runner holds its part of the states in memory, so its mailbox must never move. Each is in a shard group of its own, and the list of runners is given: no database is
- * needed to agree on it.
+ * A runner holds its part of the state space in memory, so its mailbox must never migrate. Each mailbox has its own
+ * shard group, and the list of runners is static, so no database is needed to agree on membership.
  *
  * @module
  */
@@ -24,7 +24,7 @@ import { Rpc, RpcSerialization } from "effect/rpc"
 import { fetchFor } from "./http-client.ts"
 import { type Address, LARGEST, serve, type Transport } from "./http-server.ts"
 
-/** Who a runner is: a process that takes the place of another one is another incarnation. */
+/** The identity of a runner. A process that replaces another has a new incarnation. */
 export const Identity = Schema.Struct({
   incarnation: Schema.String,
   runners: Schema.Array(Schema.String),
@@ -32,7 +32,7 @@ export const Identity = Schema.Struct({
   finished: Schema.optionalKey(Schema.String),
 })
 
-/** What one runner tells another in an exchange. The view says among which incarnations that is. */
+/** A message from one runner to another in an exchange. The view identifies the participating incarnations. */
 export const Letter = Schema.Struct({
   view: Schema.String,
   exchange: Schema.Int,
@@ -63,9 +63,9 @@ const givenRunners = (runners: ReadonlyArray<Address>, self: Address) =>
   })
 
 /**
- * Opens the mailbox of a runner, until the scope ends.
+ * Opens the mailbox of a runner until the scope ends.
  *
- * @returns the mailboxes of all, by their names.
+ * @returns a client for each runner's mailbox, by name.
  */
 export const openMailbox = Effect.fnUntraced(function*(
   runners: ReadonlyArray<Address>,

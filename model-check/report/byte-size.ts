@@ -1,5 +1,5 @@
 /**
- * Numbers of bytes, as people write and read them.
+ * Parsing and formatting of byte sizes.
  *
  * @module
  */
@@ -7,9 +7,9 @@
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"] as const
 
 /**
- * Reads a number of bytes. The units are powers of 1,024, written `M`, `MB` or `MiB`, in capitals or not.
+ * Parses a byte size. Units are powers of 1,024 and case-insensitive: `M`, `MB` and `MiB` mean the same.
  *
- * @returns the bytes, or `undefined` when the text is not a positive size.
+ * @returns the number of bytes, or `undefined` if the text is not a positive size.
  *
  * @example
  * ```ts
@@ -28,7 +28,7 @@ export const parseByteSize = (text: string): number | undefined => {
 }
 
 /**
- * A number of bytes in the unit that suits it.
+ * Formats a number of bytes in the largest unit that fits.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * State graphs as DOT, the language of Graphviz.
+ * State graphs in Graphviz's DOT language.
  *
  * @module
  */
@@ -20,8 +20,8 @@ const STYLE = [
 ]
 
 /**
- * The state graph of a model in DOT. Initial states have a double border, and are shown whole; of the others there is what differs
- * from them.
+ * Renders the state graph of a model as DOT. Initial states have a double border and are shown in full; other states
+ * show only the variables that differ from the initial states.
  *
  * @example
  * ```ts

@@ -1,8 +1,8 @@
 /**
- * The exit status of the process.
+ * The exit codes of the command.
  *
  * @module
  */
 
-/** What the process's exit status says. The largest of several configurations' counts. */
+/** The exit codes. With several configurations, the highest code wins. */
 export const ExitStatus = { asExpected: 0, notAsExpected: 1, notCarriedOut: 2 } as const

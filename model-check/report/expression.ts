@@ -1,5 +1,5 @@
 /**
- * Expressions along a trace: functions of the state whose values are shown beside each step.
+ * Trace expressions: functions of the state whose values are printed at each step of a trace.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { PlainState, Trace } from "../../src/model/trace.ts"
 import { isView } from "../../src/model/view.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
 
-/** Functions of the state as properties see it, by the names under which their values are shown. */
+/** Trace expressions by display name. Each receives the state in the same form as a property does. */
 export interface Expressions {
   readonly [name: string]: (state: AnyState) => unknown
 }
@@ -37,9 +37,9 @@ const valueIn = (
 }
 
 /**
- * A trace with the values that expressions have in its states, each in `shown` of its step.
+ * Evaluates expressions in every state of a trace, and stores their values in the `shown` field of each step.
  *
- * @param model - the model that the trace is a behaviour of.
+ * @param model - the model that the trace belongs to.
  *
  * @example
  * ```ts

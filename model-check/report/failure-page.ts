@@ -1,5 +1,5 @@
 /**
- * What a failing test names beside its text: a page that a browser opens from disk.
+ * Writes the HTML page that a failing test links to.
  *
  * @module
  */
@@ -13,12 +13,12 @@ const fileOf = (name: string): string =>
 const DAY = 24 * 60 * 60 * 1_000
 
 /**
- * Writes the page of a failure: where a project keeps what can be made again, else in a new folder for temporary files. The same failure has the same
- * file.
+ * Writes the page of a failure to `node_modules/.cache/touchstone`, or to a new temporary folder if there is no
+ * `node_modules`. The same failure always gets the same file name.
  *
- * @param name - what has failed.
- * @param said - the message of the failure, by which its file is told from others.
- * @returns a line for the message that says where the page is; none where there are no files, as in a browser, or none can be written.
+ * @param name - the name of what failed.
+ * @param said - the failure message, whose hash makes the file name unique.
+ * @returns a line with the path of the page, or no line if there is no file system (in a browser) or the write fails.
  */
 export const drawnIn = (name: string, said: string, page: () => string): ReadonlyArray<string> => {
   // Not imported: what a test can call can be bundled for a browser too.

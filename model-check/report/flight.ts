@@ -1,5 +1,5 @@
 /**
- * Flights: the messages of a trace of a system, from where each was sent to where it arrived, or was lost.
+ * Follows each message in a system's trace from the step that sends it to the step that delivers or loses it.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import type { Tagged } from "../../src/system/process.ts"
 import { channelsOf } from "../../src/system/variables.ts"
 import { without } from "./trace.ts"
 
-/** What becomes of a message, and in which step. One that is duplicated arrives several times. */
+/** The fate of a message, and the step in which it happens. A duplicated message has several ends. */
 export interface End {
   readonly at: number
   readonly how: "arrives" | "duplicated" | "again" | "lost" | "never sent" | "gone"
@@ -23,10 +23,12 @@ const ENDS_IN_CRASH = /And(Crash|Stop)$/
 /** Whether a process crashes in the middle of a step. */
 export const crashesIn = ({ action }: Pick<TraceStep, "action">): boolean => ENDS_IN_CRASH.test(String(action))
 
-/** What happens in a step, whether a process crashes in it or not. */
+/** The name of a step's action, without the suffix that marks a crash in the middle of the step. */
 export const eventOf = ({ action }: Pick<TraceStep, "action">): string => String(action).replace(ENDS_IN_CRASH, "")
 
-/** A message on its way, without an age: sent in a step (0 is the start) by a process that had begun to live so many times. */
+/**
+ * A message in flight, without its age: the step that sent it (0 is the start), and the sender's incarnation number.
+ */
 export interface Flight {
   readonly envelope: Envelope
   readonly sentAt: number
@@ -36,11 +38,11 @@ export interface Flight {
 
 const DOWN: ReadonlySet<unknown> = new Set(["down", "stopped", "wiped"])
 
-/** Whether a process is there in a state: up, or paused. */
+/** Whether a process is up or paused in a state. */
 export const isThere = (state: PlainState, process: string): boolean =>
   !DOWN.has((state["status"] as { readonly [process: string]: unknown } | undefined)?.[process])
 
-/** How many times a process had begun to live by a step of a trace. */
+/** The incarnation number of a process at a step of a trace, starting at 1. */
 export const lifeOf = ({ steps }: Trace, process: string, at: number): number =>
   1 +
   steps.slice(1, at + 1).filter(({ state }, index) =>
@@ -74,7 +76,7 @@ const ENDS: { readonly [action: string]: End["how"] } = {
   loseUnsent: "never sent",
 }
 
-/** The messages of a trace, in the order in which they were sent. Of equal ones, the first that was sent arrives first. */
+/** The messages of a trace in sending order. Identical messages are matched first in, first out. */
 export const flightsOf = (model: Model<any>, trace: Trace): ReadonlyArray<Flight> => {
   const { processes = [] } = model
   const all: Array<Flight & { readonly ends: Array<End> }> = []

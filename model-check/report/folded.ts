@@ -1,5 +1,5 @@
 /**
- * Long lines on a terminal: they go on below, further to the right than they began.
+ * Wraps long lines for a terminal, with a hanging indent.
  *
  * @module
  */
@@ -16,6 +16,6 @@ const foldedLine = (line: string, width: number): string => {
   return [" ".repeat(begins) + first, ...rest.map((part) => indent + part)].join("\n")
 }
 
-/** A text, colours included, in lines of at most so many characters. */
+/** Wraps text, which may contain colour codes, to at most `width` columns. */
 export const folded = (text: string, width: number): string =>
   text.split("\n").map((line) => foldedLine(line, width)).join("\n")

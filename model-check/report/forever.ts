@@ -1,12 +1,12 @@
 /**
- * Behaviours that go on for ever, in words: what happens again and again, and why nothing fair is put off by that.
+ * Describes infinite counterexamples (lassos): the cycle, and why it satisfies the fairness assumptions.
  *
  * @module
  */
 import type { Trace } from "../../src/model/trace.ts"
 import type { KeptFairness, PropertyResult } from "../engine/report.ts"
 
-/** What happens for ever at the end of a behaviour; nothing where it simply ends. */
+/** Describes the cycle at the end of a trace; `undefined` if the trace is finite. */
 export const loopWords = ({ loop, steps }: Trace): string | undefined => {
   const last = steps.length - 1
   if (loop === undefined) return undefined
@@ -18,7 +18,7 @@ export const loopWords = ({ loop, steps }: Trace): string | undefined => {
 
 const NO_FAIRNESS = "no action is fair; if one must eventually be taken, wrap it in fair(…), or an input in due(…)"
 
-/** The same of a counterexample, and whether anything is fair; {@link fairnessLines} say why. */
+/** Describes the cycle of a counterexample, and suggests `fair` if the model has no fairness assumption. */
 export const foreverWords = ({ fairness = [], trace }: PropertyResult): string | undefined => {
   const what = trace && loopWords(trace)
   return what &&
@@ -50,9 +50,9 @@ const whyKept = ({ action, kept, parameters, step, strength }: KeptInWords): str
 }
 
 /**
- * Why a behaviour that goes on for ever is fair: a line for each action that is promised not to be put off.
+ * Explains why a lasso is fair, one line per fair action.
  *
- * @param most - where more than so many are not enabled at all, these are counted.
+ * @param most - if more actions than this are never enabled, they are counted instead of listed.
  */
 export const fairnessLines = (fairness: ReadonlyArray<KeptInWords>, most = MOST_NAMED): ReadonlyArray<string> => {
   const others = fairness.filter(({ kept }) => kept !== "never enabled")

@@ -1,5 +1,5 @@
 /**
- * Annotations for GitHub: what is not as expected is shown beside the change that is looked at.
+ * GitHub Actions annotations, which show unexpected results beside the diff of a pull request.
  *
  * @module
  */
@@ -15,8 +15,8 @@ const SHOWN = 10
 const NAMED = 20
 
 /**
- * A text of a log, as it is shown: GitHub obeys a line that begins with `::`, and `##[` wherever that stands, unless there is something
- * between, such as a word joiner, which nobody sees.
+ * Neutralises workflow commands in log text. GitHub executes lines that start with `::` and any occurrence of `##[`, so
+ * an invisible word joiner is inserted into both.
  */
 export const inert = (text: string): string =>
   text.replaceAll(/^(\s*:)(?=:)/gm, "$1\u2060").replaceAll("##[", "##\u2060[")
@@ -48,10 +48,10 @@ const alike = (reported: ReadonlyArray<Reported>): Iterable<ReadonlyArray<Report
   }).values()
 
 /**
- * A workflow command for each outcome that is not as expected, and for what whole suites leave out; of those that GitHub would not show,
- * one that says how many there are.
+ * One `::error` workflow command per unexpected outcome and per coverage gap of a suite. Annotations beyond GitHub's
+ * display limit are merged into one that counts them.
  *
- * @param untested - what they leave out.
+ * @param untested - the coverage gaps of the suites.
  */
 export const annotations = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): string => {
   const all = [

@@ -1,6 +1,6 @@
 /**
- * Growth: which variables are larger the deeper a state lies, and with what. Where a search has reached a limit, that is why it may
- * have found no end.
+ * Finds the variables that grow with search depth. When a search hits a limit, they suggest why the state space may be
+ * infinite.
  *
  * @module
  */
@@ -99,10 +99,10 @@ const mostly = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string
 }
 
 /**
- * The variables that grow with the depth of a state: on average they are larger in the deepest level than half way down, and there
- * larger than in a quarter of the depth; and it is not ever less that is added.
+ * The variables that grow with depth: their average size increases from a quarter of the depth to half of it, and again
+ * to the deepest level, without levelling off.
  *
- * @param samples - states of several levels.
+ * @param samples - states sampled from several levels.
  */
 export const growingIn = (model: Model<any>, samples: ReadonlyArray<Sample>): ReadonlyArray<Growing> => {
   const deepest = Math.max(...samples.map(({ depth }) => depth))

@@ -1,5 +1,5 @@
 /**
- * Histories as people read them: of each client its operations, in their order.
+ * Formats a history in a state as a list of operations per client.
  *
  * @module
  */
@@ -12,7 +12,7 @@ const isClientHistory = (value: unknown): value is ClientHistory =>
   typeof value === "object" && value !== null && Array.isArray((value as ClientHistory).completed) &&
   Object.keys(value).every((key) => ["completed", "pending", "abandoned"].includes(key)) && "pending" in value
 
-/** Whether a value is a history in which something has happened. */
+/** Whether a value is a non-empty history. */
 export const isHistory = (value: unknown): value is History => {
   if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return false
   const clients = Object.values(value)
@@ -25,7 +25,7 @@ const showAfter = (after: Answered, client: string): string => {
   return others.length === 0 ? "" : ` (after ${others.map(([other, n]) => `${n} of ${showString(other)}`).join(", ")})`
 }
 
-/** The operations of a client in the order in which it invoked them, each with its answer, or that there is none. */
+/** The operations of a client in invocation order, each with its result, or marked as pending or abandoned. */
 export const operationsOf = (history: History, client: string): ReadonlyArray<string> => {
   if (!Object.hasOwn(history, client)) return []
   const { abandoned = [], completed, pending } = history[client] as ClientHistory

@@ -1,5 +1,5 @@
 /**
- * Results as JSON: one object per configuration.
+ * Converts outcomes to JSON, one object per configuration.
  *
  * @module
  */
@@ -41,7 +41,7 @@ const toJson = (value: unknown): unknown => {
 const valuesJson = (record: object): Values =>
   Object.fromEntries(Object.entries(record).map(([name, item]) => [name, toJson(item)]))
 
-/** Tells what is a model's own as JSON. */
+/** Renders a model's values and traces as JSON. */
 export const asJson: Renderer<Values, TraceJson["steps"][number]> = {
   values: valuesJson,
   trace: (_, { loop, steps }) => ({
@@ -56,7 +56,7 @@ export const asJson: Renderer<Values, TraceJson["steps"][number]> = {
 }
 
 /**
- * The JSON object for what came of one configuration.
+ * Converts the outcome of one configuration to the JSON object that `touchstone check --json` prints.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Judging a report by what was expected of it.
+ * Compares a report with the expected result.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { ConstantsOf } from "../suite-definition/constant.ts"
 import { type Expected, isFuzzed } from "../suite-definition/suite.ts"
 import { ExitStatus } from "./exit-status.ts"
 
-/** What came of one configuration. */
+/** The result of checking one configuration, together with its model and expectation. */
 export interface Outcome {
   readonly suite: string
   readonly configuration: string
@@ -18,11 +18,11 @@ export interface Outcome {
   readonly model: Model<any>
   readonly expected: Expected
   readonly report: Report
-  /** What ended the check, if it could not be carried out. */
+  /** The error that ended the check, if any. */
   readonly error?: CheckFailed["reason"]
 }
 
-/** What of a report is judged. It may be rendered already. */
+/** The fields of a report that are compared with the expectation. Rendered reports have them too. */
 export interface Judged
   extends Pick<Report, "verdict" | "stopped" | "distinct" | "generated" | "depth" | "walks" | "symmetric">
 {
@@ -34,7 +34,7 @@ export interface Judged
   }>
 }
 
-/** What of an {@link Outcome} is judged. */
+/** The fields of an {@link Outcome} that determine whether it is as expected. */
 export interface JudgedOutcome
   extends Pick<Outcome, "expected">, Partial<Omit<Outcome, "expected" | "report" | "error">>
 {
@@ -49,8 +49,8 @@ const verdictOf = (verdict: Verdict, details: ReadonlyArray<string>): string =>
   details.length === 0 ? verdict : `${verdict} (${details.join(", ")})`
 
 /**
- * What differs between a report and what was expected, one sentence each; nothing if all is as expected. Walks cannot show that a model
- * holds, so where that is expected it is as expected if all of them were made and nothing was found.
+ * Lists the differences between a report and the expected result, one sentence each; empty if they agree. Random walks
+ * cannot prove `holds`, so they meet that expectation if all of them finish without a violation.
  *
  * @example
  * ```ts
@@ -100,7 +100,7 @@ export const differences = (report: Judged, expected: Expected): ReadonlyArray<s
 }
 
 /**
- * Whether a check was carried out, and gave what was expected.
+ * Whether a check ran without an error and gave the expected result.
  *
  * @example
  * ```ts
@@ -122,7 +122,7 @@ export const isAsExpected = ({ error, expected, report }: JudgedOutcome): boolea
 const isFullyFuzzed = ({ expected, report }: JudgedOutcome): boolean =>
   isFuzzed(expected) && report.stopped === "max-walks"
 
-/** What came of one configuration, as an exit status. */
+/** The exit code for the outcome of one configuration. */
 export const statusOf = (outcome: JudgedOutcome): number =>
   isAsExpected(outcome)
     ? ExitStatus.asExpected

@@ -1,5 +1,5 @@
 /**
- * Results as JUnit XML, which continuous integration reads: a test suite per suite, a test case per configuration.
+ * JUnit XML for CI systems: one test suite per suite, one test case per configuration.
  *
  * @module
  */
@@ -7,13 +7,13 @@ import { differences, isAsExpected } from "./judgement.ts"
 import { escaped } from "./markup.ts"
 import { nameOf, type OutcomeInWords, plain, renderedText } from "./text.ts"
 
-/** An outcome, and what is to be said of it if the check was not carried out. */
+/** An outcome, with the error text if its check did not finish. */
 export interface Reported {
   readonly outcome: OutcomeInWords
   readonly error?: string
 }
 
-/** What is not as expected, in one line that does not name the configuration. */
+/** Summarises an unexpected outcome in one line, without the name of the configuration. */
 export const complaintOf = ({ error, outcome }: Reported): string =>
   error?.replace(`${nameOf(outcome)}: `, "").split("\n")[0] ??
     differences(outcome.report, outcome.expected).join("; ")
@@ -54,9 +54,9 @@ const counts = (reported: ReadonlyArray<Reported>, untested: number) => {
 }
 
 /**
- * Outcomes as JUnit XML.
+ * Renders outcomes as JUnit XML.
  *
- * @param untested - what whole suites leave out; each is a failure of its own.
+ * @param untested - the coverage gaps of the suites; each is reported as a failure.
  */
 export const junit = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): string => {
   const suites = Array.from(

@@ -1,10 +1,10 @@
 /**
- * Text within XML and HTML.
+ * Escaping for XML and HTML.
  *
  * @module
  */
 
-/** A text in which nothing is markup. */
+/** Escapes text for use in XML or HTML. */
 export const escaped = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll("\"", "&quot;")
     // What XML does not allow at all.

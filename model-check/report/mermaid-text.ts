@@ -1,6 +1,6 @@
 /**
- * Texts within Mermaid diagrams, as Mermaid draws them. It reads `#code;` as a character: what it would take for syntax, or for Markdown, is
- * written so.
+ * Escaping for Mermaid diagrams. Characters that Mermaid would parse as syntax or Markdown are written as `#code;`
+ * entities.
  *
  * @module
  */
@@ -13,8 +13,9 @@ const coded = (text: string, syntax: RegExp): string =>
 const OUTER = "(?<![\\p{L}\\p{N}])_|_(?![\\p{L}\\p{N}])"
 
 /**
- * Lines at an arrow of a state diagram, where `direction` means something anywhere, and `_x_` is in italics. Mermaid looks for formulas between
- * `$$` once codes are characters again, so a word joiner, which nobody sees, stands between the two.
+ * Escapes the lines of a transition label in a state diagram, where `direction` is a keyword at any position and `_x_`
+ * is italic. Mermaid looks for `$$` formulas after decoding entities, so an invisible word joiner separates the two
+ * signs.
  */
 export const arrowText = (lines: ReadonlyArray<string>): string =>
   lines.map((line) =>
@@ -24,11 +25,17 @@ export const arrowText = (lines: ReadonlyArray<string>): string =>
     )
   ).join("<br/>")
 
-/** Lines in a state. Where there are several, Mermaid looks for Markdown as late as for formulas; there a backslash helps. */
+/**
+ * Escapes the lines of a state label. In a multi-line label, Mermaid also parses Markdown after decoding entities, so
+ * backslashes are needed.
+ */
 export const stateText = (lines: ReadonlyArray<string>): string =>
   arrowText(
     lines.length === 1 ? lines : lines.map((line) => line.replaceAll(new RegExp(`[\\\\*]|${OUTER}`, "gu"), "\\$&")),
   )
 
-/** A text in a sequence diagram. `wrap:` means something where it begins with that, and `style` before a colon that no space follows. */
+/**
+ * Escapes text in a sequence diagram, including a leading `wrap:` and a colon without a following space, which is
+ * syntax after `style`.
+ */
 export const sequenceText = (text: string): string => coded(text, /[#;<>%$]|:(?! )|(?<=^(?:no)?wrap):/g)

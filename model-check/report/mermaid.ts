@@ -9,8 +9,8 @@ import { arrowText, stateText } from "./mermaid-text.ts"
 import { graphInWords } from "./state-graph.ts"
 
 /**
- * The state graph of a model as a Mermaid `stateDiagram-v2`. Initial states are shown whole; of the others there is what differs from
- * them.
+ * Renders the state graph of a model as a Mermaid `stateDiagram-v2`. Initial states are shown in full; other states
+ * show only the variables that differ from the initial states.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Outcomes as text.
+ * Formats outcomes as text.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { type Paint, renderedErrorText, renderedText } from "./text.ts"
 import { stepLines } from "./trace.ts"
 import { showArguments } from "./value.ts"
 
-/** Renders what is a model's own in words. */
+/** Renders a model's values and traces as text. */
 export const inWords: Renderer<string, ReadonlyArray<string>> = {
   values: showArguments,
   trace: (model, trace) => ({
@@ -23,12 +23,13 @@ export const inWords: Renderer<string, ReadonlyArray<string>> = {
 }
 
 /**
- * What came of one configuration: a heading, a result per property (with the trace of each violation, and what the property has read
- * of its last state), and the counts.
- * What was never put to the test, although the whole state space was seen, is named in a warning: a property that says
- * nothing, an action that was never enabled, a milestone that was never reached.
+ * Formats the outcome of one configuration: a heading, the verdict of each property, and the state counts. A violation
+ * comes with its counterexample and the values that the property read in the last state.
  *
- * @param detailed - adds the paths to the states that were to be reached, and how often each action was enabled.
+ * If the whole state space was explored, warnings name vacuous properties, actions that were never enabled, and
+ * milestones that were never reached.
+ *
+ * @param detailed - also prints the witness traces of `reachable` properties, and the coverage of each action.
  *
  * @example
  * ```ts
@@ -49,7 +50,7 @@ export const outcomeText = (outcome: Outcome, paint: Paint, detailed = false): s
   renderedText(renderOutcome(outcome, inWords), paint, { detailed })
 
 /**
- * Why a check was not carried out to its end; where an error ended it, with the path that led there.
+ * Explains why a check did not finish. If an error ended it, the text includes the trace that led to the error.
  *
  * @example
  * ```ts

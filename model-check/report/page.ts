@@ -1,5 +1,5 @@
 /**
- * Results as one page of HTML that needs nothing else: verdicts, coverage, and each trace to step through, as a drawing in which time goes down.
+ * The self-contained HTML report: verdicts, coverage, and an interactive space-time diagram of each trace.
  *
  * @module
  */
@@ -21,7 +21,7 @@ import {
   verdictWords,
 } from "./text.ts"
 
-/** Renders traces so that a page can draw them. */
+/** Extends a renderer so that each trace also has a space-time diagram. */
 export const withDiagrams = <Values, Step>(renderer: Renderer<Values, Step>): Renderer<Values, Step> => ({
   ...renderer,
   trace: (model, trace) => ({ ...renderer.trace(model, trace), diagram: spaceTimeOf(model, trace) }),
@@ -131,9 +131,9 @@ ${ARROWS}
 }
 
 /**
- * Outcomes as a page. What is not as expected comes first, and is open.
+ * Renders outcomes as an HTML page, in chunks. Unexpected outcomes come first and are expanded.
  *
- * @param untested - what whole suites leave out.
+ * @param untested - the coverage gaps of the suites.
  */
 export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): Generator<string> => {
   const bad = reported.filter(({ outcome }) => !isAsExpected(outcome))
@@ -144,9 +144,9 @@ export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<
 }
 
 /**
- * A page with one trace: what is said of it, and the drawing.
+ * Renders an HTML page with the diagram of one trace and its explanation.
  *
- * @param end - what is wrong where it ends.
+ * @param end - what is wrong in the last state.
  */
 export const tracePage = (title: string, said: string, diagram: SpaceTime, end: string): string =>
   [

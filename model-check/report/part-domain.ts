@@ -1,5 +1,5 @@
 /**
- * The declared domain of a part of a state, at any depth: within variables, and within the Schemas of their values.
+ * Looks up the declared domain of any nested part of a state, through variables and the Schemas of their values.
  *
  * @module
  */

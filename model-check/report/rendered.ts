@@ -1,6 +1,6 @@
 /**
- * Rendered outcomes: what is a model's own (values, steps, errors) is text or JSON already. So they need no model to be
- * shown, and can go from one thread to another.
+ * Rendered outcomes, in which a model's values, steps and errors have already been converted to text or JSON. They can
+ * be printed without the model, and sent between threads.
  *
  * @module
  */
@@ -10,12 +10,12 @@ import type { KeptFairness, PropertyResult, Report } from "../engine/report.ts"
 import type { Outcome } from "./judgement.ts"
 import type { SpaceTime } from "./space-time.ts"
 
-/** A trace, step by step. */
+/** A rendered trace. */
 export interface RenderedTrace<Step> {
   readonly steps: ReadonlyArray<Step>
-  /** Where the behaviour goes on for ever: the step to which the last one leads back. */
+  /** For a lasso: the step that the last step returns to. */
   readonly loop?: number
-  /** If it is to be drawn. */
+  /** The space-time diagram, if one was requested. */
   readonly diagram?: SpaceTime
 }
 
@@ -24,19 +24,19 @@ export interface RenderedProperty<Values, Step> extends Omit<PropertyResult, "fa
   readonly parameters?: Values
   readonly trace?: RenderedTrace<Step>
   readonly fairness?: ReadonlyArray<Omit<KeptFairness, "parameters"> & { readonly parameters: Values }>
-  /** Why it is violated, in words. */
+  /** The explanation of a violation. */
   readonly reason?: string
 }
 
-/** What was found. */
+/** A rendered report. */
 export interface RenderedReport<Values, Step> extends Omit<Report, "properties"> {
   readonly properties: ReadonlyArray<RenderedProperty<Values, Step>>
 }
 
-/** What came of one configuration. */
+/** The rendered outcome of one configuration. */
 export interface RenderedOutcome<Values, Step> extends Omit<Outcome, "model" | "report" | "error"> {
   readonly report: RenderedReport<Values, Step>
-  /** The properties that allow states in which all that is enabled changes nothing. */
+  /** The properties that accept states in which every enabled action only stutters. */
   readonly allowStutters: ReadonlyArray<string>
   readonly error?: {
     readonly tag: string
@@ -51,7 +51,7 @@ export interface Renderer<Values, Step> {
   readonly values: (record: { readonly [name: string]: unknown }) => Values
   readonly trace: (model: Model<any>, trace: Trace) => RenderedTrace<Step>
   readonly reason?: (model: Model<any>, result: PropertyResult) => string | undefined
-  /** What becomes of the texts that are a user's own: names, and what was thrown. */
+  /** Transforms user-supplied text, such as names and error messages. */
   readonly texts?: <A>(rendered: A) => A
 }
 

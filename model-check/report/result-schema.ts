@@ -1,5 +1,5 @@
 /**
- * The published schema of results as JSON.
+ * The published schema of `touchstone check --json`.
  *
  * @module
  */
@@ -13,7 +13,7 @@ const Verdict = Schema.Literals(["holds", "violated", "incomplete"])
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 const NonNegative = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 
-/** A trace as JSON. Its length in steps is one less than the number of its entries. */
+/** The schema of a trace as JSON. The first entry is the initial state, so a trace of n steps has n + 1 entries. */
 export const TraceJson = Schema.Struct({
   steps: Schema.Array(Schema.Struct({
     action: Schema.NullOr(Schema.String).annotate({

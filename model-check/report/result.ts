@@ -1,5 +1,5 @@
 /**
- * Results: the JSON object for an outcome that is rendered as JSON.
+ * Builds and serialises the JSON result of a rendered outcome.
  *
  * @module
  */
@@ -8,10 +8,10 @@ import type { RenderedOutcome } from "./rendered.ts"
 import type { CheckResult, TraceJson } from "./result-schema.ts"
 import { legible } from "./string.ts"
 
-/** An outcome as JSON. */
+/** An outcome whose values are rendered as JSON. */
 export type OutcomeAsJson = RenderedOutcome<{ readonly [name: string]: unknown }, TraceJson["steps"][number]>
 
-/** The JSON object for what came of one configuration; see `checkResult`. */
+/** The JSON result of one configuration; see `checkResult`. */
 export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
   const { configuration, constants, error, expected, report, suite } = outcome
   const differing = error === undefined ? differences(report, expected) : []
@@ -60,7 +60,7 @@ const LEVELS = 5
 /** JSON as a terminal shows it: what that would obey is written as a code, which is the same to who reads JSON. */
 const textOf = (part: unknown): string => legible(JSON.stringify(part))
 
-/** A result as JSON, in pieces: the whole text of a long trace would be longer than JavaScript's strings may be. */
+/** Serialises a result in chunks, because a long trace can exceed the maximum length of a JavaScript string. */
 export function* jsonPieces(result: unknown, levels = LEVELS): Generator<string> {
   if (levels === 0 || typeof result !== "object" || result === null) {
     yield textOf(result)

@@ -1,5 +1,5 @@
 /**
- * Traces of systems as Mermaid sequence diagrams: who sent what to whom, and what went wrong.
+ * Renders the traces of systems as Mermaid sequence diagrams of messages and faults.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { sequenceText } from "./mermaid-text.ts"
 import { without } from "./trace.ts"
 import { showAction, showSet, showValue } from "./value.ts"
 
-/** A sequence diagram was asked for, of a trace in which no processes send messages. */
+/** A sequence diagram was requested for a model that has no processes. */
 export class NotASystem extends Data.TaggedError("NotASystem")<{ readonly model: string }> {
   override get message(): string {
     return `${this.model} has no processes; a sequence diagram requires a model built with system(…)`
@@ -37,19 +37,19 @@ const comesAround = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
   sentAt <= loop && ends.some(({ at }) => at > loop)
 
 /**
- * A trace of a system as a Mermaid `sequenceDiagram`.
+ * Renders a system's trace as a Mermaid `sequenceDiagram`.
  *
- * A message that arrives directly after it was sent is one arrow from process to process. Where something else happens while it is
- * on its way, it leaves its sender for the network, and reaches its receiver from there, with the same number in both places. So
- * arrows that cross are messages that overtake each other, and what a process sent before it crashed does not seem to be sent
- * after it is up again. An arrow with a cross is a message that is lost, or was never sent because its sender crashed.
- * Everything else that happens is a note: over the process that it happens to, or over all of them.
+ * A message that is delivered in the step after it was sent is a single arrow. If other events happen while it is in
+ * flight, it passes through a "network" participant, with the same number on both arrows. Crossing arrows therefore
+ * show reordering, and a message sent before a crash does not appear to be sent after the restart. An arrow with a
+ * cross is a message that was lost, or never sent because its sender crashed. Any other event is a note over the
+ * affected process, or over all processes.
  *
- * Where a process crashes, each process has a bar as long as it is there: each bar is one life. Where a behaviour goes on for ever, what happens
- * again and again is in a frame.
+ * If the trace contains a crash, activation bars show each incarnation of each process. The cycle of a lasso is drawn
+ * in a `loop` frame.
  *
- * @param model - the model that the trace is a behaviour of.
- * @throws {@link NotASystem} when the model is not one that a system compiles into.
+ * @param model - the model that the trace belongs to.
+ * @throws {@link NotASystem} if the model was not compiled from a system.
  *
  * @example
  * ```ts

@@ -1,5 +1,6 @@
 /**
- * What is written into a drawing of a state graph, in whichever language: little, so that some fifty states can be read.
+ * Labels for state graph diagrams in any output format. They are kept short, so that a graph of about fifty states is
+ * readable.
  *
  * @module
  */
@@ -10,15 +11,18 @@ import type { StateGraph } from "../engine/report.ts"
 import { stateLines } from "./trace.ts"
 import { showAction } from "./value.ts"
 
-/** A state graph in words. States are known by their places. */
+/** A labelled state graph. States are identified by index. */
 export interface GraphInWords {
-  /** The lines of each state: an initial one is whole, and of another there is what is not as in every initial one. */
+  /**
+   * The label lines of each state: all variables of an initial state, otherwise those that differ from some initial
+   * state.
+   */
   readonly states: ReadonlyArray<ReadonlyArray<string>>
-  /** One for all steps from a state to another: each step is a line. */
+  /** One edge per pair of states, with one line per step between them. */
   readonly edges: ReadonlyArray<{ readonly from: number; readonly to: number; readonly steps: ReadonlyArray<string> }>
 }
 
-/** Puts a state graph into words. */
+/** Labels the states and edges of a state graph. */
 export const graphInWords = (model: Model<any>, { edges, initial, states }: StateGraph): GraphInWords => {
   const whole = states.map((state) => stateLines(model, state))
   const isInitial = new Set(initial)

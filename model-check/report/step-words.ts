@@ -1,5 +1,5 @@
 /**
- * The steps of a trace as sentences: who does what, or what happens to whom.
+ * Describes the steps of a trace as sentences.
  *
  * @module
  */
@@ -55,10 +55,10 @@ const systemWords = (
 }
 
 /**
- * What happens in a step, as a sentence without its full stop: `p1 gets Prepare from coordinator`. Of a model without processes it is the
- * action with its arguments.
+ * Describes a step as a sentence without a full stop: `p1 receives Prepare from coordinator`. For a model without
+ * processes, returns the action with its arguments.
  *
- * @param before - the state in which it is taken.
+ * @param before - the state in which the step is taken.
  */
 export const stepWords = (
   { processes }: Pick<Model<any>, "processes">,

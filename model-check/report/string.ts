@@ -1,5 +1,5 @@
 /**
- * Strings as text. Here alone, since this is needed where Effect is not loaded.
+ * Formats and sanitises strings. This module is separate because the supervisor needs it without loading Effect.
  *
  * @module
  */
@@ -16,11 +16,14 @@ const written = (character: string): string => {
   return json === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}` : json
 }
 
-/** A text of which a terminal, a log and a page show every character, and obey none. Lines stay lines, unless it is to be one. */
+/**
+ * Escapes the characters that a terminal, log viewer or browser would interpret. Line breaks and tabs are kept unless
+ * `isOneLine` is set.
+ */
 export const legible = (text: string, isOneLine = false): string =>
   text.replaceAll(OBEYED, (character) => !isOneLine && /[\n\t]/.test(character) ? character : written(character))
 
-/** Plain data of which all texts are so, names included. */
+/** Applies {@link legible} to every string and key in plain data. */
 export const legibleData = <A>(data: A, isOneLine = true): A => {
   const made = (value: unknown): unknown =>
     typeof value === "string"
@@ -36,6 +39,6 @@ export const legibleData = <A>(data: A, isOneLine = true): A => {
   return made(data) as A
 }
 
-/** A string, bare where it is clear that it is one; else with quotation marks, and legible. */
+/** Formats a string: unquoted if it looks like an identifier, otherwise quoted and escaped. */
 export const showString = (value: string): string =>
   /^[\p{L}_][\p{L}\p{N}_.-]*$/u.test(value) ? value : legible(JSON.stringify(value), true)

@@ -1,5 +1,5 @@
 /**
- * The summary of a run: a line per configuration, or per suite where there are many.
+ * The summary table of a run: one row per configuration, or per suite in a large run.
  *
  * @module
  */
@@ -13,7 +13,7 @@ const LISTED = 50
 /** Characters that constants may take; the report of the configuration shows all of them. */
 const CONSTANTS = 40
 
-/** What is summed up of an outcome. */
+/** The fields of an outcome that the summary table needs. */
 export type Summed =
   & Pick<Outcome, "suite" | "configuration" | "constants" | "expected">
   & { readonly report: Judged & Pick<Report, "seconds" | "outside">; readonly error?: unknown }
@@ -77,10 +77,11 @@ const suiteLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArr
 }
 
 /**
- * One line per configuration checked, below the name of its suite, and how many were as expected. Where there are more than fifty, of
- * several suites, there is one line per suite. What was not as expected is marked ✗.
+ * Formats a table with one row per configuration, grouped by suite, followed by the number of expected and unexpected
+ * results. With more than fifty configurations from several suites, the table has one row per suite. Unexpected results
+ * are marked ✗.
  *
- * @param width - the most characters of a line: columns that do not fit are left out.
+ * @param width - the maximum line length; columns that do not fit are omitted.
  *
  * @example
  * ```ts

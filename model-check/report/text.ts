@@ -1,7 +1,7 @@
 /**
- * Reports as text, for people. Readable without colours; nothing is said by colour alone.
+ * The text report. It is readable without colours, which never carry information on their own.
  *
- * What is shown here has been rendered in words already, so that it can be shown where the model is not.
+ * The functions here take rendered outcomes, so they can run in a thread that does not have the model.
  *
  * @module
  */
@@ -16,16 +16,16 @@ import { differences, isAsExpected, type Outcome } from "./judgement.ts"
 import type { RenderedOutcome, RenderedProperty, RenderedReport } from "./rendered.ts"
 import { showString } from "./string.ts"
 
-/** An outcome in words: arguments on one line, and of each step its lines. */
+/** An outcome rendered as text: arguments as one line, and each step as a list of lines. */
 export type OutcomeInWords = RenderedOutcome<string, ReadonlyArray<string>>
 type PropertyInWords = RenderedProperty<string, ReadonlyArray<string>>
 type ReportInWords = RenderedReport<string, ReadonlyArray<string>>
 
-/** Gives a text a colour or a weight; where there are none, returns it as it is. */
+/** Applies a colour or weight to text, or returns the text unchanged if colours are off. */
 export type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: string) => string
 
 /**
- * Text without colours.
+ * A {@link Paint} that applies no styles.
  *
  * @function
  *
@@ -38,7 +38,10 @@ export type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: s
  */
 export const plain: Paint = (_, text) => text
 
-/** A whole number with its thousands apart. (To load what knows of languages takes longer than to check a small model.) */
+/**
+ * Formats an integer with thousands separators. Avoids `Intl`, which takes longer to load than a small check takes to
+ * run.
+ */
 export const count = (number: number): string => String(number).replaceAll(/\B(?=(?:\d{3})+$)/g, ",")
 
 let magnitudes: Intl.NumberFormat | undefined
@@ -67,7 +70,7 @@ const STOPPED: { readonly [why in Stopped]: string } = {
   error: "an error occurred",
 }
 
-/** Columns, two spaces apart; those of numbers are set to the right. */
+/** Formats a table with two spaces between columns. Numeric columns are right-aligned. */
 export const columns = (head: ReadonlyArray<string>, rows: ReadonlyArray<ReadonlyArray<string>>): string => {
   const isNumber = (column: number) => rows.length > 0 && rows.every((row) => /^[\d.,]*$/.test(row[column] ?? ""))
   const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => widthOf(row[column] ?? ""))))
@@ -78,7 +81,7 @@ export const columns = (head: ReadonlyArray<string>, rows: ReadonlyArray<Readonl
   return [head, ...rows].map((row) => row.map(aligned).join("  ").trimEnd()).join("\n")
 }
 
-/** A text of at most so many characters. */
+/** Truncates text to at most `most` characters. */
 export const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most - 1)}…`
 
@@ -91,7 +94,7 @@ const reasonOf = ({ outside = 0, properties, remarks = [], stopped }: ReportInWo
     `a bound of the model leaves ${open.join(", ")} undecided`
 }
 
-/** A verdict, and whether it is one within a constraint. */
+/** Formats a verdict, qualified if it holds only within a constraint. */
 export const verdictWords = ({ outside = 0, verdict }: Pick<Report, "outside" | "verdict">): string =>
   verdict === "holds" && outside > 0 ? "holds within the constraint" : verdict
 
@@ -140,7 +143,7 @@ const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<st
   lines.map((line) => " ".repeat(width) + line)
 
 /**
- * Constants on one line.
+ * Formats the constants of a configuration on one line.
  *
  * @example
  * ```ts
@@ -164,17 +167,20 @@ const showExpected = (expected: Expected): string =>
     ? expected.fuzz === undefined ? "holds" : `fuzzed: no violation in ${count(expected.fuzz.walks)} walks`
     : `violates ${expected.property}${expected.steps === undefined ? "" : ` in ${steps(expected.steps)}`}`
 
-/** `suite/configuration`; of a model that is in no suite, its own name. */
+/** `suite/configuration`, or the name of the model if it is not in a suite. */
 export const nameOf = ({ configuration, suite }: Pick<Outcome, "suite" | "configuration">): string =>
   suite === "" ? configuration : `${suite}/${configuration}`
 
-/** Where a run of several configurations stands. */
+/** The progress of a run of several configurations. */
 export interface RunProgress {
-  /** How many configurations are chosen, which of them is being checked, and how many were not as expected. */
+  /**
+   * The number of selected configurations. `position` is the current one, and `notAsExpected` counts unexpected
+   * results.
+   */
   readonly chosen: number
   readonly position: number
   readonly notAsExpected: number
-  /** Since it began. */
+  /** The time since the run started. */
   readonly seconds: number
 }
 
@@ -184,10 +190,10 @@ const runFields = ({ chosen, notAsExpected, position, seconds }: RunProgress): R
 ]
 
 /**
- * One line of progress. Where it is to be short, whole fields are left out.
+ * Formats a progress line. Fields that do not fit are omitted.
  *
- * @param run - where the run stands that the check belongs to, if there is one.
- * @param width - the most characters that the line may have.
+ * @param run - the progress of the enclosing run, if any.
+ * @param width - the maximum line length.
  *
  * @example
  * ```ts
@@ -244,7 +250,7 @@ const lastWord = (
 const shownSteps = ({ trace, verdict }: PropertyInWords, { detailed, untraced }: Telling): ReadonlyArray<string> =>
   trace !== undefined && untraced !== true && (verdict !== "holds" || detailed === true) ? trace.steps.flat() : []
 
-/** What is told below the trace of a property: why that decides it, and how the same walk is made again. */
+/** The lines below the trace of a property: why the trace decides it, and how to reproduce a random walk. */
 export const belowTrace = (
   property: PropertyInWords,
   report: ReportInWords,
@@ -255,7 +261,7 @@ export const belowTrace = (
   ...(property.replay === undefined ? [] : [`reproduce with: --search walk --replay ${property.replay.join()}`]),
 ]
 
-/** What came of a property, with its trace. */
+/** Formats the verdict of a property, with its trace. */
 export const propertyLines = (
   property: PropertyInWords,
   { expected, report }: OutcomeInWords,
@@ -291,7 +297,7 @@ const stutteringLines = (
 /** The process that a milestone of a system is about, and what it should do; of other milestones, as it happens, the first word. */
 const SUBJECT = /^(\S+?)(:?) (.*)$/
 
-/** What several do is said once: `rm1, rm2 receives Abort`. */
+/** Merges milestones that differ only in their process: `rm1, rm2 receives Abort`. */
 export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string> => {
   const subjects = new Map<string, Array<string>>()
   for (const milestone of milestones) {
@@ -342,17 +348,17 @@ const exploredWords = ({ depth, distinct, generated, symmetric, walks }: ReportI
     } generated, depth ${depth}`
     : `${count(walks)} ${walks === 1 ? "walk" : "walks"}, ${count(generated)} steps in total, longest ${depth - 1}`
 
-/** How much is said of an outcome. */
+/** The level of detail of a text report. */
 export interface Telling {
-  /** Whether the paths to what was to be reached are shown, and how often each action was enabled. */
+  /** Whether to print witness traces and action coverage. */
   readonly detailed?: boolean
-  /** The most characters of a line of a trace; what is longer is cut. */
+  /** The maximum length of a trace line; longer lines are truncated. */
   readonly longest?: number
-  /** Whether traces, and what is told below them, are left out. */
+  /** Whether to omit traces and their explanations. */
   readonly untraced?: boolean
 }
 
-/** What came of one configuration; see `outcomeText`. */
+/** Formats the rendered outcome of one configuration; see `outcomeText`. */
 export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Telling = {}): string => {
   const { detailed = false, longest = Infinity } = telling
   const { constants, error, expected, report } = outcome
@@ -389,7 +395,10 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
   ].join("\n")
 }
 
-/** What one configuration never puts to the test, states in which it stands still, and what the model wants to be said; nothing where there is none of it. */
+/**
+ * Formats the warnings of one configuration (vacuity, stuttering states, remarks, assumptions); `undefined` if there
+ * are none.
+ */
 export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string | undefined => {
   const lines = [
     ...(outcome.allowStutters.length > 0 ? stutteringLines(outcome, paint) : []),
@@ -402,7 +411,7 @@ export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string 
 }
 
 /**
- * A place in a file, `path:line:column`, with the path from the working directory if the file is below it.
+ * Formats a source location, `path:line:column`, relative to the working directory if the file is inside it.
  *
  * @example
  * ```ts
@@ -419,7 +428,7 @@ export const showPlace = (place: string): string => {
   return isBelow ? place.slice(folder.length + 1) : place
 }
 
-/** Why a check was not carried out to its end; see `errorText`. */
+/** Explains why a check did not finish; see `errorText`. */
 export const renderedErrorText = (outcome: OutcomeInWords): string => {
   const { error, report } = outcome
   const name = nameOf(outcome)
@@ -434,7 +443,7 @@ export const renderedErrorText = (outcome: OutcomeInWords): string => {
 }
 
 /**
- * The suites with their configurations, constants and expected verdicts.
+ * Formats suites with their configurations, constants and expected verdicts, as `touchstone list` does.
  *
  * @example
  * ```ts

@@ -1,8 +1,8 @@
 /**
- * States and traces as text: numbered steps, and what each of them changes.
+ * Formats states and traces as text: numbered steps, each with the variables that it changes.
  *
- * The model's variables say what is a record, a set, a bag or one value, so a state is shown in the small variables in which it
- * was declared.
+ * The model's declarations tell records, sets, bags and plain values apart, so a state is printed one slot (a variable,
+ * or one key of a record) per line.
  *
  * @module
  */
@@ -21,13 +21,13 @@ type Fields = { readonly [name: string]: unknown }
 const isPlain = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
 
-/** The part of a state to which a path leads. */
+/** The value at a path in a state. */
 export const at = (state: PlainState, path: ReadonlyArray<string | number>): unknown =>
   path.reduce<unknown>((part, key) => isPlain(part) ? part[key] : undefined, state)
 
 const members = (value: unknown): ReadonlyArray<unknown> => Array.isArray(value) ? value : []
 
-/** The members of `these` that are not among `those`, each copy counted; `as` says what a member is compared as. */
+/** The multiset difference of `these` and `those`; `as` maps a member to the value by which it is compared. */
 export const without = <A>(
   these: ReadonlyArray<A>,
   those: ReadonlyArray<unknown>,
@@ -126,8 +126,8 @@ const changesOfValue = (name: string, before: unknown, after: unknown): Readonly
 }
 
 /**
- * The small variables in which states of a model are shown. What a process lets properties observe is a variable of its own
- * that repeats a field of the local state: as long as the two are the same in these states, once is enough.
+ * The slots to print for these states. An observed field of a process is a separate variable that mirrors the local
+ * state, so it is omitted if the two agree in all the given states.
  */
 export const shownSlots = (model: Model<any>, ...states: ReadonlyArray<PlainState>): ReadonlyArray<Slot> => {
   const isSystem = model.processes !== undefined
@@ -152,7 +152,7 @@ const varies = ({ kind, values }: Slot): boolean => kind !== "value" || values?.
 const isQueue = (model: Model<any>, { path }: Slot): boolean =>
   path[0] === "channels" && path.length === 2 && model.processes !== undefined
 
-/** A state, by its small variables: what they are called, and what is in them. */
+/** The name and formatted value of each slot of a state. */
 export const stateEntries = (model: Model<any>, state: PlainState): ReadonlyArray<readonly [string, string]> =>
   shownSlots(model, state).filter(varies).flatMap((slot): ReadonlyArray<readonly [string, string]> => {
     const { kind, name, path } = slot
@@ -164,8 +164,8 @@ export const stateEntries = (model: Model<any>, state: PlainState): ReadonlyArra
   })
 
 /**
- * A state, one line per small variable: `rmState.rm1 = working`, a set or a bag as `messages = {Commit}`. Of the channels of a
- * system there are only those that hold something, and a history has a line for each client.
+ * Formats a state with one line per variable or record key: `rmState.rm1 = working`, or `messages = {Commit}` for a set
+ * or bag. Empty channels of a system are omitted, and a history has one line per client.
  *
  * @example
  * ```ts
@@ -179,9 +179,10 @@ export const stateLines = (model: Model<any>, state: PlainState): ReadonlyArray<
   stateEntries(model, state).map(([name, value]) => `${name} = ${value}`)
 
 /**
- * What differs between two states of a model, one line per small variable: `rmState.rm1: working → prepared`, and for a
- * set or a bag what it gains and loses: `messages: + Prepared{rm: rm1}`. A channel of a system gains messages at its end, and
- * loses them from its head; a history has a line for each client of which something has become known.
+ * Formats the differences between two states, one line per changed variable or record key:
+ * `rmState.rm1: working → prepared`. Sets and bags show added and removed elements: `messages: + Prepared{rm: rm1}`.
+ * Channels show messages appended at the tail and removed from the head, and a history has one line per client with new
+ * events.
  *
  * @example
  * ```ts
@@ -201,7 +202,7 @@ export const changes = (model: Model<any>, before: PlainState, after: PlainState
     return changed === "" ? [] : [`${name}: ${changed}`]
   })
 
-/** What a step changes, and what was asked to be shown of the state that it leads to; of an initial state only the latter. */
+/** The lines below a step: its changes (none for an initial state) and the values of trace expressions. */
 export const linesBelow = (
   model: Model<any>,
   before: PlainState | undefined,
@@ -228,10 +229,10 @@ export const stepLines = (model: Model<any>, { steps }: Trace): ReadonlyArray<Re
   })
 
 /**
- * A trace as lines of text: the initial state whole, then each step with its action and what it changes. What was asked to be
- * shown (`withShown`) stands below, behind `»`. Where it goes on for ever, the last line says what happens again and again.
+ * Formats a trace: the initial state in full, then each step with its action and changes. Expressions added by
+ * `withShown` follow each step, marked `»`. For a lasso, the last line names the steps that repeat.
  *
- * @param model - the model that the trace is a behaviour of.
+ * @param model - the model that the trace belongs to.
  *
  * @example
  * ```ts

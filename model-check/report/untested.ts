@@ -1,14 +1,15 @@
 /**
- * What the configurations of a suite leave out, all of them together.
+ * Coverage gaps of a suite: the properties, actions and milestones that none of its configurations exercises.
  *
- * One configuration need not fire every timer. But what none of them does could be wrong, and all of them would still hold.
+ * A single configuration need not fire every timer. But code that no configuration exercises could be wrong while every
+ * configuration still holds.
  *
  * @module
  */
 import type { Report, Vacuous } from "../engine/report.ts"
 import type { Suite } from "../suite-definition/suite.ts"
 
-/** What is looked at of the report of a configuration that holds. */
+/** The fields of a report that coverage analysis needs. */
 export type Tested = Pick<Report, "coverage" | "reached" | "vacuous" | "walks"> & {
   readonly properties: ReadonlyArray<Pick<Report["properties"][number], "name">>
 }
@@ -49,11 +50,12 @@ const find = ({ unreachable }: Pick<Suite, "unreachable">, reports: ReadonlyArra
 }
 
 /**
- * What no configuration of a suite that holds puts to the test, one sentence each; and what the suite calls `unreachable` although
- * it is reached, or does not exist.
+ * Lists the coverage gaps of a suite, one sentence each: anything that no holding configuration exercises, and entries
+ * of `unreachable` that are reached or do not exist.
  *
- * @param reports - those of its configurations that hold, each explored to its end.
- * @param isPart - whether configurations that take long were left out: what is missing may be reached there, so that is not told.
+ * @param reports - the reports of the suite's holding configurations, each explored completely.
+ * @param isPart - whether long-running configurations were skipped. They might close a gap, so gaps are then not
+ *   reported.
  *
  * @example
  * ```ts
@@ -69,7 +71,7 @@ const find = ({ unreachable }: Pick<Suite, "unreachable">, reports: ReadonlyArra
  *   source: "Gray and Lamport (2006), section 3",
  *   constants: {},
  *   configurations: [{ name: "1 RM", constants: {}, model: () => model, expected: { verdict: "holds" } }],
- *   unreachable: { rmRecover: "nobody crashes" },
+ *   unreachable: { rmRecover: "no process crashes" },
  * })
  * untested(mine, [Effect.runSync(check(model))]) // => ["rmRecover is declared unreachable, but does not exist"]
  * ```
@@ -94,9 +96,9 @@ export const untested = (
 }
 
 /**
- * What has to be explained under `unreachable`, if it is so by design: the text for a suite, in which the reasons are left to fill in.
+ * Generates an `unreachable` block to paste into a suite, with an empty reason for each unexplained gap.
  *
- * @returns nothing if there is nothing to explain. The arguments are those of {@link untested}.
+ * @returns `undefined` if there are no gaps. The arguments are those of {@link untested}.
  *
  * @example
  * ```ts

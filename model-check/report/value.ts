@@ -1,5 +1,5 @@
 /**
- * Values as text: on one line, and without control characters.
+ * Formats values on one line, without control characters.
  *
  * @module
  */
@@ -65,9 +65,9 @@ const showInstance = (value: object): string | undefined => {
 }
 
 /**
- * A value on one line: strings bare where that is clear, tagged values as `Tag{field: value}`, sets in braces, instances of
- * classes as their Schema encodes them. Messages and timers of a system are shown as who sends what to whom, and whose they
- * are.
+ * Formats a value on one line: strings unquoted where that is unambiguous, tagged values as `Tag{field: value}`, sets
+ * in braces, and class instances as their Schema encodes them. A system's messages show their sender and receiver, and
+ * its timers their owner.
  *
  * @example
  * ```ts
@@ -99,7 +99,7 @@ export const showValue = (value: unknown): string => {
 }
 
 /**
- * The members of a set on one line.
+ * Formats the members of a set on one line.
  *
  * @example
  * ```ts
@@ -111,7 +111,7 @@ export const showValue = (value: unknown): string => {
 export const showSet = (members: ReadonlyArray<unknown>): string => `{${members.map(showValue).join(", ")}}`
 
 /**
- * Arguments, or constants, on one line.
+ * Formats named arguments or constants on one line.
  *
  * @example
  * ```ts
@@ -127,7 +127,7 @@ export const showArguments = (parameters: { readonly [name: string]: unknown }):
     .join(", ")
 
 /**
- * An action with its arguments.
+ * Formats an action with its arguments.
  *
  * @example
  * ```ts

@@ -1,8 +1,8 @@
 /**
- * Ways: which steps somebody has taken through a model, as text that stands in an address.
+ * Explorer paths: sequences of steps through a model, encoded for a URL fragment.
  *
- * A step is named by its action and its arguments, and not by its place in a list: so a way means the same after the model has
- * changed, or it is known which of its steps there no longer is.
+ * A step is identified by its action and arguments, not by its index. A path therefore keeps its meaning after the
+ * model changes, or shows exactly which step no longer exists.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { Model } from "../../src/model/model.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../engine/step/compiled-model.ts"
 import { showValue } from "./value.ts"
 
-/** The steps of a way, each by its name. Before them there may be the {@link beginning}, if that is another initial state than the first. */
+/** A path, as a list of step names. It starts with a {@link beginning} unless it starts in the first initial state. */
 export type Way = ReadonlyArray<string>
 
 /** What an address shows as it is, though it need not. */
@@ -37,7 +37,7 @@ const nameOf = ({ action, parameters }: Pick<CompiledStep, "action" | "parameter
   return inAddress(values.length === 0 ? action : `${action}(${shown})`)
 }
 
-/** The names of the steps that can be taken in a state, in their order. Of those that read alike, all but the first have a number. */
+/** The names of the steps enabled in a state, in order. Duplicate names get a numeric suffix. */
 export const namesOf = (steps: ReadonlyArray<Pick<CompiledStep, "action" | "parameters">>): ReadonlyArray<string> => {
   const taken = new Set<string>()
   return steps.map((step) => {
@@ -52,10 +52,10 @@ export const namesOf = (steps: ReadonlyArray<Pick<CompiledStep, "action" | "para
 /** What no step is called: there `@` is escaped. */
 const BEGINNING = /^@(\d+)$/
 
-/** The beginning of a way in an initial state, by its place. */
+/** The path element that selects an initial state by index. */
 export const beginning = (initial: number): string => `@${initial + 1}`
 
-/** The initial state in which a way begins, by its place, and the steps behind it. */
+/** Splits a path into the index of its initial state and its steps. */
 export const begun = (way: Way): { readonly initial: number; readonly steps: Way } => {
   const [, number] = BEGINNING.exec(way[0] ?? "") ?? []
   return number === undefined ? { initial: 0, steps: way } : { initial: Number(number) - 1, steps: way.slice(1) }
@@ -70,47 +70,47 @@ const decoded = (name: string): string => {
   }
 }
 
-/** The name of a step as somebody reads it. */
+/** Decodes a step name for display. */
 export const stepText = (name: string): string => decoded(name).replaceAll("~", " → ")
 
-/** A way as it was written: on its way from one person to another, some programs escape more of an address, or less. */
+/** Normalises the escaping of a path, which chat and mail programs may change. */
 export const asWritten = (way: Way): Way => way.map((name) => BEGINNING.test(name) ? name : inAddress(decoded(name)))
 
-/** A way as text: `acquire(w1)/expire`. */
+/** Serialises a path: `acquire(w1)/expire`. */
 export const wayText = (way: Way): string => way.join(BETWEEN)
 
-/** The way that a text means, or an address that has it behind its `#`. */
+/** Parses a path, or a URL that has a path as its fragment. */
 export const wayIn = (text: string): Way =>
   asWritten(text.slice(text.indexOf("#") + 1).split(BETWEEN).map((name) => name.trim()).filter((name) => name !== ""))
 
 /** A step that was taken. */
 export interface Taken {
-  /** Its name in the way. */
+  /** The name of the step in the path. */
   readonly name: string
   readonly step: CompiledStep
   /** The state in which it was taken. */
   readonly before: CompiledState
 }
 
-/** How far a way could be gone. */
+/** The result of following a path. */
 export interface Gone {
-  /** The initial state in which it began, by its place. */
+  /** The index of the initial state. */
   readonly initial: number
   readonly taken: ReadonlyArray<Taken>
-  /** The state at the end. */
+  /** The last state reached. */
   readonly state: CompiledState
-  /** The first step of the way that could not be taken, the initial state being 0, and why; and what is left of the way from there on. */
+  /** The first step that could not be taken (0 is the initial state), the reason, and the rest of the path. */
   readonly lost?: { readonly step: number; readonly reason: string; readonly steps: Way }
 }
 
-/** The steps that can be taken in a state, by their names. */
+/** Indexes the enabled steps of a state by name. */
 export const stepsBy = (steps: ReadonlyArray<CompiledStep>): ReadonlyMap<string, CompiledStep> =>
   new Map(namesOf(steps).map((name, index) => [name, steps[index] as CompiledStep]))
 
 /**
- * Goes a way as far as it can be gone.
+ * Follows a path as far as possible.
  *
- * @param steps - what can be taken in a state; the model is asked, unless somebody remembers it.
+ * @param steps - returns the enabled steps of a state; by default they are computed from the model.
  * @throws a ModelError.
  */
 export const follow = (
@@ -138,7 +138,9 @@ export const follow = (
   return { initial, taken, state }
 }
 
-/** A model for who goes by hand: he wants to see numbers as they are, and not the lowest that are like them. */
+/**
+ * Removes the view from a model, so that interactive exploration shows actual numbers instead of their representatives.
+ */
 export const asItIs = (given: Model<any>): Model<any> => {
   const { numbers: _, ...model } = given
   return model

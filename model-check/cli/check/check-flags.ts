@@ -1,5 +1,5 @@
 /**
- * What `touchstone check` can be asked for.
+ * The flags of `touchstone check`.
  *
  * @module
  */
@@ -8,13 +8,13 @@ import { Argument, type Command, Flag } from "effect/cli"
 import { MOST_THREADS } from "../../engine/threads/shared-memory.ts"
 import { parseByteSize } from "../../report/byte-size.ts"
 
-/** A flag whose value is an integer from 1. */
+/** A flag whose value is a positive integer. */
 export const natural = (name: string): Flag.Flag<number> =>
   Flag.Int(name).pipe(
     Flag.filter((value) => value >= 1, (value) => `a positive integer, not ${value}`),
   )
 
-/** A flag that is given or not. */
+/** A boolean flag that defaults to false. */
 export const toggle = (name: string, description: string): Flag.Flag<boolean> =>
   Flag.Boolean(name).pipe(Flag.withDescription(description), Flag.withDefault(false))
 
@@ -22,7 +22,7 @@ export const toggle = (name: string, description: string): Flag.Flag<boolean> =>
 export const writtenFile = (name: string, description: string): Flag.Flag<Option.Option<string>> =>
   Flag.String(name).pipe(Flag.withMetavar("file"), Flag.withDescription(description), Flag.optional)
 
-/** The flags by which a command is given limits, described as what they are to it. */
+/** The `--max-seconds` and `--memory` flags, with descriptions that suit the command. */
 export const limitFlags = (described: { readonly seconds: string; readonly memory: string }) => ({
   maxSeconds: Flag.Finite("max-seconds").pipe(
     Flag.filter((value) => value > 0, (value) => `a positive number, not ${value}`),
@@ -134,5 +134,5 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
   ),
 })
 
-/** What was asked for. */
+/** The parsed flags of `touchstone check`. */
 export type CheckFlags = Command.Command.Config.Infer<ReturnType<typeof checkFlags>>

@@ -1,5 +1,5 @@
 /**
- * What `touchstone check` does, once it is known what was asked for.
+ * The implementation of `touchstone check`.
  *
  * @module
  */
@@ -155,9 +155,9 @@ const reproducibly = Effect.fnUntraced(function*<A, E>(load: Effect.Effect<A, E>
 })
 
 /**
- * Checks all that the command line names.
+ * Checks everything that the command line selects.
  *
- * @param cluster - with whom, if this process is not alone.
+ * @param cluster - the cluster to join, if any.
  */
 export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?: ClusterOptions) {
   const { exact, full, json, keepGoing, search, seed, verbose, watch } = flags

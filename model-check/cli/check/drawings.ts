@@ -1,5 +1,5 @@
 /**
- * What `touchstone check` draws into files: state graphs, and sequences of messages. It is loaded when there is something to draw.
+ * Writes the diagrams of `touchstone check`: state graphs and sequence diagrams. Loaded only on demand.
  *
  * @module
  */
@@ -34,7 +34,7 @@ const writeMermaid = (file: string, what: string, instead: string, text: string)
 
 const isPicture = (file: string): boolean => file.toLowerCase().endsWith(".svg")
 
-/** Fails unless there is one configuration, of which all can be drawn that is asked for. */
+/** Fails unless exactly one configuration is selected and it supports the requested diagrams. */
 export const refuseUndrawable = (
   selected: ReadonlyArray<Selected>,
   { sequence }: CheckFlags,
@@ -58,9 +58,9 @@ const stopped = Effect.callback<void>((resume) => {
 })
 
 /**
- * Writes the state graph of a configuration, unless it is stopped before.
+ * Writes the state graph of a configuration, unless it is stopped first.
  *
- * @returns how the configuration can be checked in the time that is left.
+ * @returns the check options, with the time limit reduced by the time spent.
  */
 export const drawGraph = Effect.fnUntraced(
   function*(only: Selected, drawn: Pick<CheckFlags, "dot" | "mermaid">, how: CheckOptions) {
@@ -83,7 +83,9 @@ export const drawGraph = Effect.fnUntraced(
   },
 )
 
-/** Writes the counterexample of a check, or else the path to a reachable state, as a sequence diagram: as a picture where the file is one. */
+/**
+ * Writes the counterexample, or else a witness trace, as a sequence diagram: SVG for an `.svg` file, otherwise Mermaid.
+ */
 export const drawSequence = Effect.fnUntraced(function*(outcome: Outcome, file: string) {
   const { configuration, model, report, suite } = outcome
   const traced = report.properties.filter(({ trace }) => trace !== undefined)

@@ -1,5 +1,5 @@
 /**
- * The expressions that a request names: functions that a suite exports, variables, and parts of these.
+ * Resolves the names passed to `--show`: expressions defined by a suite, variables, and their fields.
  *
  * @module
  */
@@ -116,11 +116,12 @@ const expressionIn = ({ model, show }: Selected, name: string): Expressions[stri
 }
 
 /**
- * The expressions that are asked for, by their names: a function of the suite's own, a variable, or a part of one such as
- * `rmState.rm1`, or `p1.decided` for a field of the local state of a process. What one configuration does not have is not shown of
- * it, if another one does.
+ * Resolves names to trace expressions. A name may be an expression of the suite, a variable, a field such as
+ * `rmState.rm1`, or a field of a process's local state such as `p1.decided`. A name that only some configurations have
+ * is omitted for the others.
  *
- * @returns for each configuration its expressions; fails with {@link UnknownName} when none of them has one of the names.
+ * @returns a function from a configuration to its expressions. Fails with {@link UnknownName} if no configuration has
+ *   one of the names.
  */
 export const expressionsOf = Effect.fnUntraced(function*(
   selected: ReadonlyArray<Selected>,

@@ -1,11 +1,11 @@
 /**
- * The last line of a terminal, which is written again and again.
+ * The status line of a terminal, which is overwritten in place.
  *
  * @module
  */
 import type { WriteStream } from "node:tty"
 
-/** A line that takes the place of the one before it. */
+/** A terminal line that each update replaces. */
 export class LiveLine {
   readonly #terminal: WriteStream
   #isShown = false

@@ -1,5 +1,5 @@
 /**
- * What `touchstone check` is asked for where it is given no flag.
+ * The default flags of `touchstone check`.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { CheckFlags } from "./check-flags.ts"
 
 const none = Option.none()
 
-/** The flags as the parser gives them for these targets alone. */
+/** The flags that the parser returns for these targets and no options. */
 export const plainCheck = (targets: ReadonlyArray<string>): CheckFlags => ({
   ...{ targets, set: {}, all: false, typecheck: false, watch: false },
   ...{ search: "bfs", exact: false, symmetry: none, seed: 0, keepGoing: false, threads: none, checkpoint: none },

@@ -1,37 +1,37 @@
 /**
- * What the thread that checks publishes, and what it is given.
+ * The messages between the supervisor and the worker thread that runs the checks.
  *
  * @module
  */
 import type { RenderedOutcome, RenderedReport } from "../../report/rendered.ts"
 import type { WholeSuite } from "../load/selection.ts"
 
-/** What a worker is given. */
+/** The data passed to a worker. */
 export interface Assignment {
-  /** Configurations that need not be checked: a worker before this one has come to them. */
+  /** The number of configurations to skip, because a previous worker has already handled them. */
   readonly skip: number
   /**
-   * Which of the model's functions is being called, as {@link Publication | `Named`} numbers them, or 0 for none; and how many calls there
-   * have been.
+   * Shared memory: the number (see `Named` in {@link Publication}) of the model function that is running, or 0; and the
+   * total number of calls.
    */
   readonly called: Int32Array
 }
 
-/** How outcomes are to be shown. */
+/** The output options. */
 export interface Shown {
-  /** In words; as JSON, each as soon as it is there; as JUnit XML; or in words with annotations for GitHub. */
+  /** Text; JSON, streamed per configuration; JUnit XML; or text with GitHub annotations. */
   readonly reporter: "text" | "json" | "junit" | "github"
-  /** In words with all that is known of them, those among it that are as expected. */
+  /** Whether to print the full text report of expected outcomes too. */
   readonly verbose: boolean
-  /** In words without cutting lines. */
+  /** Whether to print long lines without truncation. */
   readonly full: boolean
-  /** The file of a page that shows them too. */
+  /** The file for an additional HTML report. */
   readonly html?: string
-  /** Again, whenever a file changes that they depend on. */
+  /** Whether to rerun when a loaded file changes. */
   readonly watch: boolean
 }
 
-/** What a worker publishes, in this order. The outcomes are rendered in words, or as JSON if that was asked for. */
+/** The messages that a worker sends, in this order. Outcomes are rendered as text, or as JSON with `--json`. */
 export type Publication =
   /** To be written. */
   | { readonly _tag: "Print"; readonly to: "stdout" | "stderr"; readonly text: string }

@@ -1,5 +1,5 @@
 /**
- * The thread that checks, as seen from within: it publishes what it finds, and ends when it is asked to.
+ * The worker's side of the supervisor protocol: publishes results, and stops on request.
  *
  * @module
  */
@@ -18,10 +18,10 @@ import type { Assignment, Publication } from "./publication.ts"
 
 const assignment = workerData as Assignment | null
 
-/** The configurations that need not be checked. */
+/** The number of configurations to skip. */
 export const skip = assignment?.skip ?? 0
 
-/** Publishes something. */
+/** Sends a message to the supervisor. */
 export const publish = (publication: Publication): void => parentPort?.postMessage(publication)
 
 /** Aborted when the supervisor wants this thread to end. */
@@ -42,7 +42,10 @@ const print = (to: "stdout" | "stderr") => (...said: ReadonlyArray<unknown>): vo
   else publish({ _tag: "Print", to, text: `${text}\n` })
 }
 
-/** Shows whatever is in a text. What is written comes in order with what the supervisor shows, where there is one. */
+/**
+ * A console that escapes control characters. Its output goes through the supervisor, if there is one, to keep it in
+ * order.
+ */
 export const console: Console.Console = Object.assign(Object.create(globalThis.console) as Console.Console, {
   log: print("stdout"),
   error: print("stderr"),
@@ -69,7 +72,7 @@ const caller = (): (asked: Asked) => () => void => {
   }
 }
 
-/** Publishes what a check finds. */
+/** Publishes the progress and outcome of one check. */
 export class Publisher {
   readonly #renderer: Renderer<unknown, unknown>
   readonly #about: Omit<Outcome, "report" | "error">

@@ -1,9 +1,9 @@
 /**
- * The supervisor: runs the command line in a worker thread, and shows what that publishes.
+ * The supervisor: runs the command in a worker thread, and prints what the worker publishes.
  *
- * A model's functions are its user's, and may never return; a thread that calls them can then do nothing else. So the
- * supervisor calls none of them: it can always answer a signal or see that the time is over. It asks the worker to end, and if
- * that does not, ends it, and reports what it published last. It loads little, so that it starts fast.
+ * A model's functions are user code and may never return, which blocks the calling thread. The supervisor calls none of
+ * them, so it can always handle a signal or a time limit: it asks the worker to stop, terminates it if it does not, and
+ * reports the last published results. It imports little, so that it starts quickly.
  *
  * @module
  */
@@ -406,8 +406,8 @@ function* chunks(pieces: Iterable<string>): Generator<string> {
 }
 
 /**
- * What ended a worker: what nobody has caught, or that it needed more than JavaScript's own heap has. What comes from there is a copy
- * that may have lost its prototype.
+ * Classifies the error that ended a worker: an uncaught exception, or an exhausted JavaScript heap. The error is a
+ * structured clone, and may have lost its prototype.
  */
 export const stoppedBy = async (error: unknown): Promise<Ending> => {
   if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
@@ -421,7 +421,7 @@ export const stoppedBy = async (error: unknown): Promise<Ending> => {
   return { _tag: "Stopped", why: "error", said: `uncaught exception: ${said}${thrown}` }
 }
 
-/** Runs the command line in a worker, and shows the result; with `--watch` again whenever a file changes. */
+/** Runs the command in a worker and prints the results. With `--watch`, reruns it whenever a file changes. */
 export const supervise = async (): Promise<number> => {
   const live = process.stderr.isTTY ? new LiveLine(process.stderr) : undefined
   const fitted = await fitting()

@@ -1,5 +1,5 @@
 /**
- * How many threads search where nobody has said so.
+ * The default number of search threads.
  *
  * @module
  */
@@ -18,7 +18,7 @@ const ROOM = 2 ** 30
 /** A configuration with fewer states is over before others could help. */
 const FEW = 2_000_000
 
-/** What `--threads` says; else as many as can help. */
+/** The value of `--threads`, or else the number of threads that is likely to help. */
 export const threadsFor = (
   { maxStates, memory, threads }: Pick<CheckFlags, "maxStates" | "memory" | "threads">,
   expected: Expected,

@@ -1,5 +1,5 @@
 /**
- * The model of a configuration, as the threads load it that help to check it.
+ * The module from which search threads load the model of a configuration.
  *
  * @module
  */
@@ -13,17 +13,17 @@ import { loadedTexts } from "../load/module-loader.ts"
 import { select } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
 
-/** Which one: what the command line asks for, and the position of the configuration among all that this means. */
+/** Identifies a configuration by the command-line selection and its index in that selection. */
 export interface Position {
   readonly targets: ReadonlyArray<string>
   readonly set: { readonly [name: string]: string }
   readonly all: boolean
   readonly position: number
-  /** What the user's files were when the thread that begins has loaded them. */
+  /** The digests of the user's files when the main search thread loaded them. */
   readonly texts: typeof loadedTexts
 }
 
-/** Loads it. */
+/** Loads the model at a position. */
 export const load = ({ all, position, set, targets, texts }: Position): Promise<Model<any> | undefined> =>
   Effect.runPromise(Effect.gen(function*() {
     const suites = yield* suitesFor(targets)

@@ -1,5 +1,5 @@
 /**
- * What `touchstone cluster` can be asked for: one configuration, who searches it, and what `touchstone check` takes for a breadth-first search.
+ * The flags of `touchstone cluster`: one configuration, the runners, and the breadth-first flags of `touchstone check`.
  *
  * @module
  */
@@ -49,10 +49,10 @@ export const clusterFlags = {
   ...{ full, reporter, json, html, show, sequence },
 }
 
-/** What was asked for. */
+/** The parsed flags of `touchstone cluster`. */
 export type ClusterFlags = Command.Command.Config.Infer<typeof clusterFlags>
 
-/** The flags by which `touchstone check` does the same search alone. */
+/** The equivalent flags of a single-process `touchstone check`. */
 export const asCheck = (
   { target, ...flags }: ClusterFlags,
 ): CheckFlags => ({ ...plainCheck([target]), ...flags, threads: Option.some(1) })

@@ -1,5 +1,5 @@
 /**
- * What `touchstone explore` can be asked for.
+ * The flags of `touchstone explore`.
  *
  * @module
  */
@@ -29,5 +29,5 @@ export const exploreFlags = (target: Argument.Argument<string>) => ({
   ),
 })
 
-/** What was asked for. */
+/** The parsed flags of `touchstone explore`. */
 export type ExploreFlags = Command.Command.Config.Infer<ReturnType<typeof exploreFlags>>

@@ -1,5 +1,5 @@
 /**
- * The command `touchstone explore`: steps through a model by hand, in the browser.
+ * The `touchstone explore` command, which steps through a model interactively in the browser.
  *
  * @module
  */

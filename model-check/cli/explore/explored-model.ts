@@ -1,7 +1,8 @@
 /**
- * The thread that has the model which somebody steps through: it loads the model, and answers what is asked about it.
+ * The worker thread of `touchstone explore`: loads the model and answers queries about it.
  *
- * A function of the model may never return, and a module that has changed can be loaded only in another thread.
+ * It is a separate thread because a model function may never return, and a changed module can be reloaded only in a new
+ * thread.
  *
  * @module
  */
@@ -17,30 +18,30 @@ import { loadedFiles } from "../load/module-loader.ts"
 import { select } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
 
-/** What this thread is to load. */
+/** The configuration to load. */
 export interface Wanted {
   readonly target: string
   readonly set: { readonly [name: string]: string }
 }
 
-/** What it says once: whether there is something to explore, and the user's own files on which that depends. */
+/** The worker's first message: whether the model was loaded, and the user's files that it depends on. */
 export interface Loaded {
   /** The configuration. */
   readonly name?: string
-  /** At a counterexample, if there is to be one. */
+  /** The starting path: a counterexample, if a violation is expected. */
   readonly begins?: Beginning
-  /** Why there is nothing to explore. */
+  /** The reason why loading failed. */
   readonly refused?: string
   readonly files: ReadonlyArray<string>
 }
 
-/** A question about the model. */
+/** A query about the model. */
 export interface Asked {
   readonly number: number
   readonly question: unknown
 }
 
-/** The answer, or why there is none. */
+/** The response to a query, or its error. */
 export interface Answered {
   readonly number: number
   readonly answer?: unknown

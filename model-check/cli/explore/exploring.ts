@@ -1,6 +1,6 @@
 /**
- * What `touchstone explore` does, once it is known what was asked for: serves the page, and passes its questions on to the thread that has the
- * model.
+ * The implementation of `touchstone explore`: serves the page, and forwards its queries to the worker thread that holds
+ * the model.
  *
  * @module
  */
@@ -79,7 +79,7 @@ class ExploredModel {
   }
 }
 
-/** Serves the explorer until the process is to end. */
+/** Serves the explorer until the process is stopped. */
 export const explore = Effect.fnUntraced(function*({ open, port, set, target, watch, way }: ExploreFlags) {
   let [began, model] = [Date.now(), new ExploredModel({ target, set })]
   const loaded = yield* Effect.promise(() => model.loaded)

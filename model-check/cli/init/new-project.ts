@@ -1,5 +1,5 @@
 /**
- * `touchstone init`: a folder in which a first model is checked, from the command line and by a test.
+ * `touchstone init`: creates a project with an example model that is checked from the command line and by a test.
  *
  * @module
  */
@@ -115,9 +115,9 @@ const packInto = (folder: string): Effect.Effect<void, Refused> =>
   })
 
 /**
- * Writes a new project, and says what to do next.
+ * Writes a new project and prints the next steps.
  *
- * @param folder - where; it is created if it does not exist.
+ * @param folder - the project folder, which is created if necessary.
  */
 export const beginProject = Effect.fnUntraced(function*(folder: string) {
   const names = [...Object.keys(projectFiles), TARBALL]

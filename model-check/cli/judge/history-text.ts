@@ -1,5 +1,5 @@
 /**
- * Reading the file of a history, with a hint where it is in one of Jepsen's formats and was read as another.
+ * Reads a history file, and suggests `--format` if the file looks like one of Jepsen's formats.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What `touchstone judge` can be asked for, and of what.
+ * The flags of `touchstone judge`, and the kinds of input to which each applies.
  *
  * @module
  */
@@ -10,10 +10,10 @@ import { type RecordableName, recordableObjects } from "../../oracle/histories/r
 import { levels } from "../../oracle/transactions/isolation-level.ts"
 import { limitFlags, natural, toggle, writtenFile } from "../check/check-flags.ts"
 
-/** What histories can be judged as. */
+/** The object types that a history can be checked against. */
 export const names = Object.keys(recordableObjects) as ReadonlyArray<RecordableName>
 
-/** The flags, and the files. */
+/** The arguments and flags. */
 export const judgeFlags = {
   files: Argument.String("file").pipe(
     Argument.withDescription("history or trace files; - reads standard input"),
@@ -103,21 +103,21 @@ export const judgeFlags = {
 /** What was given on the command line. */
 type Given = Command.Command.Config.Infer<typeof judgeFlags>
 
-/** What was asked for. */
+/** The parsed flags of `touchstone judge`, with the format resolved. */
 export type JudgeFlags = Omit<Given, "format"> & { readonly format: Option.Option.Value<Given["format"]> }
 
-/** The format that the names of files tell. */
+/** Infers the format from file extensions. */
 export const formatOf = (files: ReadonlyArray<string>): JudgeFlags["format"] => {
   const all = (ending: string) => files.every((file) => file.toLowerCase().endsWith(ending))
   return all(".edn") ? "jepsen" : all(".itf.json") ? "itf" : "json-lines"
 }
 
-/** What there is to be judged. */
+/** The kinds of input. */
 export type Kind = "history" | "transactions" | "trace"
 
 const isConsistency = (name: string): name is Consistency => CONSISTENCIES.some((known) => known === name)
 
-/** A flag that is given, and says nothing of a history, or of a trace. */
+/** The first given flag that does not apply to this kind of input, if any. */
 export const misplaced = (flags: JudgeFlags, kind: Kind): string | undefined => {
   const consistency = Option.getOrUndefined(flags.consistency)
   const ofObjects = {

@@ -1,6 +1,5 @@
 /**
- * The part of the command `touchstone judge` that is about histories, of objects and of transactions alike: judges the file, or one after the other,
- * and says what it finds.
+ * `touchstone judge` for histories of objects and of transactions: checks each file in turn and prints the verdicts.
  *
  * @module
  */
@@ -13,29 +12,29 @@ import { write } from "../written-file.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type JudgeResult, printed } from "./judge-result.ts"
 
-/** What came of a history. */
+/** The result of checking one history. */
 export interface JudgedHistory {
   readonly verdict: "consistent" | "inconsistent" | "unknown"
-  /** How much there was to judge, in words. */
+  /** The number of operations and processes, as text. */
   readonly size: string
   readonly seconds: number
-  /** How far it came before a limit was reached, if that is known. */
+  /** The progress made before a limit was reached, if known. */
   readonly progress: string | undefined
-  /** Why it is judged so. It may take long to work out. */
+  /** Explains the verdict. This may be expensive. */
   readonly reason: () => string
   readonly result: () => JudgeResult
-  /** The history as a page of HTML. */
+  /** Renders the history as an HTML page. */
   readonly page: () => string
 }
 
-/** Judges the history of a file. */
+/** A checker of history files. */
 export interface HistoryJudge {
-  /** What is asked of it, in words: `linearizable as a register`. */
+  /** The property being checked, as text: `linearizable as a register`. */
   readonly asked: string
   readonly judge: (file: string) => Effect.Effect<JudgedHistory, Refused>
 }
 
-/** How many operations of how many processes there are, in words. */
+/** Formats the number of operations and processes. */
 export const sizeOf = (what: string, recorded: ReadonlyArray<{ readonly process: string }>): string => {
   const processes = new Set(recorded.map(({ process }) => process)).size
   return `${counted(recorded.length, what)} by ${counted(processes, "process", "processes")}`
@@ -44,7 +43,7 @@ export const sizeOf = (what: string, recorded: ReadonlyArray<{ readonly process:
 /** No operation of the history was answered. */
 class Unanswered extends Refused {}
 
-/** Fails where no operation was answered, unless that is meant: whatever is asked of such a history, it shows nothing. */
+/** Rejects a history with no completed operation, which would pass vacuously, unless `--allow-empty` is set. */
 export const withEvidence = (
   file: string,
   evidence: Evidence,
@@ -124,7 +123,7 @@ const judgeMany = Effect.fnUntraced(function*(
     : ExitStatus.asExpected
 })
 
-/** Judges the histories of some files, and says what it finds. */
+/** Checks the histories in the files and prints the verdicts. */
 export const judgeHistories = Effect.fnUntraced(function*(
   files: ReadonlyArray<string>,
   judge: HistoryJudge,

@@ -1,5 +1,5 @@
 /**
- * The part of the command `touchstone judge` that is about histories of objects: whether the object would have answered like this.
+ * `touchstone judge` for histories of objects: checks linearizability or a weaker consistency model.
  *
  * @module
  */
@@ -46,7 +46,7 @@ const asked: { readonly [consistency in Consistency]: string } = {
   convergent: "convergent",
 }
 
-/** Judges histories as those of an object. Fails where a setting is none. */
+/** Creates a checker for histories of an object type. Fails if a `--set` option is invalid. */
 export const objectJudge = Effect.fnUntraced(function*(
   as: RecordableName,
   consistency: Consistency,

@@ -103,7 +103,7 @@ export type UnjudgedResult = typeof UnjudgedResult.Type
 /** The JSON Schema (draft 2020-12) of {@link JudgeResult}, which is published with the documentation. */
 export const judgeResultJsonSchema = (): object => jsonSchemaOf(JudgeResult)
 
-/** The JSON Schema of the lines that are printed where several histories are judged. */
+/** The JSON Schema of the lines that are printed when several histories are checked. */
 export const judgeResultsJsonSchema = (): object =>
   jsonSchemaOf(
     Schema.Union([JudgeResult, UnjudgedResult, JudgeSummary]).annotate({
@@ -112,7 +112,7 @@ export const judgeResultsJsonSchema = (): object =>
     }),
   )
 
-/** A result on one line. Values of EDN are written as JSON has them: what is in a set or a map as an array, and large integers with all digits. */
+/** Serialises a result on one line. EDN sets and maps become arrays, and large integers keep all their digits. */
 export const printed = (result: JudgeResult | UnjudgedResult | JudgeSummary): string =>
   JSON.stringify(result, (_, value: unknown) =>
     value instanceof Set || value instanceof Map
@@ -123,9 +123,9 @@ export const printed = (result: JudgeResult | UnjudgedResult | JudgeSummary): st
       : value)
 
 /**
- * The verdict on a history as JSON.
+ * Converts the verdict on a history to JSON.
  *
- * @param lineOf - the line on which an operation was invoked.
+ * @param lineOf - returns the line on which an operation was invoked.
  */
 export const judgeResult = (
   about: Pick<JudgeResult, "file" | "as" | "consistency" | "operations" | "seconds" | "torn">,

@@ -1,5 +1,5 @@
 /**
- * The part of the command `touchstone judge` that is about traces: whether a model has the behaviour that a system has logged.
+ * `touchstone judge` for traces (trace validation): checks that a logged execution is a behaviour of a model.
  *
  * @module
  */
@@ -76,7 +76,7 @@ const ordered = (
   }
 }
 
-/** Judges each of the files, or all of them together, and says what it finds. */
+/** Validates each file, or all of them as one run with `--merge`, and prints the verdicts. */
 export const judgeTraces = Effect.fnUntraced(
   function*(
     files: ReadonlyArray<string>,

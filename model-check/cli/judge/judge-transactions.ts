@@ -1,6 +1,5 @@
 /**
- * The part of the command `touchstone judge` that is about histories of transactions: whether a database that keeps its promise could have answered
- * so.
+ * `touchstone judge` for histories of transactions: checks an isolation level.
  *
  * @module
  */
@@ -21,7 +20,7 @@ import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
 
-/** Judges histories of transactions by an isolation level. */
+/** Creates a checker for histories of transactions at an isolation level. */
 export const transactionJudge = (
   level: IsolationLevel,
   limits: JudgeTransactionsOptions,

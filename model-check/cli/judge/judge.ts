@@ -1,5 +1,5 @@
 /**
- * The command `touchstone judge`: whether an object explains a recorded history, or a model a trace.
+ * The `touchstone judge` command: checks a recorded history against an object type, or a trace against a model.
  *
  * @module
  */

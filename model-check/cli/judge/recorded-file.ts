@@ -1,5 +1,5 @@
 /**
- * Files in which somebody has recorded what a system did.
+ * Streams recorded histories and traces from files or standard input.
  *
  * @module
  */
@@ -14,7 +14,7 @@ interface Reader<A> {
   readonly end: () => A
 }
 
-/** The name of a file that stands for standard input. */
+/** The file name that means standard input. */
 export const STANDARD_INPUT = "-"
 
 /** A million operations take less than half of this, even if each is written with its times and the stack of an error. */
@@ -64,10 +64,11 @@ async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> 
 }
 
 /**
- * Reads a file, piece after piece, so that it need not fit into memory.
+ * Reads a file in chunks, so that it need not fit in memory.
  *
- * @param isStrict - whether a byte that is no character is an error. In a log there may be others among the lines that nobody reads.
- * @returns what has been read; fails with {@link Refused}, which names the line and the column of what the reader refuses.
+ * @param isStrict - whether invalid encoding is an error. A log may contain invalid bytes in lines that the reader
+ *   skips.
+ * @returns the reader's result. Fails with {@link Refused}, which has the line and column of a parse error.
  */
 export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): Effect.Effect<A, Refused> =>
   Effect.tryPromise({

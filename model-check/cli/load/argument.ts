@@ -1,5 +1,5 @@
 /**
- * Arguments of the command, taken apart: what each says by itself, whichever suites there are.
+ * Classifies command-line targets by their syntax, without loading any suite.
  *
  * @module
  */
@@ -8,8 +8,8 @@ import { existsSync } from "node:fs"
 const FILE = /^(.+\.(?:[cm]?[jt]s|[jt]sx))(?:\/(.+))?$/
 
 /**
- * The file that an argument names, and behind a slash, as reports name it, what is wanted of that: a model, a suite, or `suite/configuration`. Both are
- * undefined where it names none: then it is a suite, a folder or a pattern.
+ * Splits a target into a file path and an optional selector after it: a model, a suite or `suite/configuration`. Both
+ * are `undefined` if the target is a suite, a folder or a glob.
  */
 export const fileIn = (
   argument: string,
@@ -18,11 +18,11 @@ export const fileIn = (
   return { path, wanted }
 }
 
-/** A path with `*` and the like, unless a file has that very name. */
+/** Whether a target is a glob pattern, and not the literal name of an existing file. */
 export const isPattern = (argument: string): boolean =>
   /[*?[\]{}]/.test(argument) && !existsSync(fileIn(argument).path ?? argument)
 
-/** Whether an argument can mean no suite: it names a file, it is a pattern, or the path of something that there is. */
+/** Whether a target cannot be a suite name, because it is a file name, a glob or an existing path. */
 export const isPlace = (argument: string): boolean =>
   fileIn(argument).path !== undefined || isPattern(argument) ||
   (/^(?:\.{0,2}[/\\]|\.{1,2}$)/.test(argument) && existsSync(argument))

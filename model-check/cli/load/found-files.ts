@@ -1,8 +1,8 @@
 /**
- * The files of models that folders and patterns on the command line stand for.
+ * Expands folders and glob patterns on the command line into model files.
  *
- * A file is loaded to see what it exports, and that may start a server, or a test. So only files that import Touchstone are taken, and
- * none of them that is a test. Folders of packages and of what has been built are passed over.
+ * Finding the exports of a file means running it, which might start a server or a test. So only files that import
+ * Touchstone are selected, and test files, packages and build output are skipped.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { Refused } from "../refusal.ts"
 import { isPattern } from "./argument.ts"
 import { suiteNamed } from "./selection.ts"
 
-/** A folder or a pattern names nothing that could be checked. */
+/** The error for a folder or pattern that contains nothing to check. */
 export const nothingIn = (place: string): Refused =>
   new Refused(`${place}: found no file that imports Touchstone and exports a model or suite (test files are skipped)`)
 
@@ -55,9 +55,9 @@ const filesBelow = (folder: string, most: number): ReadonlyArray<string> => {
 const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
 
 /**
- * The files of models in a folder, or among those that a pattern names; nothing if an argument is neither.
+ * The model files in a folder or matching a pattern; `undefined` if the argument is neither.
  *
- * @throws where something cannot be read, or a folder has more files and folders than `most`.
+ * @throws if a file cannot be read, or the folder has more than `most` entries.
  */
 export const filesIn = (argument: string, most = MOST): ReadonlyArray<string> | undefined => {
   if (isFolder(argument)) return filesBelow(argument, most).filter(isOfModels)
@@ -74,10 +74,10 @@ interface Arguments {
 }
 
 /**
- * Finds the files that are meant. A name that means a suite goes on meaning it: the folder `consensus` is `./consensus`. Of several
- * files, as a shell makes them of a pattern, those that are tests are passed over.
+ * Replaces folders and patterns with their model files. A suite name takes precedence over a folder: write
+ * `./consensus` for the folder. Test files are skipped if other files are given too, as after shell expansion.
  *
- * @returns the arguments; fails with {@link Refused} where a folder or a pattern has no file of models.
+ * @returns the expanded arguments. Fails with {@link Refused} if a folder or pattern has no model file.
  */
 export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite>, given: ReadonlyArray<string>) {
   const unnamed = new Set<string>()

@@ -1,8 +1,8 @@
 /**
- * Modules of which it is known where they are: our own, and those of `effect`.
+ * A fast path for resolving and loading Touchstone's own modules and those of `effect`.
  *
- * For each import Node looks whether the file exists, where it really is, and of what type its package is. There are hundreds of
- * them, and to look takes longer than to run them.
+ * For each import, Node checks that the file exists, resolves symbolic links and reads the package type. With hundreds
+ * of modules, that takes longer than running them.
  *
  * @module
  */
@@ -42,5 +42,5 @@ const load: LoadHookSync = (url, context, next) =>
     ? { format: formatOf(url), source: url === whole(url) ? textOf(url) : partOf(textOf(url), url), shortCircuit: true }
     : next(url, context)
 
-/** What finds and reads them at once. */
+/** The module hooks that resolve and load these modules directly. */
 export const hooks: RegisterHooksOptions = { resolve, load }

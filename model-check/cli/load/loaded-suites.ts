@@ -1,5 +1,5 @@
 /**
- * The suites that a command line may mean. To load all of them takes longer than to check one, so only these are loaded.
+ * Loads only the suites that a command line may refer to, because loading all of them takes longer than checking one.
  *
  * @module
  */
@@ -22,8 +22,8 @@ export const allSuites: Effect.Effect<ReadonlyArray<Suite>> = Effect.promise(asy
 )
 
 /**
- * The suites that the arguments of a command may mean: all of them if there is no argument, or one that names no suite, since then
- * it is said which names are like it.
+ * Loads the suites that the targets may refer to. Loads all suites if there is no target, or if one matches no suite,
+ * so that similar names can be suggested.
  */
 export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<ReadonlyArray<Suite>> => {
   if (targets.length === 0) return allSuites

@@ -1,5 +1,5 @@
 /**
- * Loading a user's own file of models or suites.
+ * Loads the models and suites that a user's file exports.
  *
  * @module
  */
@@ -16,21 +16,21 @@ import { isSuite, type Suite } from "../../suite-definition/suite.ts"
 import { Refused } from "../refusal.ts"
 import { loadModule } from "./module-loader.ts"
 
-/** A file exports nothing that could be checked. */
+/** A file exports nothing that can be checked. */
 export class NoModels extends Data.TaggedError("NoModels")<{ readonly path: string }> {
   override get message(): string {
     return `${this.path}: the file exports neither a model nor a suite`
   }
 }
 
-/** What a file exports for the checker. */
+/** The models and suites that a file exports. */
 export interface ModelFile {
-  /** The models, under the names by which they are exported; a default export under the model's own. */
+  /** The models under their export names; a default export has the name of the model. */
   readonly models: ReadonlyArray<{ readonly name: string; readonly model: Model<any> }>
   readonly suites: ReadonlyArray<Suite>
 }
 
-/** The first lines of what a compiler or a module says when it fails, without its stack. Anything may have been thrown. */
+/** Formats any thrown value: the first lines of its message and its location, without the stack trace. */
 export const reasonOf = (error: unknown): string => {
   try {
     if (!(error instanceof Error)) return show(error)
@@ -62,12 +62,12 @@ const collect = (module: object): ModelFile => {
 }
 
 /**
- * Loads a TypeScript or JavaScript file, and collects the models and suites that it exports, by name, as its default or
- * in an array. What is exported twice counts once.
+ * Loads a TypeScript or JavaScript file and collects the models and suites that it exports: by name, as the default, or
+ * in an array. Duplicates count once.
  *
  * @param path - relative to the working directory.
- * @returns what it exports; fails with {@link Refused} when the file does not exist, does not compile or throws, and with
- *   {@link NoModels} when the file exports neither a model nor a suite with configurations.
+ * @returns the exports. Fails with {@link Refused} if the file does not exist, does not compile or throws, and with
+ *   {@link NoModels} if it exports neither a model nor a suite with configurations.
  */
 export const loadFile = Effect.fn("loadFile")(function*(path: string) {
   const absolute = resolve(path)

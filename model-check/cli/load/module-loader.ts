@@ -1,10 +1,11 @@
 /**
- * Loading a module that a user wrote, as what it is.
+ * The module loader for users' files.
  *
- * Node itself goes by the `"type"` of the nearest package.json, and which TypeScript it takes depends on its version. Here the
- * text decides, on every version: what imports, exports or awaits at its top is an ES module, whatever the type says. So
- * circular imports and top-level `await` mean what they mean in ES modules, and an import may be written as in any
- * TypeScript project: without its extension, with that of the JavaScript to come, or by a path of the tsconfig.json.
+ * Node decides the module format from the `"type"` of the nearest package.json, and its TypeScript support varies by
+ * version. This loader decides from the source on every version: a file with `import`, `export` or top-level `await` is
+ * an ES module. Circular imports and top-level `await` therefore have ES module semantics. Imports resolve as in a
+ * TypeScript project: without an extension, with a `.js` extension for a `.ts` file, or through the `paths` of
+ * tsconfig.json.
  *
  * @module
  */
@@ -98,7 +99,7 @@ const stripped = (text: string): string => {
   }
 }
 
-/** A text of TypeScript as JavaScript. What is only for types becomes space, so that all else stays where it was. */
+/** Compiles TypeScript to JavaScript. Types are replaced by whitespace, which preserves source positions. */
 export const compiled = (path: string, text: string): string => {
   // Node says that this is an experiment of its own; that is nothing to somebody who checks a model.
   const { emitWarning } = process
@@ -159,10 +160,10 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   return source === undefined ? resolved : { ...resolved, url: partFor(specifier, resolved.url, () => source) }
 }
 
-/** The files of a user's own that have been loaded, or were to be: what depends on them. */
+/** The user's files that were loaded, or failed to load. */
 export const loadedFiles = new Set<string>()
 
-/** A digest of the text that each of them had when it was loaded. */
+/** The digest of each loaded file's contents at load time. */
 export const loadedTexts = new Map<string, string>()
 
 const load: LoadHookSync = (url, context, next) => {
@@ -194,8 +195,8 @@ const load: LoadHookSync = (url, context, next) => {
 let isRegistered = false
 
 /**
- * Loads a TypeScript or JavaScript module. From then on the process loads all modules outside of `node_modules` like this:
- * they may import more of them later.
+ * Loads a TypeScript or JavaScript module. The loader then stays registered for all modules outside `node_modules`,
+ * because the module may import others later.
  */
 export const loadModule = async (url: URL): Promise<object> => {
   if (!isRegistered) {

@@ -1,8 +1,8 @@
 /**
- * The index of a package, with no more than a module imports of it.
+ * Loads only the imported part of a package's index module.
  *
- * `import { Schema } from "effect"` loads all that the index names, and a third of that is never used here. The modules behind an index keep their
- * addresses, so each is still loaded once, whatever part of the index leads to it.
+ * `import { Schema } from "effect"` loads every module that the index re-exports, a third of which is never used here.
+ * The re-exported modules keep their URLs, so each is still loaded only once.
  *
  * @module
  */
@@ -19,14 +19,16 @@ const PACKAGES = new Map(["effect", "touchstone"].map((name) => [name, spellings
 /** A line of an index that is there for one name. */
 const SINGLE = /^export (?:\* as (\w+)|\{ (\w+) \}) from .*$/gm
 
-/** The address of a module, or of the index of which it is a part. */
+/** Removes the `?only=` query from the URL of a partial index. */
 export const whole = (url: string): string => url.replace(/\?only=.*/, "")
 
 /**
- * The address of as much of a package as a module needs: all of it, unless the module takes from it by names alone.
+ * The URL of the part of a package's index that a module needs: the whole index, unless the module uses only named
+ * imports.
  *
- * @param url - what the specifier stands for.
- * @param text - gives the module. What only looks like an import, in a comment or a string, leads to more than is needed, and never to less.
+ * @param url - the resolved specifier.
+ * @param text - returns the importing module's source. An apparent import in a comment or string can only enlarge the
+ *   part.
  */
 export const partFor = (specifier: string, url: string, text: () => string): string => {
   const spellings = PACKAGES.get(specifier)
@@ -37,7 +39,7 @@ export const partFor = (specifier: string, url: string, text: () => string): str
   return `${whole(url)}?only=${[...new Set(named.join().match(/\w+/g))].toSorted().join()}`
 }
 
-/** The text of the part of an index that has such an address. */
+/** The source of the partial index with this URL. */
 export const partOf = (index: string, url: string): string => {
   const names = new Set(new URL(url).searchParams.get("only")?.split(","))
   return index.replace(SINGLE, (line, ...[one, other]: Array<string>) => names.has(one ?? other ?? "") ? line : "")

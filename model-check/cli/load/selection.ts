@@ -1,5 +1,5 @@
 /**
- * What to check: the configurations that a request names, with the constants that it sets.
+ * Resolves command-line targets and `--set` values to the configurations to check.
  *
  * @module
  */
@@ -18,17 +18,17 @@ import { loadFile, type ModelFile, type NoModels, reasonOf } from "./model-file.
 /** So many names are all given where one is unknown; of more, the nearest. */
 const FEW = 8
 
-/** A suite, a configuration, a constant or an expression that does not exist. */
+/** A suite, configuration, constant or expression does not exist. */
 export class UnknownName extends Data.TaggedError("UnknownName")<{
   readonly kind: "suite" | "configuration" | "constant" | "expression" | "object or suite"
-  /** What the names are names in: `two-phase/`; empty for all that there is. */
+  /** The prefix of the names, such as `two-phase/`; empty at the top level. */
   readonly within: string
   readonly name: string
   /** The names that exist. */
   readonly known: ReadonlyArray<string>
-  /** Other names for the same. */
+  /** Alternative names, used only for suggestions. */
   readonly aliases?: ReadonlyArray<string>
-  /** The command that shows all of them, where there is one. */
+  /** The command that lists all names, if any. */
   readonly listedBy?: string
   /** A file that may have been meant. */
   readonly file?: string
@@ -58,13 +58,13 @@ export interface Selected {
   readonly constants: ConstantsOf
   readonly expected: Expected
   readonly model: Model<any>
-  /** What the suite can show along a trace, by name. */
+  /** The suite's trace expressions, by name. */
   readonly show: Expressions
 }
 
-/** A suite of which all that holds is checked, apart from what takes long. */
+/** A suite whose holding configurations are all selected, except perhaps long-running ones. */
 export interface WholeSuite extends Pick<Suite, "name" | "unreachable"> {
-  /** Whether something that takes long is left out. */
+  /** Whether a long-running configuration is skipped. */
   readonly isPart: boolean
 }
 
@@ -81,10 +81,10 @@ interface Candidate {
   readonly isNamed?: boolean
 }
 
-/** What is to be checked. */
+/** The configurations to check. */
 export interface Selection {
   readonly selected: ReadonlyArray<Selected>
-  /** The configurations that take long, and were not asked for by their names. */
+  /** The long-running configurations that are skipped because they were not named. */
   readonly leftOut: ReadonlyArray<string>
   readonly whole: ReadonlyArray<WholeSuite>
 }
@@ -155,10 +155,10 @@ const suitesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed)
 })
 
 /**
- * The suites that are asked for by their names, by those of their configurations, or by the path of a file that exports some.
+ * Resolves suite names, configuration names and file paths to suites.
  *
  * @param unnamed - as in {@link select}.
- * @returns all of them where no name is given; fails with {@link UnknownName}, `NoModels` or {@link Refused}.
+ * @returns all suites if no name is given. Fails with {@link UnknownName}, `NoModels` or {@link Refused}.
  */
 export const suitesNamed = Effect.fnUntraced(
   function*(suites: ReadonlyArray<Suite>, names: ReadonlyArray<string>, unnamed: Unnamed = new Set()) {
@@ -232,15 +232,16 @@ const constantsOf = Effect.fnUntraced(function*(
 })
 
 /**
- * Resolves a request.
+ * Resolves targets to configurations.
  *
- * @param suites - the standard suite.
- * @param names - suites, `suite/configuration`, or paths; none means all suites.
- * @param settings - `name=value` pairs; each replaces the constant in every chosen configuration that has it. Counts are
- *   then no longer expected, and configurations that come to be the same are checked once.
- * @param all - whether those that take long are to be checked too. They always are where nothing else is asked for.
- * @param unnamed - which of the paths nobody named: they were found in a folder, and may export nothing to check.
- * @returns what to check; fails with {@link UnknownName}, `NoModels` or {@link Refused}.
+ * @param suites - the built-in suites.
+ * @param names - suites, `suite/configuration` or paths; none means all suites.
+ * @param settings - `name=value` pairs, each of which replaces the constant in every selected configuration that has
+ *   it. The expected counts of a changed configuration are dropped, and configurations that become identical are
+ *   checked once.
+ * @param all - whether to include long-running configurations. They are always included if nothing else is selected.
+ * @param unnamed - the paths that were found in a folder. Unlike named files, they may export nothing to check.
+ * @returns the selection. Fails with {@link UnknownName}, `NoModels` or {@link Refused}.
  */
 export const select = Effect.fn("select")(function*(
   suites: ReadonlyArray<Suite>,

@@ -1,5 +1,5 @@
 /**
- * The types of a user's own files, checked by the user's own TypeScript.
+ * `--typecheck`: runs the project's own TypeScript compiler on the user's files.
  *
  * @module
  */
@@ -38,12 +38,11 @@ const said = (compiler: string, project: string): Effect.Effect<string> =>
   })
 
 /**
- * Checks the types of the projects to which files belong, by the nearest `tsconfig.json` that has them among its files, or
- * refers to one that does.
+ * Type-checks the projects of the given files, each with the nearest `tsconfig.json` that includes the file or
+ * references a project that does.
  *
- * @param targets - what is to be checked, as it is named on the command line.
- * @returns nothing; fails when the compiler has found something wrong, and when there is no compiler, no `tsconfig.json` or no file of a
- *   user's own.
+ * @param targets - the targets from the command line.
+ * @returns nothing. Fails if the compiler reports errors, or if there is no compiler, `tsconfig.json` or user file.
  */
 export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<string>) {
   const files = targets.flatMap((target) => fileIn(target).path ?? [])

@@ -1,8 +1,8 @@
 /**
- * What TypeScript says of a wrong name or value in an action, in one line and at that name.
+ * Condenses TypeScript's errors about a wrong name or value in an action into one line, located at that name.
  *
- * Behind a guard, `s.on && { of: true }`, TypeScript compares types as a whole, and marks the whole expression. What is wrong stands in the
- * type that it expects, as a sentence; see `Returned` in `src/model/returned.ts`.
+ * After a guard, as in `s.on && { of: true }`, TypeScript compares whole types and marks the whole expression. The
+ * expected type contains a sentence that describes the mistake; see `Returned` in `src/model/returned.ts`.
  *
  * @module
  */
@@ -22,10 +22,10 @@ const find = (name: string, text: string, from: number): number => {
 }
 
 /**
- * The messages of a compiler, where those about what an action returns say in one line what is wrong, and where.
+ * Rewrites compiler errors about an action's return value as one line at the offending name.
  *
- * @param said - what the compiler has written.
- * @param read - gives the text of a file that it names.
+ * @param said - the compiler's output.
+ * @param read - returns the contents of a file named in the output.
  */
 export const atTheName = (said: string, read: (file: string) => string): string =>
   said.replaceAll(MESSAGE, (message, file: string, line: string, column: string, code: string, words: string) => {

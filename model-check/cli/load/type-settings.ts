@@ -1,5 +1,5 @@
 /**
- * The settings of TypeScript that are for a file: of the nearest `tsconfig.json`, or of one that it refers to.
+ * Finds the TypeScript configuration of a file: the nearest `tsconfig.json`, or a project that it references.
  *
  * @module
  */
@@ -27,7 +27,7 @@ const withReferences = (settings: Settings, seen = new Set<string>()): ReadonlyA
   return [settings, ...references]
 }
 
-/** The settings that have a file among their own, from the nearest `tsconfig.json` upwards. */
+/** The configuration that includes a file, searching upwards from the nearest `tsconfig.json`. */
 export const settingsOf = (file: string): Settings | undefined => {
   let folder = dirname(file)
   for (;;) {
@@ -41,7 +41,7 @@ export const settingsOf = (file: string): Settings | undefined => {
   }
 }
 
-/** The paths that an import of a file may mean, where it is no path itself. */
+/** The candidate paths of a non-relative import, from the `paths` of the file's configuration. */
 export const pathsOf = (specifier: string, file: string): ReadonlyArray<string> =>
   [getTsconfig(dirname(file)), settingsOf(file)].flatMap((settings) =>
     settings === null || settings === undefined ? [] : createPathsMatcher(settings)?.(specifier) ?? []

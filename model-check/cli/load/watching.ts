@@ -1,5 +1,5 @@
 /**
- * Checking again when a file changes.
+ * `--watch`: waits for file changes, and compares consecutive runs.
  *
  * @module
  */
@@ -21,9 +21,9 @@ const isNewer = (file: string, than: number): boolean => {
 }
 
 /**
- * Waits until one of these files is another one than it was at a time.
+ * Waits until one of the files has been modified after the time `since`.
  *
- * @returns false if a signal came first.
+ * @returns false if a signal arrived first.
  */
 export const changed = (files: ReadonlyArray<string>, since: number): Promise<boolean> =>
   new Promise((resolve) => {
@@ -52,7 +52,7 @@ const verdictOf = ({ properties, verdict }: Judged): string => {
   return wrong.length === 0 ? verdict : `${verdict} (${wrong.join("; ")})`
 }
 
-/** What became different from one run to the next, a line for each configuration of which something did. */
+/** Lists the configurations whose results differ between two runs, one line each. */
 export const becameDifferent = (
   before: ReadonlyArray<Compared>,
   after: ReadonlyArray<Compared>,

@@ -1,5 +1,5 @@
 /**
- * The command of a search that is kept: what is written of it beside the checkpoints, and the command by which the search goes on.
+ * Stores the command of a search with its checkpoints, and reconstructs it for `touchstone resume`.
  *
  * @module
  */
@@ -28,7 +28,7 @@ const digestOf = (path: string): string => digest(readFileSync(path, "utf8"))
 
 const ownFiles = (): ReadonlyArray<string> => [...loadedFiles].filter((path) => !isOurs(pathToFileURL(path).href))
 
-/** What a search depends on that the command line alone knows: constants, and the files of a user's own. */
+/** The inputs of a search that only the command line knows: the configuration, constants and the user's files. */
 export const givenOf = ({ configuration, suite }: Selected, set: CheckFlags["set"]): Searched => ({
   [CONFIGURATION]: `${suite}/${configuration}`,
   ...Object.fromEntries(Object.entries(set).map(([name, value]) => [SET + name, value])),
@@ -45,8 +45,8 @@ const storedIn = (folder: string): Searched | undefined => {
 }
 
 /**
- * What a checkpoint stores of the command. Paths depend on the working directory, and must not count: so where the
- * folder has a search already, files and the configuration go by the names that they have there.
+ * The command's identity as a checkpoint stores it. Paths depend on the working directory and must not affect it, so if
+ * the folder already has a search, files and the configuration keep their stored names.
  */
 export const givenFor = (folder: string, given: Searched): Searched => {
   const stored = storedIn(folder)
@@ -100,7 +100,10 @@ const located = (folder: string, search: Searched, configuration: string): Effec
   return Effect.succeed(found === resolve(path) ? argument : `${found}/${wanted}`)
 }
 
-/** The flags by which `touchstone check` resumes a search; fails with {@link Refused} where there is none, or its file is not found. */
+/**
+ * The `touchstone check` flags that resume a search. Fails with {@link Refused} if there is no checkpoint or its model
+ * file is not found.
+ */
 export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: ResumeFlags) {
   const search = yield* Effect.try({
     try: () => searchedIn(folder),

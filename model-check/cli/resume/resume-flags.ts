@@ -1,5 +1,5 @@
 /**
- * What `touchstone resume` can be asked for: limits, threads, and how to tell what is found.
+ * The flags of `touchstone resume`: limits, threads and output options.
  *
  * @module
  */
@@ -15,5 +15,5 @@ export const resumeFlags = {
   ...{ verbose, full, reporter, json, html, show, sequence },
 }
 
-/** What was asked for. */
+/** The parsed flags of `touchstone resume`. */
 export type ResumeFlags = Command.Command.Config.Infer<typeof resumeFlags>
