@@ -1,9 +1,9 @@
 /**
- * The heap: memory of WebAssembly, in which tables are where both JavaScript and the kernel can read and write them.
+ * The heap: WebAssembly memory that holds the tables shared by JavaScript and the kernel.
  *
- * An array moves there when the kernel first needs it, and its owner goes on using it as before. What is no array is described by an *image*: numbers and
- * addresses, as `kernel/assembly` expects them. No room is ever freed and given out again, so an address that is out of date never shows
- * another table. When a heap is full, what is still needed moves to a new one.
+ * An array moves there when the kernel first needs it, and its owner keeps using it as before. Other structures are
+ * described by an *image*: numbers and addresses in the layout that `kernel/assembly` expects. Space is never reused,
+ * so a stale address never points into another table. When a heap is full, live data moves to a new one.
  *
  * @module
  */

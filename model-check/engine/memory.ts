@@ -1,9 +1,9 @@
 /**
- * Memory: what an exploration may hold, and what it holds.
+ * Memory accounting: the limit and current usage of an exploration.
  *
- * Whatever grows while a state space is explored is entered here *before* it is allocated: arrays of numbers with every byte,
- * while they grow with the copy too; objects with what they are known to take. What does not fit is not allocated: the
- * exploration ends, and what it has found is kept. The same holds for the limits of JavaScript itself.
+ * Everything that grows during a search is accounted for here *before* it is allocated: typed arrays exactly, including
+ * the temporary copy while they grow, and objects by their known sizes. If an allocation would exceed the limit, or one
+ * of JavaScript's own limits, the exploration stops and keeps its results.
  *
  * @module
  */

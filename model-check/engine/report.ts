@@ -1,5 +1,5 @@
 /**
- * What an exploration finds out.
+ * The results of an exploration.
  *
  * @module
  */
@@ -8,17 +8,18 @@ import type { Assumption, Property } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 
 /**
- * - `holds`: the whole state space was explored and nothing speaks against it; or, of a single property that is `reachable`, a state
- *   was found;
+ * The verdict on a model or a property:
+ * - `holds`: the whole state space was explored without a violation; or, for a `reachable` property, a witness was
+ *   found;
  * - `violated`: there is a counterexample;
- * - `incomplete`: neither; a limit, an error or an interrupt ended the exploration, or it was a search by walks.
+ * - `incomplete`: neither; a limit, an error or an interrupt ended the exploration, or it used random walks.
  */
 export type Verdict = "holds" | "violated" | "incomplete"
 
-/** Why a behaviour that goes on for ever is fair to an action. */
+/** How an infinite counterexample satisfies the fairness assumption of one action. */
 export interface KeptFairness {
   readonly action: string
-  /** The arguments for which fairness is promised of the action. */
+  /** The arguments to which the fairness assumption applies. */
   readonly parameters: { readonly [name: string]: unknown }
   readonly strength: Fairness
   /**
@@ -26,14 +27,14 @@ export interface KeptFairness {
    * another instance; it is `disabled` somewhere, which satisfies weak fairness; or it is `never enabled`.
    */
   readonly kept: "taken" | "reset" | "renumbered" | "disabled" | "never enabled"
-  /** The entry of the trace that the step leads to, or in whose state the action is not enabled. */
+  /** The index of the trace entry that the step leads to, or in whose state the action is disabled. */
   readonly step?: number
 }
 
 /**
  * The result for one property.
  *
- * @typeParam S - the states, where the variables of the model are known.
+ * @typeParam S - the type of the model's states, if known.
  */
 export interface PropertyResult<S = PlainState> {
   readonly name: string
@@ -41,46 +42,57 @@ export interface PropertyResult<S = PlainState> {
   readonly verdict: Verdict
   /** The arguments for which it is violated (`always`, `step`) or was reached (`reachable`). */
   readonly parameters?: { readonly [name: string]: unknown }
-  /** A counterexample (breadth-first or by iterative deepening, a shortest one); for `reachable`, a path to the state that was asked for. */
+  /** A counterexample, which is a shortest one with `bfs` and `dfid`; for `reachable`, a witness trace. */
   readonly trace?: Trace<S>
-  /** Of a counterexample that goes on for ever: why it breaks no promise of fairness. */
+  /**
+   * For an infinite counterexample: how it satisfies each fairness assumption. Empty if no action is declared `fair`.
+   */
   readonly fairness?: ReadonlyArray<KeptFairness>
-  /** In a search by walks: the numbers of a walk that follows the trace, `walks(model)(replay)`. */
+  /** For random walks: the choices that reproduce the trace, as in `walks(model)(replay)`. */
   readonly replay?: ReadonlyArray<number>
 }
 
-/** How often an action was enabled, and how many states it was the first to reach. An action never enabled is suspect. */
+/**
+ * How often an action was enabled, and how many states it was the first to reach. An action that is never enabled often
+ * indicates a mistake in the model.
+ */
 export interface ActionCoverage {
   readonly name: string
   readonly enabled: number
   readonly fresh: number
 }
 
-/** Something that was never put to the test in the whole state space, so that what is said of it says nothing. */
+/**
+ * A property, action or milestone that was never exercised in the whole state space, so that the check proves nothing
+ * about it.
+ */
 export interface Vacuous {
   readonly kind: "property" | "action" | "milestone"
   readonly name: string
   readonly reason: string
-  /** The action or milestone without which it cannot be reached: where that is not put to the test either, it is the cause. */
+  /** The action or milestone that it depends on. If that is vacuous too, it is the cause. */
   readonly needs?: string
-  /** It may be so by design, and a suite need not say why: that no behaviour ends, or that nobody crashes in the middle of such a step. */
+  /**
+   * Set if this may be intended, so that a suite need not explain it: no behaviour terminates, or no process crashes in
+   * the middle of this step.
+   */
   readonly mayBe?: true
 }
 
-/** A variable, or a part of one, that is larger the deeper a state lies: why a search may find no end. */
+/** A variable or field that grows with search depth, and may make the state space infinite. */
 export interface Growing {
-  /** As traces name it. */
+  /** Its name, as in traces. */
   readonly variable: string
-  /** Whether it holds more and more, gets longer, or is a number that goes away from 0. */
+  /** Whether it gains elements, gets longer, or is a number that moves away from 0. */
   readonly how: "more" | "longer" | "higher" | "lower"
-  /** Its size, on average, half way down and in the deepest level: how much it holds, or the number. */
+  /** Its average size or value at half the depth; `to` is the same at the deepest level. */
   readonly from: number
   readonly to: number
-  /** What most of that is by which it has grown, if this can be said. */
+  /** The kind of element that accounts for most of the growth, if any does. */
   readonly mostly?: string
 }
 
-/** Why an exploration ended before the whole state space was seen. */
+/** The reason why an exploration stopped before covering the whole state space. */
 export type Stopped =
   | "max-states"
   | "max-depth"
@@ -91,66 +103,75 @@ export type Stopped =
   | "error"
   | "violation"
 
-/** Where an exploration stands. */
+/** The running counts of an exploration. */
 export interface Progress {
-  /** Distinct states found; 0 in a search by walks, which does not count them. */
+  /** The number of distinct states found; 0 for random walks, which do not count them. */
   readonly distinct: number
-  /** Initial states, plus one per enabled action instance of each expanded state, stuttering steps included; the steps of walks. */
+  /**
+   * The number of initial states, plus one per enabled action instance in each expanded state, including stuttering
+   * steps. For random walks, the number of steps.
+   */
   readonly generated: number
-  /** Levels of the breadth-first search, the initial level being 1; else the states of the longest path followed. */
+  /**
+   * The number of levels of a breadth-first search, with the initial states as level 1. For other searches, the number
+   * of states on the longest path.
+   */
   readonly depth: number
-  /** States found and not yet expanded. */
+  /** The number of states found but not yet expanded. */
   readonly queue: number
-  /** Walks made, where the search is one by walks. */
+  /** For random walks: the number of walks so far. */
   readonly walks?: number
-  /** Calls of the model's functions: actions, properties, mappings. */
+  /** The number of calls to model functions: actions, properties and mappings. */
   readonly userCalls: number
-  /** Bytes that the exploration holds now. */
+  /** The current memory usage of the exploration, in bytes. */
   readonly memoryBytes: number
   readonly seconds: number
 }
 
 /**
- * The result of an exploration, complete or not.
+ * The result of a complete or partial exploration.
  *
- * @typeParam S - the states, where the variables of the model are known.
+ * @typeParam S - the type of the model's states, if known.
  */
 export interface Report<S = PlainState> extends Progress {
   readonly model: string
   readonly verdict: Verdict
   readonly properties: ReadonlyArray<PropertyResult<S>>
   readonly coverage: ReadonlyArray<ActionCoverage>
-  /** States in which actions are enabled, and none of them changes anything. */
+  /** The number of states in which actions are enabled but none changes the state. */
   readonly stuttering: number
   /**
-   * States outside of the model's constraint: counted and checked, and not explored further; absent where there is no constraint.
-   * If there are any, the verdict is true within the constraint only.
+   * The number of states outside the model's constraint, which are counted and checked but not expanded. Absent if
+   * there is no constraint. If it is positive, the verdict applies only within the constraint.
    */
   readonly outside?: number
-  /** Where states count as one that differ only in which name is which: the lists of these names. */
+  /** With symmetry reduction: the groups of names that were permuted. */
   readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
-  /** What was never put to the test; given when the whole state space was explored, for only then it is known. */
+  /**
+   * The properties, actions and milestones that were never exercised. Present only if the whole state space was
+   * explored.
+   */
   readonly vacuous?: ReadonlyArray<Vacuous>
-  /** The milestones that were reached; given when the whole state space was explored. */
+  /** The milestones that were reached. Present only if the whole state space was explored. */
   readonly reached?: ReadonlyArray<string>
-  /** What has happened and a reader should know, one sentence each: see {@link touchstone!Model.remarks}. Absent where there is nothing. */
+  /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
-  /** Everything that the verdicts rest on besides the model's actions. Absent if there is nothing. */
+  /** The assumptions on which the verdicts depend, besides the model's actions. Absent if there are none. */
   readonly assumptions?: ReadonlyArray<Assumption>
-  /** The most bytes that the exploration held at any time. */
+  /** The peak memory usage of the exploration, in bytes. */
   readonly peakMemoryBytes: number
-  /** An upper bound of the probability that a fingerprint collision hid a state; 0 in exact mode. */
+  /** An upper bound on the probability that a fingerprint collision hid a state; 0 in exact mode. */
   readonly collisionProbability: number
-  /** Where a limit ended it: what is larger the deeper a state lies, if there is anything. */
+  /** If a limit ended the search: the variables that grow with depth, if any. */
   readonly growing?: ReadonlyArray<Growing>
-  /** Why it ended early; absent when the whole state space was explored. */
+  /** The reason for stopping early. Absent if the whole state space was explored. */
   readonly stopped?: Stopped
 }
 
 /**
  * The state graph of a small model.
  *
- * @typeParam S - the states, where the variables of the model are known.
+ * @typeParam S - the type of the model's states, if known.
  */
 export interface StateGraph<S = PlainState> {
   readonly states: ReadonlyArray<S>

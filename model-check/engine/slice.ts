@@ -1,10 +1,10 @@
 /**
- * Slices: an exploration is done in short ones, between which whoever runs it can look at the world.
+ * Time slicing: an exploration runs in short slices, between which the caller can report progress or cancel it.
  *
- * A slice may end wherever a user's function is about to be called, since that may take any time, and after each *unit* of
- * work: a state expanded, a step or a state checked. It ends by throwing {@link Paused}. The unit that was under way is taken
- * up again in the next slice, and must come to the same: what decision trees have learned is there, and of functions that are
- * asked directly the answers are kept until the unit is done.
+ * A slice may end before any call of a user's function, which can take arbitrarily long, and after each *unit* of work:
+ * expanding a state, or checking a step or state. It ends by throwing {@link Paused}. The next slice restarts the
+ * interrupted unit, which must give the same result: decision trees keep what they have learned, and the results of
+ * directly evaluated functions are cached until the unit is done.
  *
  * @module
  */

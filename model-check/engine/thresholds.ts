@@ -1,8 +1,9 @@
 /**
- * Thresholds: when fields widen, tables are built, pages are full, trees are given up.
+ * Thresholds for widening fields, building tables, filling pages and abandoning trees.
  *
- * Nothing but speed and memory depends on them. Tests make them so small that random models come past all of them
- * (`test/model-check/engine/small-thresholds.test.ts`): whatever is new makes vectors move then, and what is built is built at once.
+ * They affect only speed and memory. Tests set them so low that random models exceed all of them
+ * (`test/model-check/engine/small-thresholds.test.ts`): every new value then moves the vectors, and every table is
+ * built immediately.
  *
  * @module
  */

@@ -1,14 +1,14 @@
 /**
- * Decision trees: what a user's function answers, as a tree of the fields that it reads.
+ * Decision trees, which memoise a user's function by the sequence of fields that it reads.
  *
- * Inner nodes are fields to read, leaves are answers (numbers from 0). Each run of the function adds one path; from then on
- * the tree answers by integer look-ups. All trees of a model share one pool; each is given chunks of it, which go to others
- * when it is given up.
+ * Inner nodes are fields to read, and leaves are results (numbered from 0). Each call of the function adds one path;
+ * from then on, the tree gives that result by integer look-ups. All trees of a model allocate chunks from one pool, and
+ * the chunks of an abandoned tree are reused.
  *
- * A node is `[field, n, child₀, … childₙ₋₁]`, a child being 0 (not learned yet), the index of a node, or `−1 − answer`. The
- * children of larger values, which a field may have or come to have, are kept in a hash table. A mark of the recorder's log
- * is a node too: it has its negative number in place of the field, and one child, until an element turns up that its search
- * did not look at.
+ * A node is `[field, n, child₀, … childₙ₋₁]`. A child is 0 (not learned yet), the index of a node, or `−1 − answer`.
+ * Children for larger values of the field, present or future, are stored in a hash table. A mark in the recorder's log
+ * is also a node: it has its negative number in place of the field, and a single child until an element appears that
+ * its search did not examine.
  *
  * @module
  */

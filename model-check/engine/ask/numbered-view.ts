@@ -1,11 +1,13 @@
 /**
- * Views of a record whose keys are numbers, such as a grid.
+ * Views of records with numeric keys, such as grids.
  *
- * V8 takes long to call a trap, or a getter, for such a key. So where a record is read again and again, and nobody takes note of what is read, the view is a proxy without
- * that trap, in front of a copy. The prototype of the copy refuses what was never declared. The proxy hides this prototype: else the view would be unequal to every plain
- * object for whoever compares prototypes, in silence.
+ * V8 is slow to call a proxy trap or getter for a numeric key. So when a record is read repeatedly and reads are not
+ * being recorded, the view is a proxy without that trap, in front of a copy. The prototype of the copy throws on
+ * undeclared keys. The proxy hides this prototype; otherwise, code that compares prototypes would silently find the
+ * view unequal to every plain object.
  *
- * A part within a copy is one object for as long as its state is shown. Every other view is a new object each time it is asked for.
+ * A nested part of a copy keeps its identity while its state is current. Every other view is a new object on each
+ * access.
  *
  * @module
  */

@@ -1,8 +1,9 @@
 /**
- * The parts of the state that a function is given: which of them it looks into, and whether it compares them by `===`.
+ * Tracks the objects of the state that a function receives: which ones it reads, and whether it compares them with
+ * `===`.
  *
- * A part is another object each time it is asked for, so `===` is false of any two, whatever they hold. A function that is pure and
- * compares none answers the same if it is given one and the same object in place of all parts that it does not look into.
+ * Each access returns a new object, so `===` is false for any two, whatever their contents. A pure function that makes
+ * no such comparison returns the same result if all the objects that it does not read are replaced by a single one.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * Questions: a user's function with its arguments bound, asked once per distinct way of reading the state.
+ * Questions: a user's function with its arguments bound, called once per distinct sequence of reads.
  *
- * A question is answered by its decision tree; when the tree does not know, the function is run and the tree learns. A
- * function that reads too much for its tree to be of use is asked *directly* from then on.
+ * A question is answered from its decision tree. On a miss, the function runs and the tree learns the new path. A
+ * function that reads too much to benefit from its tree is evaluated *directly* from then on.
  *
  * @module
  */

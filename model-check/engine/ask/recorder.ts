@@ -1,10 +1,10 @@
 /**
- * The recorder: runs a user's function on a view of a state and records what it reads.
+ * The recorder: runs a user's function on a view of a state, and records its read set.
  *
- * The function is pure, so the sequence of its reads and what they returned determine its answer: that is what a decision
- * tree learns. A view has the shape of the state; its getters read one field each. Asking for an element of a set or a bag
- * reads that element's field; searching it reads the fields of all elements known to match, and leaves a *mark* that says
- * that whoever matches later was not looked at because nobody knew of it.
+ * The function is pure, so the sequence of its reads and their values determines its result; a decision tree learns
+ * that sequence. A view has the shape of the state, and each getter reads one field. A membership test on a set or bag
+ * reads the element's field. A search reads the fields of all known matching elements, and leaves a *mark*, which
+ * records that matching elements discovered later were not examined.
  *
  * @module
  */

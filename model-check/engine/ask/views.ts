@@ -1,8 +1,10 @@
 /**
- * Views: the objects that a user's function gets in place of records, lists, sets and bags. They hold nothing, and ask whoever made them.
+ * Views: the objects that a user's function receives in place of records, lists, sets and bags. They hold no data, and
+ * delegate reads to their creator.
  *
- * A view refuses to be changed, and to be read where it has nothing: `undefined` would be a wrong answer, and a property might hold by it. Each time it is
- * asked for it is a new object, since whoever compares objects (`Equal`) may remember what came of it, and a view shows another state later.
+ * A view throws on writes and on reads of undeclared keys, because `undefined` could make a property hold by mistake.
+ * Each access creates a new object, because `Equal` may cache comparisons by identity, and a view later shows another
+ * state.
  *
  * @module
  */

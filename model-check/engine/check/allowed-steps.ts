@@ -1,8 +1,8 @@
 /**
- * Allowed steps: in which states it is known that the abstract model of a refinement allows a step.
+ * A cache of the states in which the abstract model of a refinement is known to allow a step.
  *
- * Steps that depend on the same fields share a table, in whose cells each has a bit. So all steps out of one state are looked up in one place of
- * the memory, and not each in another.
+ * Steps that depend on the same fields share a table, with one bit per step in each cell. All steps from one state are
+ * therefore looked up at one memory location.
  *
  * @module
  */

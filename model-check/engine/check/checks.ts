@@ -1,5 +1,5 @@
 /**
- * Checks: what the properties of a model say of the states and steps that a search finds.
+ * Evaluates a model's properties on the states and steps that a search finds.
  *
  * @module
  */

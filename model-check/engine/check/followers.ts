@@ -1,5 +1,5 @@
 /**
- * Followers: what a search tells the properties of the whole state graph.
+ * Followers: feed the states and steps of a search to properties of the whole state graph.
  *
  * @module
  */

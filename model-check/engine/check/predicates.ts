@@ -1,8 +1,8 @@
 /**
- * Predicates: the properties that are true or false of one state, or of one step.
+ * Predicates: the properties of a single state (invariants) or a single step.
  *
- * A predicate that reads none of the fields that a step writes has the same answer after it as before, so only those that
- * do are asked about a new state.
+ * A step cannot change the value of a predicate that reads none of the fields it writes, so only the other predicates
+ * are evaluated in a new state.
  *
  * @module
  */

@@ -1,12 +1,12 @@
 /**
- * Refinement: every step of a model is, seen through a mapping, a step or a stutter of a more abstract model.
+ * Refinement checking: under a mapping, every step of a model must be a step or a stutter of a more abstract model.
  *
- * Whether a step with given writes is allowed is a question about the state before it, so it has a decision tree like any
- * other. The mapping is asked for one *part* of the abstract state at a time, and the abstract model's actions one instance
- * at a time; what they read is known from their own trees. A path of a step's tree is what had to be read, through these, to
- * see that the step is allowed: the parts that its writes may change, before and after it, and if one of them does change,
- * the guards of the abstract instances that had to be looked at to find one that changes them so. Only allowed steps are
- * learned: the first that is not refutes the property.
+ * Whether a step with given writes is allowed is a function of its source state, so it is memoised in a decision tree
+ * like any other. The mapping is evaluated for one *part* of the abstract state at a time, and the abstract actions for
+ * one instance at a time; their own trees give their read sets. A path in a step's tree consists of the reads that
+ * showed the step to be allowed: the parts that its writes may change, before and after the step, and, if one does
+ * change, the guards of the abstract instances that were tried until one made the same change. Only allowed steps are
+ * learned, because the first other step refutes the property.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
- * Step tables: which steps are known to satisfy all predicates of steps.
+ * Step tables: a cache of the steps that are known to satisfy all step predicates.
  *
- * The answer of a predicate that reads some fields, before the step or after it, is a function of their values before it and
- * of what the step's outcome writes into them. So for each selection of writes that outcomes make among these fields there
- * is a table of their values before. A step that writes none of them is looked up too: a predicate may well be false of it.
+ * The result of a predicate that reads some fields, before or after a step, is a function of their previous values and
+ * of the step's writes to them. So each distinct set of writes to these fields has a table indexed by their previous
+ * values. A step that writes none of them is looked up too, because a predicate may still be false for it.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * Balance: who gives states to whom before a level begins, so that all have about as many to expand. Each runner comes to the same plan by itself.
+ * Load balancing: plans the transfer of states before a level, so that all runners have about the same number to
+ * expand. Each runner computes the same plan independently.
  *
  * @module
  */

@@ -1,8 +1,9 @@
 /**
- * A search by several processes, on several machines. Each keeps the states that it has found; only fingerprints travel. A level is a barrier, so counts, depths, verdicts and
- * the lengths of traces are the same for any number of runners, and each of them reports all of it.
+ * A distributed search on several machines. Each runner stores the states that it finds, and only fingerprints are
+ * exchanged. Each level ends in a barrier, so counts, depths, verdicts and trace lengths do not depend on the number of
+ * runners. Every runner returns the full report.
  *
- * When a runner dies, the others wait. Once another is there in its place, all go back to their last checkpoint.
+ * If a runner crashes, the others wait. Once it is replaced, all runners roll back to their last checkpoint.
  *
  * @module
  */

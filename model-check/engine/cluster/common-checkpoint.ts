@@ -1,7 +1,9 @@
 /**
- * The checkpoints of a cluster. Each runner writes its own, into a folder of its own, and all go on from the last one that each of them has.
+ * The checkpoints of a cluster. Each runner writes to its own folder, and all resume from the latest checkpoint that
+ * every runner has.
  *
- * A runner keeps two. It begins a third only after an exchange, and so after all have written the second: whoever dies, and whenever, they have one in common.
+ * A runner keeps two checkpoints, and starts a third only after an exchange, when all have written the second. So the
+ * runners have a checkpoint in common, whichever of them crashes and whenever it does.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * The visited set of a cluster: each runner owns the fingerprints that begin with some bits. Eight bytes go to the owner, and one bit comes back.
+ * The visited set of a cluster, partitioned by fingerprint prefix. A look-up sends eight bytes to the owner, and one
+ * bit comes back.
  *
  * @module
  */

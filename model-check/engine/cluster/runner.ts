@@ -1,5 +1,5 @@
 /**
- * A runner: the search of one process of a cluster. It pauses whenever it needs the others.
+ * A runner: the search in one process of a cluster. It pauses whenever it needs an exchange with the others.
  *
  * @module
  */

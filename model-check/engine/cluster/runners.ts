@@ -1,39 +1,45 @@
 /**
- * Runners: the processes of a cluster, as the search of one of them sees them. They do one thing together, again and again: each tells each something.
+ * The interface between a distributed search and its transport. Its main operation is an all-to-all exchange of
+ * messages.
  *
  * @module
  */
 import type { Searched } from "../threads/identity.ts"
 
-/** A runner has died, and another one is there in its place. All begin again, and their next exchange is the first. */
+/** A runner crashed and was replaced. All runners restart, and exchanges are numbered from the start. */
 export class Regrouped extends Error {}
 
-/** Something keeps the runners of a cluster from searching together. */
+/** The runners of a cluster cannot search together, for example because of an invalid address or different models. */
 export class ClusterFailed extends Error {
   readonly _tag = "ClusterFailed"
   override readonly name = "ClusterFailed"
 }
 
-/** The processes that search a model together. Each of them has this list in the same order. */
+/**
+ * The processes of a distributed search, as returned by `joinCluster`. All of them list the runners in the same order.
+ */
 export interface Runners {
-  /** What messages call them. */
+  /** The names of the runners, as used in error messages. */
   readonly names: ReadonlyArray<string>
-  /** The position of this process. */
+  /** The index of this process in `names`. */
   readonly self: number
-  /** What the search depends on besides the model and the options, by names that a refusal can use. All must say the same. */
+  /**
+   * Further named inputs on which the search depends. They must be equal on all runners; an error names any that
+   * differs.
+   */
   readonly given?: Searched | undefined
   /**
-   * Tells each runner something, this one too, and waits for what each of them tells this one, however long that takes.
+   * Sends one message to each runner, including this one, and waits without a timeout for one message from each.
    *
-   * @param messages - one for each runner: what `structuredClone` can copy.
-   * @returns a promise of one message from each, rejected where a runner was replaced, or with a {@link ClusterFailed}.
+   * @param messages - one value per runner, which `structuredClone` must be able to copy.
+   * @returns a promise of the received messages. It rejects if a runner was replaced, or with {@link ClusterFailed}.
    */
   readonly exchange: <A>(messages: ReadonlyArray<A>) => Promise<ReadonlyArray<A>>
   /**
-   * Called after the last exchange of a search. Waits while another runner still lacks the result, which happens when
-   * a third one has died in that exchange.
+   * Called after the last exchange of a search. Waits while another runner still lacks the result, which happens if a
+   * third runner crashed during that exchange.
    *
-   * @returns a promise that is rejected, as that of an exchange, if all must go back because a runner was replaced.
+   * @returns a promise that rejects, like that of an exchange, if a runner was replaced and all must roll back.
    */
   readonly finish?: () => Promise<void>
 }

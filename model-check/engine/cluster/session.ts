@@ -1,9 +1,11 @@
 /**
- * A session: what a runner does together with the others, from their first exchange until the search is over or one of them is replaced.
+ * A session: a runner's cooperation with the others, from their first exchange until the search ends or a runner is
+ * replaced.
  *
- * All go in step. In a *round* each expands some states, sends the fingerprints of their successors to the owners, and is told which are new. With these it tells where it
- * stands, so all know the same, and each decides for itself what all do next: there is no coordinator. Whatever goes wrong with one runner, it takes part in the exchanges
- * until all know of it.
+ * The runners proceed in lockstep. In each *round*, a runner expands some states, sends the successors' fingerprints to
+ * their owners, and learns which are new. It includes its own status, so all runners have the same information and
+ * reach the same decision about the next round, without a coordinator. A runner that hits an error keeps taking part in
+ * exchanges until all know of it.
  *
  * @module
  */

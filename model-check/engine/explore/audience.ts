@@ -1,5 +1,5 @@
 /**
- * The audience of a search: tells its observers of states and steps.
+ * Notifies the observers of a search of its states and steps.
  *
  * @module
  */

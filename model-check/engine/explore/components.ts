@@ -1,5 +1,5 @@
 /**
- * The components of an exploration, and which of them a model and its options need.
+ * Selects and builds the components of an exploration from the model and the options.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
- * Iterative deepening: depth-first searches, each to one level more than the one before. Korf, *Depth-First Iterative-Deepening: An
- * Optimal Admissible Tree Search* (Artificial Intelligence 27, 1985).
+ * Iterative deepening: repeated depth-first searches, each one level deeper than the last. Korf, *Depth-First
+ * Iterative-Deepening: An Optimal Admissible Tree Search* (Artificial Intelligence 27, 1985).
  *
- * A counterexample is a shortest one, as breadth-first, and what waits to be expanded is one path and the branches off it, as
- * depth-first. The states that were visited are kept all the same, so that none is expanded twice in one search.
+ * As in breadth-first search, counterexamples are shortest. As in depth-first search, the frontier is one path and its
+ * branches. Visited states are still stored, so that none is expanded twice in one iteration.
  *
  * @module
  */

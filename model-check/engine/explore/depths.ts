@@ -1,6 +1,6 @@
 /**
- * Depths: by how few steps each state was reached. Depth-first, a state may be reached again by fewer steps than before; then it is
- * expanded again, for what follows may be within the bound now.
+ * The least known depth of each state. A depth-first search may reach a state again by a shorter path, and must then
+ * expand it again, because its successors may now be within the depth limit.
  *
  * @module
  */

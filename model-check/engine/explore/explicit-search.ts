@@ -1,5 +1,6 @@
 /**
- * The search: explores the reachable states of a model in slices of time and within limits, and says what it has found.
+ * Explicit-state search: explores the reachable states of a model in time slices and within limits, and reports the
+ * results.
  *
  * @module
  */

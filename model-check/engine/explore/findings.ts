@@ -1,5 +1,5 @@
 /**
- * Findings: what a search says of the properties of a model, and what was never put to the test.
+ * Builds the verdicts of a search, and its list of vacuous properties, actions and milestones.
  *
  * @module
  */

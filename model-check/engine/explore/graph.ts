@@ -1,5 +1,5 @@
 /**
- * The state graph of a small model, as plain data: what an observer of a search is told.
+ * Collects the state graph of a small model as plain data, by observing a search.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The initial states of a model, as vectors: where every path begins.
+ * The initial states of a model, packed as vectors.
  *
  * @module
  */

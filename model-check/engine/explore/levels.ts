@@ -1,8 +1,8 @@
 /**
- * Levels: a few states of some of them, from which it is seen what grows where a search finds no end.
+ * Samples a few states from some levels, to show which variables grow if a search does not terminate.
  *
- * Of a level there are states of its first page, its second, its fourth …; and each level that is looked at is a quarter deeper than the
- * one before. So however much is explored, little is kept, and a search takes no longer for it.
+ * Within a level, samples come from pages 1, 2, 4 and so on, and each sampled level is 25% deeper than the last. The
+ * sample therefore stays small, and does not slow the search.
  *
  * @module
  */

@@ -1,8 +1,9 @@
 /**
- * Minimal faults: of several shortest traces, the one in which the least goes wrong is the one to read.
+ * Fault minimisation: among the shortest counterexamples, the one with the fewest faults is the easiest to read.
  *
- * The search keeps the first path to each state. Where that has faults in it, the same property is put to models in which less
- * may go wrong: fewer faults, and then none in the middle of a step. So nothing of it burdens the search itself.
+ * The search keeps the first path to each state. If that path contains faults, the property is checked again in
+ * restricted models: with fewer faults, and then with none in the middle of a step. This adds no cost to the main
+ * search.
  *
  * @module
  */

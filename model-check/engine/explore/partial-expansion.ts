@@ -1,7 +1,7 @@
 /**
- * Partial expansion: of some states only some steps are taken, as a {@link Selection} has it. Where these lead to nothing new, the
- * state is put back and expanded wholly, so that no step is put off for ever. Godefroid, *Partial-Order Methods for the Verification of
- * Concurrent Systems* (LNCS 1032, 1996), calls this the proviso.
+ * Partial expansion: in some states, only the steps chosen by a {@link Selection} are taken. If they reach no new
+ * state, the state is requeued and expanded fully, so that no step is postponed forever. This is the *proviso* of
+ * Godefroid, *Partial-Order Methods for the Verification of Concurrent Systems* (LNCS 1032, 1996).
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * The parts of a search that can be exchanged: where it keeps what it has found, what it takes for the same state, which steps it
- * takes first, and who follows it. All of them have a default, which is what a search is made of unless somebody gives another.
+ * The replaceable parts of a search: its stores, its state equivalence, its selection of steps, and its observers. Each
+ * has a default.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Paths: the behaviours that lead to what a search has found.
+ * Reconstructs the traces that lead to the findings of a search.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * Representatives: under the view of a model, one state stands for all that are like it, and takes their place as soon as a step leads to one of them.
+ * Representatives: under a model's view, one state stands for its whole equivalence class, and replaces any member that
+ * a step reaches.
  *
  * @module
  */

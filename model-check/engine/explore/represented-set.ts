@@ -1,5 +1,5 @@
 /**
- * A visited set in which one state stands for all that are like it.
+ * A visited set that stores one representative per equivalence class.
  *
  * @module
  */

@@ -1,47 +1,48 @@
 /**
- * How to search.
+ * The options of an exhaustive search, and their validation.
  *
  * @module
  */
 import { type Asked, InvalidDefinition } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 
-/** The order and the limits of a search. */
+/** The strategy and limits of a search. */
 export interface SearchOptions {
   /** Breadth-first (shortest counterexamples) or depth-first. Default: `bfs`. */
   readonly search?: "bfs" | "dfs"
-  /** States at this depth are not expanded, the initial states being at depth 1. */
+  /** States at this depth are not expanded. The initial states are at depth 1. */
   readonly maxDepth?: number
-  /** The search ends when there are more distinct states than this. */
+  /** The search stops once it has found more distinct states than this. */
   readonly maxStates?: number
-  /** The search ends when it has taken so many seconds, and the call of a user's function that is under way has returned. */
+  /** The time limit in seconds. A call of a model function that is in progress is allowed to return first. */
   readonly maxSeconds?: number
   /**
-   * About how many distinct states there are, where that is known. The table of fingerprints then gets its final size early, if memory is ample, and need not double
-   * again and again. A wrong number costs time or memory, and changes no verdict.
+   * An estimate of the number of distinct states. If memory is ample, the fingerprint table gets its final size early
+   * instead of doubling repeatedly. A wrong estimate costs time or memory, but never changes a verdict.
    */
   readonly expectedStates?: number
-  /** The bytes that the search may hold. */
+  /** The memory limit of the search, in bytes. */
   readonly memory?: number
-  /** Store whole states instead of fingerprints. */
+  /** Stores whole states instead of fingerprints, which rules out hash collisions but needs more memory. */
   readonly exact?: boolean
   /**
-   * Whether states count as one that differ only in which name is which: unless given, of those names that are declared `symmetric(…)`; if it is true, also of the
-   * processes that a system calls `alike`.
+   * Symmetry reduction, which treats states as equal if they differ only by a permutation of names. By default, it
+   * applies to names declared with `symmetric(…)`. `true` extends it to the processes that a system lists as `alike`,
+   * and `false` turns it off.
    */
   readonly symmetry?: boolean
   /** The seed of the fingerprints. */
   readonly seed?: number
-  /** Explore the whole state space even if a property is violated. */
+  /** Continues after a violation, to explore the whole state space. */
   readonly keepGoing?: boolean
   /**
-   * Called before each call of a function of the model: if that never returns, this was the one. If it returns a function, that is
-   * called once the model's has returned, or thrown.
+   * Called before each call of a model function, which identifies a function that never returns. If it returns a
+   * function, that is called after the model function has returned or thrown.
    */
   readonly onCall?: (asked: Asked) => void
 }
 
-/** What the compiler would say, for those who have none; and what it cannot say of numbers. */
+/** Validates the options at run time, for JavaScript callers and for numeric ranges that types cannot express. */
 export const validate = (options: SearchOptions): void => {
   const { search = "bfs" } = options
   if (search !== "bfs" && search !== "dfs") {

@@ -1,5 +1,5 @@
 /**
- * The accelerator: gives a search its kernel once that is worth it, and another one when the heap is full.
+ * The accelerator: starts the kernel once a search is large enough to benefit, and replaces it when its heap is full.
  *
  * @module
  */

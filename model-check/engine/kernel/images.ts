@@ -1,5 +1,5 @@
 /**
- * Images that are kept for as long as they are true.
+ * A cache of images, each kept until it is invalidated.
  *
  * @module
  */

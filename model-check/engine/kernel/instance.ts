@@ -1,5 +1,5 @@
 /**
- * An instance of the kernel: its functions, with a heap of their own.
+ * An instance of the kernel: its functions and its own heap.
  *
  * @module
  */

@@ -1,8 +1,9 @@
 /**
- * The kernel: the inner loops of a search as WebAssembly, for all that tables know already.
+ * The kernel: the inner loops of a search in WebAssembly, for everything that is already tabulated.
  *
- * It never calls a model, and decides nothing. Each of its loops ends before the first state or step of which something is not known; JavaScript does that one, and
- * learns what there is to learn. So a search finds the same, in the same order, with the kernel and without it.
+ * It never calls the model and decides no property. Each loop stops before the first state or step that misses a table;
+ * JavaScript handles that one and fills in the table. A search therefore gives the same results in the same order with
+ * and without the kernel.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * Abstract promises: what a more abstract model promises of behaviours that go on for ever, as a refinement carries it over.
+ * The liveness guarantees of an abstract model, as a refinement carries them over.
  *
- * Seen through the mapping, each state is one of the abstract model, and has a number here. A fair behaviour must keep the fairness of the abstract
- * actions there, and what must happen in the abstract model.
+ * The mapping takes each state to an abstract state, which is numbered here. Every fair behaviour must satisfy the
+ * fairness assumptions and liveness properties of the abstract model on those states.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * Escapes: whether a behaviour can stay for ever, and be fair, where it breaks a promise. The states in question are expanded once more.
+ * Escapes: searches for a fair behaviour that stays forever in states where a liveness guarantee is unmet. Those states
+ * are expanded a second time.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * The expander: gives the steps out of states once more, when a search is over.
+ * The expander: recomputes the steps of states after a search has finished.
  *
- * To compute a successor takes less time than to fetch it from memory, so nobody need keep the steps of a search. The states must have been
- * explored, and what was learned of the model answers what is asked here.
+ * Computing a successor is faster than fetching it from memory, so the search stores no edges. The states must already
+ * have been explored, so that memoised results cover every query.
  *
  * @module
  */

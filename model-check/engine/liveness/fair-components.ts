@@ -1,17 +1,20 @@
 /**
- * Fair components: where a behaviour can stay for ever and keep all that fairness asks of it.
+ * Fair components: the sets of states in which a behaviour can stay forever while satisfying all fairness assumptions.
  *
- * A behaviour that goes on for ever stays, from some moment on, within one strongly connected component of the states that it may use.
- * (A single state is one too: every behaviour may stop.) A component is fair if each obligation is kept in it:
+ * An infinite behaviour eventually stays within one strongly connected component of the states that it may use. (A
+ * single state counts, because any behaviour may stutter forever.) A component is fair if it satisfies every
+ * obligation:
  *
- * - a weak one by a step within it, or by a state in which the action is not enabled;
- * - a strong one by a step within it, or since the action is enabled in none of its states.
+ * - a weak one, by an internal step or by a state in which the action is disabled;
+ * - a strong one, by an internal step or because the action is disabled in all its states.
  *
- * Where a strong one is not kept, a behaviour can still avoid the states in which the action is enabled: so what is left without them is
- * looked at again (Emerson and Lei, *Modalities for model checking*, Science of Computer Programming 8(3), 1987). Where a weak one is
- * not, it is kept in no part of the component either. A step that needs an obligation which is not kept is removed in the same way.
+ * If a strong obligation is unmet, a behaviour can still avoid the states in which the action is enabled, so the rest
+ * of the component is decomposed again (Emerson and Lei, *Modalities for model checking*, Science of Computer
+ * Programming 8(3), 1987). If a weak obligation is unmet, no part of the component meets it. A step that needs an unmet
+ * obligation is removed in the same way.
  *
- * The components are those of Tarjan (*Depth-first search and linear graph algorithms*, SIAM J. Computing 1(2), 1972), without recursion.
+ * Components are computed by an iterative version of Tarjan's algorithm (*Depth-first search and linear graph
+ * algorithms*, SIAM J. Computing 1(2), 1972).
  *
  * @module
  */

@@ -1,8 +1,10 @@
 /**
- * Labels: what is known of each state, in 16 bits, or more where much is asked: the answers to some questions, and by what *returns* it is entered.
+ * Labels: 16 bits per state, or more if needed, that hold the values of some predicates and the kinds of *returns* that
+ * enter the state.
  *
- * A step *returns* if it does not lead further away from the initial states. Every cycle has one. So if none is known that leads from a state without
- * an answer to another one without it, no behaviour goes round in such states; and that is known when the search is over.
+ * A step is a *return* if it does not lead further from the initial states, so every cycle contains one. If no return
+ * connects two states in which a predicate is false, there is no cycle among such states, and the end of the search
+ * establishes this without further work.
  *
  * @module
  */

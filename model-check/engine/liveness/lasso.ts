@@ -1,9 +1,10 @@
 /**
- * Lassos: a way to a cycle, and the cycle, in which a behaviour can go on for ever and keep all that fairness asks of it.
+ * Lassos: a path to a fair cycle, followed by the cycle.
  *
- * A cycle within a fair component may pass through all of it. What a person reads should be short, so the shortest is looked for: breadth-first,
- * where a state counts as another one when something else has been kept on the way. That grows with the number of obligations; where it
- * takes too long, the nearest state in which something more is kept comes next, and so on until all is.
+ * A fair cycle could visit its whole component, but a counterexample should be short. The shortest is found by
+ * breadth-first search over pairs of a state and the obligations met so far. That space grows with the number of
+ * obligations; if the search takes too long, a greedy one repeatedly moves to the nearest state that meets another
+ * obligation.
  *
  * @module
  */

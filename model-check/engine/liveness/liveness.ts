@@ -1,9 +1,9 @@
 /**
- * Deciding liveness: whether a fair behaviour exists that never does what it must.
+ * Liveness checking: decides whether some fair behaviour never reaches its goal.
  *
- * Such a behaviour goes somewhere, and then stays for ever within the states in which what must happen has not happened. There it stops, or goes
- * round: and what a search notes of each state mostly shows that neither is possible. Otherwise these states are expanded once more, and fair
- * components are looked for among them.
+ * Such a behaviour eventually stays in states where the goal has not been reached, and there it either stutters or
+ * cycles. The labels that the search records usually rule out both. Otherwise, these states are expanded again and
+ * searched for fair components.
  *
  * @module
  */

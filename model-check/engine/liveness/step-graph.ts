@@ -1,7 +1,7 @@
 /**
- * The step graph: some states of a search, and the steps out of them that matter to fairness, in 8 bytes each.
+ * The step graph: a subset of a search's states, with the steps that matter for fairness at 8 bytes each.
  *
- * States have numbers of their own here, from 0, in the order of those that they have in the search.
+ * States are renumbered from 0, in the order of their numbers in the search.
  *
  * @module
  */

@@ -1,8 +1,9 @@
 /**
- * The frontier: states found and not yet expanded. Breadth-first takes the oldest, depth-first the youngest; either takes several at
- * once, since their successors are looked up faster together.
+ * The frontier: states found but not yet expanded. Breadth-first search takes the oldest and depth-first the newest.
+ * Both take a batch, because successors are looked up faster together.
  *
- * A record is `[lo, hi, number, depth, word₀, word₁, …]`; `abi.ts` names the offsets. Records lie in pages, which are recycled.
+ * A record is `[lo, hi, number, depth, word₀, word₁, …]`; `abi.ts` names the offsets. Records are stored in pages,
+ * which are recycled.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * The interner: gives every value a number, and keeps one copy of it.
+ * The interner: assigns each value a number, and keeps one copy of it.
  *
- * Vectors, fingerprints' keys, decision trees and tables know values by their numbers alone. Numbers are stable: whatever has one keeps
- * it. So several layouts may share an interner, and each gives places to what it needs of it.
+ * Vectors, fingerprint keys, decision trees and tables refer to values only by number. Numbers never change, so several
+ * layouts can share an interner, each placing only the values that it needs.
  *
  * @module
  */

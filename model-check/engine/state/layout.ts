@@ -1,13 +1,14 @@
 /**
  * The layout: how a state is packed into a short vector of 32-bit words.
  *
- * A slot with a value is one *field* of the vector, which holds the value's number, as the {@link Interner} gives it out. A
- * set is one field of one bit per element, given out when the element is first seen; a bag one field per element that
- * holds its count. So fields are added, and widen, while the state space is explored.
+ * A slot with a value is one *field* of the vector, which holds the value's number from the {@link Interner}. A set has
+ * a one-bit field per element, allocated when the element is first seen; a bag has a field per element that holds its
+ * count. Fields are therefore added and widened during the search.
  *
- * What is new is numbered at once, but gets its place in the vectors only when the layout {@link Layout.settle | settles}. Until
- * then nothing moves: no vector has the new element, or the new value, so all of them are read as before. Whoever explores
- * settles the layout where nobody holds the place of anything; whoever keeps vectors subscribes, and moves them there.
+ * A new value or element is numbered immediately, but gets its position only when the layout
+ * {@link Layout.settle | settles}. Until then no field moves, and no vector contains the new item, so existing vectors
+ * stay valid. The search settles the layout at a safe point, where no code holds a field position. Owners of stored
+ * vectors subscribe, and migrate them at that point.
  *
  * @module
  */

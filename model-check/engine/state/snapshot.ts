@@ -1,12 +1,12 @@
 /**
- * Snapshots: what is kept of a value that a user's function, or a user's constant, gave.
+ * Snapshots: immutable copies of values that come from a user's function or constant.
  *
- * The copy is the engine's own. What the value was made of may be a view that shows another state later, or belong to the
- * caller, who may change it; and what the next function is given cannot be changed by it. `Object.freeze` does not reach
- * what a `Set`, a `Map` or a `Date` holds; of these, the methods that change it throw.
+ * The engine needs its own copy: the original may be a view that later shows another state, or belong to a caller who
+ * mutates it, and the next function must not be able to change the copy. `Object.freeze` does not protect the contents
+ * of a `Set`, `Map` or `Date`, so their mutating methods are made to throw.
  *
- * Of an instance of a class, a new one is made from the plain data that it stands for. It is not frozen, since it may cache
- * what it computes: so it is noticed, not prevented, when a function changes it.
+ * A class instance is rebuilt from its encoded form. It is not frozen, because it may cache computed values, so
+ * mutation is detected instead of prevented.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * How every state was reached: its parent and the action instance, 8 bytes per state.
+ * The trace store: the parent and action instance of every state, at 8 bytes per state.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
- * The visited set: which states have been seen.
+ * The visited set: the states seen so far.
  *
- * Open addressing with linear probing in typed arrays of power-of-two sizes. A state's place is given by the *top* bits
- * of its fingerprint, so that when a table doubles, its entries move in order and the copy streams through memory.
- * The limit here is memory latency: a batch is first touched, so that cache misses overlap, and then probed.
+ * It uses open addressing with linear probing, in typed arrays whose sizes are powers of two. The *top* bits of a
+ * fingerprint give its position, so when a table doubles, its entries move in order and the copy is sequential. The
+ * bottleneck is memory latency: a batch is first prefetched, so that cache misses overlap, and then probed.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Bindings: the combinations of arguments that the parameters of an action or a property have, now and whenever a set that
- * they range over grows.
+ * Bindings: the argument combinations of an action or property, extended whenever a set that a parameter ranges over
+ * gains an element.
  *
  * @module
  */

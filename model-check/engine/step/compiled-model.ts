@@ -1,8 +1,8 @@
 /**
- * The compiled model: what can happen in a state, for who explores by himself.
+ * The compiled model: the steps of a model in any state, for callers that run their own exploration.
  *
- * It asks by the same layout and decision trees as the search, so a function of the model runs once per distinct question. States
- * are values: nothing changes them, and they stay valid however long they are kept.
+ * It uses the same layout and decision trees as the search, so a model function runs once per distinct sequence of
+ * reads. States are immutable values, and stay valid indefinitely.
  *
  * @module
  */
@@ -20,25 +20,26 @@ import { after, type Written } from "./outcomes.ts"
 import { compile, type Instance, type Transitions } from "./transitions.ts"
 
 /**
- * A state of a {@link CompiledModel}: the numbers of its fields, each in a place of its own that never moves. Behind the end
- * all are 0, so states are compared by {@link CompiledModel.fingerprint}.
+ * A state of a {@link CompiledModel}: one number per field, at a fixed index. Missing trailing fields are 0, so compare
+ * states with {@link CompiledModel.fingerprint}.
  */
 export type CompiledState = Int32Array<ArrayBuffer>
 
-/** A step that can be taken. */
+/** An enabled step. */
 export interface CompiledStep {
   readonly action: string
   readonly parameters: { readonly [name: string]: unknown }
-  /** The state to which it leads. */
+  /** The successor state. */
   readonly state: CompiledState
-  /** Whether something goes wrong in it. */
+  /** Whether the step is a fault. */
   readonly isFault?: boolean
 }
 
 /**
- * A model, ready to be explored step by step. The constraint of the model is not asked for: whoever explores decides how far.
+ * A model prepared for step-by-step exploration. The model's constraint is not applied: the caller decides how far to
+ * explore.
  *
- * What is learned of the model makes later questions faster, and nothing else depends on it.
+ * Results of model functions are memoised, which affects only speed.
  *
  * @example
  * ```ts
@@ -68,8 +69,9 @@ export class CompiledModel {
   #words = new Int32Array(0)
 
   /**
-   * @param memory - where all that is learned is entered.
-   * @param symmetric - names that the model must treat alike. Whatever it is asked, it is refused by a `NotSymmetric` where it does not.
+   * @param memory - accounts for the memory of memoised results.
+   * @param symmetric - names that the model must treat symmetrically. Any call in which it does not throws
+   *   `NotSymmetric`.
    * @throws a ModelError.
    */
   constructor(model: Model<any>, memory = new Memory(), symmetric?: SymmetricNames) {
@@ -81,7 +83,7 @@ export class CompiledModel {
   }
 
   /**
-   * An initial state of the model, the first one unless an index is given.
+   * Returns an initial state of the model; by default the first.
    *
    * @throws a ModelError.
    */
@@ -90,7 +92,7 @@ export class CompiledModel {
   }
 
   /**
-   * Any state, given as an initial one.
+   * Compiles an arbitrary state, written in the same form as an initial state.
    *
    * @throws a ModelError.
    */
@@ -99,9 +101,9 @@ export class CompiledModel {
   }
 
   /**
-   * All steps that can be taken in a state, in an order that depends on the model alone; those that change nothing are among them.
+   * Lists the enabled steps of a state, including stuttering steps, in an order that depends only on the model.
    *
-   * @param isWanted - only the steps for which it is true are looked at; all unless given.
+   * @param isWanted - selects the action instances to evaluate; by default all.
    * @throws a ModelError.
    */
   enabled(
@@ -130,7 +132,10 @@ export class CompiledModel {
     return outcome === DISABLED ? state : this.written(state, this.writes(state, outcome))
   }
 
-  /** The instances of actions that may be enabled in a state, and the state as they are asked about it, until another one is looked at. */
+  /**
+   * Returns the action instances that may be enabled in a state, and the packed state. The vector is valid until
+   * another state is packed.
+   */
   look(state: CompiledState): { readonly instances: Int32Array; readonly words: Int32Array } {
     const words = this.pack(state)
     this.#bind()
@@ -139,15 +144,18 @@ export class CompiledModel {
     return { instances: this.#gates.instances.subarray(0, open).toSorted(), words }
   }
 
-  /** Tries an action from now on with these arguments too: where a parameter has samples, with any value for which they stand. */
+  /**
+   * Adds an action instance with these arguments. A parameter that has only samples admits any value that they
+   * represent.
+   */
   admit(action: string, parameters: CompiledStep["parameters"]): void {
     this.transitions.admit(action, parameters)
   }
 
   /**
-   * The state to which an action leads with these arguments; nothing where it is not enabled.
+   * Returns the successor for an action and its arguments, or `undefined` if that step is not enabled.
    *
-   * @throws InvalidDefinition where the model has no such action; a ModelError.
+   * @throws InvalidDefinition if the model has no such action; a ModelError.
    */
   step(
     state: CompiledState,
@@ -168,12 +176,12 @@ export class CompiledModel {
     return outcome === DISABLED ? undefined : this.#represent(this.written(state, this.writes(state, outcome)))
   }
 
-  /** A state as plain data. */
+  /** Converts a state to plain data. */
   plain(state: CompiledState): PlainState {
     return this.layout.plain(this.pack(state), 0)
   }
 
-  /** The behaviour that takes these steps, one after the other, from a state. */
+  /** Builds the trace that takes these steps in order from a state. */
   trace(start: CompiledState, steps: ReadonlyArray<CompiledStep>): Trace {
     return {
       steps: [
@@ -183,7 +191,7 @@ export class CompiledModel {
     }
   }
 
-  /** 64 bits that say which state it is: two different ones have the same with a probability of 2⁻⁶⁴. */
+  /** Returns the 64-bit fingerprint of a state. Two different states collide with probability 2⁻⁶⁴. */
   fingerprint(state: CompiledState): string {
     const { keyBase, keyHi, keyLo } = this.layout
     let lo = 0
@@ -196,7 +204,7 @@ export class CompiledModel {
     return `${lo},${hi}`
   }
 
-  /** A state as a vector, as functions are asked about it. It is valid until another one is packed. */
+  /** Packs a state into the vector that model functions read. The vector is valid until another state is packed. */
   pack(state: CompiledState): Int32Array {
     // The safe point: no vector is held but the one that is made here.
     this.layout.settle()
@@ -214,7 +222,7 @@ export class CompiledModel {
     return Int32Array.from({ length: this.layout.fieldCount }, (_, field) => this.layout.get(words, 0, field))
   }
 
-  /** What an outcome writes in a state: `[field, number, field, number, …]`. */
+  /** Returns the writes of an outcome in a state, as `[field, number, field, number, …]`. */
   writes(state: CompiledState, outcome: number): Written {
     return (this.transitions.outcomes[outcome] as Written).map((number, at, writes) => {
       const field = writes[at - 1] as number
@@ -222,7 +230,7 @@ export class CompiledModel {
     })
   }
 
-  /** A state once some of its fields are written. */
+  /** Returns a copy of a state with the writes applied. */
   written(state: CompiledState, writes: Written): CompiledState {
     const written = new Int32Array(this.layout.fieldCount)
     written.set(state)

@@ -1,5 +1,5 @@
 /**
- * Evaluating functions of the state where there is no search: on states that are plain data, such as those of traces.
+ * Evaluates functions of the state outside a search, on plain states such as those of traces.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
- * Gates: which instances to look at in a state, one by one.
+ * Gates: select the action instances to evaluate in a state.
  *
- * A set of messages may have thousands of elements, of which a state has a few. Instances whose element is absent are not
- * enabled, so instead of asking each of them, the words of the vector are scanned for the fields of elements that are
- * present. Instances that range over no set are looked at in every state.
+ * A set of messages may have thousands of possible elements, of which a state contains a few. An instance whose element
+ * is absent is disabled, so instead of evaluating each instance, the vector is scanned for the elements that are
+ * present. Instances that range over no set are evaluated in every state.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Gathering: the bits of some fields, which are all over the vector, are brought together into one small number.
+ * Gathering: extracts the bits of several fields from across the vector into one small integer.
  *
  * @module
  */

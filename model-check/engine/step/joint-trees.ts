@@ -1,12 +1,13 @@
 /**
- * Joint trees: the decision trees of many instances, walked at once.
+ * Joint trees: the decision trees of many instances, traversed together.
  *
- * Instances of one action mostly begin by reading the same, and most of them are not enabled as soon as that is known. So they are
- * walked together as far as they read the same, and those that turn out not to be enabled are not looked at any further. A joint tree
- * is made of what the trees themselves have learned, where a state first comes by.
+ * Instances of one action usually start with the same reads, after which most of them are disabled. So they are
+ * traversed together while their reads agree, and disabled instances are dropped. A joint tree is built lazily from the
+ * individual trees, when a state first reaches a node.
  *
- * A node is `[e, a, b, instance₁, outcome₁, … instanceₑ, outcomeₑ, asked₁, … askedₐ, branch₁, … branch_b]`: instances that are enabled
- * there, those whose functions must be asked in any case, and *branches* of instances that go on by reading the same field.
+ * A node is `[e, a, b, instance₁, outcome₁, … instanceₑ, outcomeₑ, asked₁, … askedₐ, branch₁, … branch_b]`: the
+ * instances that are enabled there, those that must always be evaluated directly, and *branches* of instances that read
+ * the same field next.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * Look-up tables: something that is known of the values which some fields have together.
+ * Look-up tables, indexed by the combined values of several fields.
  *
- * The bits of these fields are brought together into one small number, the place of a cell. They must be dense: these stay where they are in
- * the vectors.
+ * The bits of these fields are gathered into one small integer, the index of a cell. The fields must be dense, because
+ * dense fields never move in the vectors.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Observers: who follows a search, and is told of states and steps while they are found.
+ * Observers, which receive the states and steps of a search as they are found.
  *
  * @module
  */

@@ -1,11 +1,11 @@
 /**
- * Outcome tables: what the trees of many instances answer, side by side.
+ * Outcome tables: the results of many instances' decision trees, side by side.
  *
- * Instances that range over the messages to one process all look at the state of that process, and where it does not expect
- * the message they look no further. Instances that look at the same fields share a table, which has a row per combination
- * of the values of these fields, and a column per instance. It is filled with what the trees answer, as far as that depends
- * on no other field: that an instance is not enabled, and of instances that read nothing else every outcome. As soon as this is known
- * of all instances that range over an element, its gate is closed there: nobody looks behind it any more.
+ * Instances that range over the messages to one process all read that process's state, and read no further if it does
+ * not expect the message. Instances that read the same fields share a table, with a row per combination of those
+ * fields' values and a column per instance. It holds the results that depend on no other field: that an instance is
+ * disabled, and every outcome of an instance that reads nothing else. Once this is known for all instances that range
+ * over an element, the element's gate is closed for that row, and is skipped.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Outcomes: what steps write, and whether they are faults. Where both are equal it is one outcome, and has one number.
+ * Outcomes: the writes of a step, and whether it is a fault. Equal outcomes share one number.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * Recent fingerprints: most successors were listed a short while ago, and need not be looked up in the visited set, which is far away in memory.
+ * A cache of recent fingerprints. Most successors were generated shortly before, so they need no cache-missing look-up
+ * in the visited set.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * Kinds of steps: whether a step changes something, and whether something goes wrong in it. What may go wrong need not, so a fault is no
- * way out of a state.
+ * Step kinds: whether a step changes the state, and whether it is a fault. Faults are optional, so a state that only a
+ * fault can leave is a deadlock.
  *
- * Each kind is a bit, so that one number says which kinds there are among several steps.
+ * Each kind is one bit, so a single number summarises the kinds of several steps.
  *
  * @module
  */

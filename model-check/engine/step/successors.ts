@@ -1,5 +1,5 @@
 /**
- * Successors: the steps that lead out of the states that are being expanded, listed in a batch.
+ * Successor generation: lists the steps from the states being expanded, in a batch.
  *
  * @module
  */

@@ -1,11 +1,10 @@
 /**
  * Transition tables: the decision trees of many action instances, compiled into one look-up.
  *
- * Instances that read and write few fields between them form a *cluster*. The bits of these fields, gathered from the
- * vector, are the index into a table whose entries list all successors that the cluster's instances give: for each the
- * instance, the outcome and what it does to the fingerprint. Entries are filled from the trees when they are first asked
- * for. Instances that depend on too many bits stay *loose* and are answered by their trees; those of them that range over
- * the members of a set are *gated*: they are looked at only where their element is present.
+ * Instances that together read and write few fields form a *cluster*. The gathered bits of those fields index a table
+ * whose entries list all the cluster's successors, each with its instance, outcome and fingerprint change. Entries are
+ * filled lazily from the trees. Instances that depend on too many bits stay *loose*, and use their trees. Loose
+ * instances that range over the members of a set are *gated*: they are evaluated only if their element is present.
  *
  * @module
  */

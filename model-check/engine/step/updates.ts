@@ -1,5 +1,5 @@
 /**
- * Updates: what the functions of a model return, written into the fields of its layout.
+ * Updates: translates the return values of a model's functions into writes to the fields of its layout.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Tells Touchstone's own functions from the user's. A model has both: the actions of a system, shipped protocols and
- * wrappers such as `implies` are ours, and their source text changes from version to version.
+ * Distinguishes Touchstone's own functions from the user's. A model has both: the actions of a system, shipped
+ * protocols and wrappers such as `implies` are built in, and their source text changes between versions.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * The first counterexamples: of several shortest ones, those that one thread comes upon first. Who runs a check again wants to see the same.
+ * Deterministic counterexamples: among the shortest, finds those that a single-threaded search finds first, so that
+ * repeated checks report the same trace.
  *
  * @module
  */

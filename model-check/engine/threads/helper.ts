@@ -1,5 +1,5 @@
 /**
- * The program of a thread that helps a search.
+ * The entry point of a worker thread in a parallel search.
  *
  * @module
  */

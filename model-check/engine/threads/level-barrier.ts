@@ -1,9 +1,10 @@
 /**
- * The level barrier: threads that search together expand all states of one level before any of the next.
+ * The level barrier: the threads of a parallel search expand all states of one level before any of the next.
  *
- * A thread that has nothing left to expand rests, and others may feed it. The last one to rest decides whether there is another level, while all
- * others stand still, and wakes them. `test/model-check/engine/threads/level-protocol.ts` is this protocol as a model, with what goes wrong where the order
- * of two steps is another one.
+ * A thread with nothing left to expand goes idle, and others may give it work. The last thread to go idle decides
+ * whether there is another level while the others are blocked, and then wakes them.
+ * `test/model-check/engine/threads/level-protocol.ts` models this protocol, including the bugs that appear if two steps
+ * are reordered.
  *
  * @module
  */

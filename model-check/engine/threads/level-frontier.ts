@@ -1,5 +1,6 @@
 /**
- * The frontier of a search that ends a level before it begins the next one: because others search too, or because it is kept.
+ * The frontier of a search that finishes each level before starting the next, as parallel and checkpointed searches
+ * must.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Notices when a model reads a clock or a random source while it is loaded. Each thread and each runner loads the
- * model for itself, so each would get another one, and together they could miss a violation.
+ * Detects reads of a clock or random source while a model is loading. Each thread and runner loads the model
+ * separately, so they could get different models, and together miss a violation.
  *
  * @module
  */

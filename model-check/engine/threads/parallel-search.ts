@@ -1,8 +1,9 @@
 /**
- * A search by several threads. One begins, and where there are many states, others join it at the end of a level.
+ * Parallel search. It starts on one thread, and others join at the end of a level once there are many states.
  *
- * Each thread keeps the states that it has found, with numbers of its own; they share the visited set alone. A level is a barrier, so counts, depths,
- * verdicts and the lengths of traces are the same for any number of threads. Which of several shortest counterexamples they find is chance, so in the end one thread looks for it again.
+ * Each thread stores the states that it finds, under its own numbering; only the visited set is shared. Each level ends
+ * in a barrier, so counts, depths, verdicts and trace lengths do not depend on the number of threads. The threads may
+ * find any of several shortest counterexamples, so one thread searches for it again at the end.
  *
  * @module
  */

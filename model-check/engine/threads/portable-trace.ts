@@ -1,5 +1,6 @@
 /**
- * Traces that every thread understands. Each thread numbers action instances in its own way, so steps go by name.
+ * Traces that can be sent between threads. Each thread numbers action instances differently, so steps are identified by
+ * name.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Portable values: those that Node writes to a file, or sends to another thread, and reads there as they were. Instances of classes are none, so the plain data that
- * they stand for goes in their place, behind the name by which their Schema knows them.
+ * Portable values, which survive serialisation to a file or another thread. Class instances do not, so each is replaced
+ * by its encoded form, tagged with the name that its Schema gives it.
  *
  * @module
  */

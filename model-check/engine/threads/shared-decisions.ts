@@ -1,8 +1,9 @@
 /**
- * What threads decide about symmetric names: under which keys lists of them stand for sets. Orbits depend on that, so it must be the same in all threads.
+ * The threads' shared decisions on which keys hold lists of symmetric names that represent sets. Orbits depend on these
+ * decisions, so all threads must agree.
  *
- * Who comes upon a list first decides, as one thread does at the first list that it sees. A decision is a word of shared memory: the hash of its key, and the answer in the
- * lowest bit.
+ * The first thread to see a list decides, as a single-threaded search does. A decision is one word of shared memory:
+ * the hash of the key, with the result in the lowest bit.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * The frontier of one of several threads that search together: it keeps the states that it has found, gives some to those who have none, and ends
- * a level when all do.
+ * The frontier of one thread in a parallel search. It holds the states that the thread has found, gives some to idle
+ * threads, and ends a level together with the others.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The memory that threads share while they search together. Values are not among it: each thread has its own numbers for them.
+ * The shared memory of a parallel search. It contains no values, because each thread numbers them differently.
  *
  * @module
  */

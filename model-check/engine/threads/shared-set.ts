@@ -1,8 +1,9 @@
 /**
- * The visited set of threads that search together: one table of 64-bit fingerprints in shared memory.
+ * The visited set of a parallel search: one table of 64-bit fingerprints in shared memory.
  *
- * A place is taken by the first lane of a fingerprint, with compare-and-swap; the second lane follows. Who finds the first one waits for the second. So two threads
- * that come with the same fingerprint at the same time agree on who was first. While the table grows, nobody is in it.
+ * A thread claims a cell by compare-and-swap on the first lane of a fingerprint, and then writes the second lane. A
+ * thread that finds the first lane waits for the second, so two threads that insert the same fingerprint concurrently
+ * agree on which was first. No thread accesses the table while it grows.
  *
  * @module
  */

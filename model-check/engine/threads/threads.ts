@@ -1,5 +1,5 @@
 /**
- * The threads that help a search. They are started when they are first asked, and help one search after the other.
+ * The pool of worker threads. They start on first use, and are reused by later searches.
  *
  * @module
  */

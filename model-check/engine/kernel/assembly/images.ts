@@ -1,5 +1,5 @@
 /**
- * Reading images: the tables of the engine, as their owners write them into the heap. `abi.ts` has their fields.
+ * Reads images: the engine's tables as their owners write them to the heap. `abi.ts` defines their fields.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What the kernel exports.
+ * The kernel's exports.
  *
  * @module
  */

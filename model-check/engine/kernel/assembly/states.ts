@@ -1,5 +1,5 @@
 /**
- * The new states of a batch: their records are built, as long as it is known that they decide no property.
+ * Builds the records of a batch's new states, as long as they are known not to decide a property.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The steps of a batch: of which it is known that they are allowed, and which were listed a short while ago.
+ * Filters the steps of a batch: those known to be allowed, and those listed recently.
  *
  * @module
  */

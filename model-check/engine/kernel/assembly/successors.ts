@@ -1,5 +1,5 @@
 /**
- * `step/successors.ts`, where tables know everything: the same successors, in the same order.
+ * The counterpart of `step/successors.ts` for fully tabulated states. It lists the same successors in the same order.
  *
  * @module
  */
