@@ -1,8 +1,13 @@
 import { globSync, readFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
 import { exampleModules } from "./test/docs/examples.ts"
 import { doors } from "./test/doors.ts"
+
+// Inherited by the workers and by every process that a test starts. Node validates each entry against its source.
+process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "touchstone-compile-cache")
 
 const source = (path: string): string => new URL(path, import.meta.url).pathname
 const textOf = (name: string): string => readFileSync(source(name), "utf8")
@@ -12,14 +17,17 @@ const LONGEST = [
   "docs/documents.slow",
   "model-check/engine/threads/parallel-search",
   "model-check/cli/cli.slow",
-  "model-check/suites.slow",
   "model-check/suites",
 ].map((name) => source(`test/${name}.test.ts`))
+
+/** These read the suites' reports, which CI computes while the other tests run. */
+const LAST = ["docs/specification-page.slow", "docs/pages-in-browser.slow", "model-check/suites.slow"]
+  .map((name) => source(`test/${name}.test.ts`))
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: Array<TestSpecification>): Promise<Array<TestSpecification>> {
     const rank = ({ moduleId }: TestSpecification): number =>
-      LONGEST.includes(moduleId) ? LONGEST.indexOf(moduleId) : LONGEST.length
+      LONGEST.includes(moduleId) ? LONGEST.indexOf(moduleId) : LONGEST.length + Number(LAST.includes(moduleId))
     // oxlint-disable-next-line unicorn/no-array-sort -- this is the sequencer's method
     return (await super.sort(files)).toSorted((one, other) => rank(one) - rank(other))
   }

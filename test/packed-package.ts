@@ -10,12 +10,13 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   renameSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs"
 import { tmpdir } from "node:os"
-import { basename, join } from "node:path"
+import { basename, dirname, join } from "node:path"
 import { promisify } from "node:util"
 
 const root = new URL("..", import.meta.url).pathname
@@ -33,6 +34,16 @@ interface Packed {
   readonly files: ReadonlyArray<string>
 }
 
+/** Reads the output of `npm pack --json`, which has left its tarball in `folder`. */
+const packedIn = (folder: string, output: string): Packed => {
+  const [packed] = Object.values(JSON.parse(output) as object) as ReadonlyArray<{
+    readonly filename: string
+    readonly files: ReadonlyArray<{ readonly path: string }>
+  }>
+  if (packed === undefined) throw new Error(`npm pack printed ${output}`)
+  return { tarball: join(folder, packed.filename), files: packed.files.map(({ path }) => path) }
+}
+
 const packCopy = async (): Promise<Packed> => {
   const copy = emptyFolder()
   cpSync(root, copy, { recursive: true, filter: (path) => !MADE.has(basename(path)) })
@@ -40,22 +51,21 @@ const packCopy = async (): Promise<Packed> => {
   // The scripts' own output would come before the JSON.
   await run("npm", ["run", "build"], { cwd: copy })
   const { stdout } = await run("npm", ["pack", "--json", "--ignore-scripts"], { cwd: copy })
-  const [packed] = Object.values(JSON.parse(stdout) as object) as ReadonlyArray<{
-    readonly filename: string
-    readonly files: ReadonlyArray<{ readonly path: string }>
-  }>
-  if (packed === undefined) throw new Error(`npm pack printed ${stdout}`)
-  return { tarball: join(copy, packed.filename), files: packed.files.map(({ path }) => path) }
+  return packedIn(copy, stdout)
 }
 
 let packed: Promise<Packed> | undefined
 
 /**
  * Builds and packs the package in a copy of the checkout, once per process, so that it neither reads nor disturbs `dist`.
+ * CI packs once instead, and names the output of `npm pack --json` in `TOUCHSTONE_PACKED`.
  *
  * @returns the path of the tarball, and the files in it.
  */
-export const pack = (): Promise<Packed> => packed ??= packCopy()
+export const pack = async (): Promise<Packed> => {
+  const output = process.env["TOUCHSTONE_PACKED"]
+  return output ? packedIn(dirname(output), readFileSync(output, "utf8")) : await (packed ??= packCopy())
+}
 
 /**
  * Installs a tarball, or a package of the registry, into an empty folder of modules, and returns the folder.

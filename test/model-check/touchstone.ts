@@ -4,20 +4,14 @@
  * @module
  */
 import { type ChildProcess, spawn } from "node:child_process"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 
 /** The folder of the package. */
 export const root = new URL("../..", import.meta.url).pathname
 
-/** Node strips the types itself, and remembers what it has compiled. */
 const command = [process.execPath, join(root, "model-check/main.ts")] as const
-/** What makes processes start quickly: Node remembers what it has compiled. */
-export const env: NodeJS.ProcessEnv = {
-  ...process.env,
-  NODE_COMPILE_CACHE: join(tmpdir(), "touchstone-compile-cache"),
-  NO_COLOR: "1",
-}
+/** The environment of the command. */
+export const env: NodeJS.ProcessEnv = { ...process.env, NO_COLOR: "1" }
 
 /** What is said every ten seconds: on a slow machine that may be anywhere. */
 export const PROGRESS = /^(\d+ of \d+(, \d+ ✗)? · )?\d+:\d\d · [\d.KMB]+ (distinct|walks) · .*\n/gm

@@ -3,13 +3,14 @@ import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-sea
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, unordered } from "../../../src/index.ts"
 import { leaderElection, type LeaderLease, leastDuration } from "../../../src/lock/index.ts"
+import { all } from "../../replay.ts"
 
 const network = unordered({ delay: { min: 0, max: 1 } })
 
 describe("leader election by lease", () => {
   it.each<readonly [Clock, LeaderLease["judgedBy"], number]>([
     [{}, "change", 4],
-    [{ rate: { min: 1, max: 2 } }, "change", 7],
+    ...all ? [[{ rate: { min: 1, max: 2 } }, "change", 7] as const] : [],
     [{ horizon: 7 }, "stamp", 5],
   ])(
     "has one leader where the clock is %j and a lease is judged by its %s of %i ticks, and two of one less",

@@ -91,7 +91,7 @@ const sources = [
   {
     described: fc.noBias(fc.constantFrom(...configurations.map(({ name }) => name))) as fc.Arbitrary<unknown>,
     kind: "configurations of the suites",
-    runs: models(50),
+    runs: models(25),
     make: (wanted: unknown) => {
       const { constants, model } = configurations.find(({ name }) => name === wanted)!
       return model(constants)

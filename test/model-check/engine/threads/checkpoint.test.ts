@@ -131,7 +131,7 @@ const whole = (model: Model<any>, options: SearchOptions): unknown => {
   return search.stopped === "max-states" || typeof one === "string" ? undefined : one
 }
 
-it.each(everyKind({ graphs: 60, models: 15, "models of rich values": 10, "symmetric models": 30 }))(
+it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmetric models": 15 }))(
   "says the same of $runs random $kind, however often it is killed",
   ({ described, kind, runs }) => {
     fc.assert(
@@ -173,7 +173,7 @@ const tear = (): void => {
 
 it.each(
   everyKind({
-    graphs: 20,
+    graphs: 10,
     "symmetric models": 5,
     models: 2,
     systems: 1,

@@ -6,6 +6,7 @@ import { explainTrace } from "../../../../model-check/oracle/traces/trace-explan
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { names, range, record, unordered, variables } from "../../../../src/index.ts"
+import { all as long } from "../../../replay.ts"
 
 const named = (...actions: ReadonlyArray<string>) => actions.map((action): TraceEvent => ({ action }))
 const times = (count: number, action: string) => named(...Array<string>(count).fill(action))
@@ -55,26 +56,29 @@ describe("a trace of two-phase commit with 16 participants and nothing but names
   })
 })
 
-describe("a trace of 12 processes that run two-phase commit, and nothing but names", () => {
-  const model = twoPhaseCommit({ participants: 12, maxDecisionRequests: 0, network: unordered() }).model()
+/** Rejecting a trace of 12 participants takes a quarter of a minute. */
+const n = long ? 12 : 8
+
+describe(`a trace of ${n} processes that run two-phase commit, and nothing but names`, () => {
+  const model = twoPhaseCommit({ participants: n, maxDecisionRequests: 0, network: unordered() }).model()
   const judged = (events: ReadonlyArray<TraceEvent>) => new Oracle(model).judge(events)
-  const votes = named(...Array.from({ length: 12 }, (_, index) => `p${(index * 5) % 12 + 1}.vote`))
+  const votes = named(...Array.from({ length: n }, (_, index) => `p${(index * 5) % n + 1}.vote`))
   const trace = [
     ...times(5, "deliver"),
     ...votes.flatMap((vote) => [vote, ...named("deliver", "deliver")]),
-    ...times(7, "deliver"),
+    ...times(n - 5, "deliver"),
   ]
 
   it("is accepted, whoever it was that was not named", () => {
     expect(judged(trace).verdict).toBe("consistent")
-    expect(judged([...times(12, "deliver"), ...votes, ...times(24, "deliver")]).verdict).toBe("consistent")
+    expect(judged([...times(n, "deliver"), ...votes, ...times(2 * n, "deliver")]).verdict).toBe("consistent")
   })
 
   it.each([
-    ["one event too many", [...trace, { action: "deliver" }], 48],
+    ["one event too many", [...trace, { action: "deliver" }], 4 * n],
     ["a vote before anybody can have been asked", trace.toSpliced(0, 5), 0],
     ["a vote too many", trace.toSpliced(16, 0, votes[2] as TraceEvent), 16],
-    ["a second vote when all is over", [...trace, votes[2] as TraceEvent], 48],
+    ["a second vote when all is over", [...trace, votes[2] as TraceEvent], 4 * n],
   ])("is refused with %s", (_, events, explained) => {
     expect(judged(events)).toMatchObject({ verdict: "inconsistent", explained })
   })
@@ -82,14 +86,14 @@ describe("a trace of 12 processes that run two-phase commit, and nothing but nam
   it("is decided where timers fire in between", () => {
     // Each of them aborts before it is asked, and says so: that makes three messages for each.
     const impatient = [
-      ...Array.from({ length: 12 }, () => named("timeout", "deliver", "deliver")).flat(),
-      ...times(12, "deliver"),
+      ...Array.from({ length: n }, () => named("timeout", "deliver", "deliver")).flat(),
+      ...times(n, "deliver"),
     ]
     expect(judged(impatient).verdict).toBe("consistent")
-    expect(judged([...impatient, { action: "deliver" }])).toMatchObject({ verdict: "inconsistent", explained: 48 })
+    expect(judged([...impatient, { action: "deliver" }])).toMatchObject({ verdict: "inconsistent", explained: 4 * n })
     // One of the timers may have been the coordinator's, so one of them can still have a vote.
-    const late = [...impatient.slice(0, 36), ...named("p3.vote", "p4.vote")]
-    expect(judged(late)).toMatchObject({ verdict: "inconsistent", explained: 37 })
+    const late = [...impatient.slice(0, 3 * n), ...named("p3.vote", "p4.vote")]
+    expect(judged(late)).toMatchObject({ verdict: "inconsistent", explained: 3 * n + 1 })
   })
 })
 
