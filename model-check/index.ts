@@ -1,5 +1,5 @@
 /**
- * What belongs to the checker: suites, walks through state spaces that are too large to explore, reports and drawings.
+ * The lower-level API of the model checker: suites, random walks, compiled models, reports and diagrams.
  *
  * @module touchstone/model-check
  */

@@ -1,5 +1,6 @@
 /**
- * The language, and the checker.
+ * The modelling languages and the model checker. Start with {@link variables} to write a model, or with {@link machine}
+ * and {@link system} for message-passing processes, and then {@link check} it.
  *
  * @module touchstone
  */

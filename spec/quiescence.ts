@@ -1,17 +1,17 @@
 /**
- * Quiescence: when nothing can happen any more, each process has done its work, and nothing is left over. Safety does not rest on it, but
- * what one run leaves behind the next one finds.
+ * Quiescence: in every terminal state, each process has finished its work and left nothing behind. Safety does not
+ * depend on it, but the next run inherits whatever one run leaves.
  *
  * @module
  */
 import { type CommonVariables, type DeadlockFree, encode, type Language, type Processes } from "../src/index.ts"
 
-/** The constructor of properties that it takes to say so. */
+/** The property constructors that {@link endsIn} needs. */
 export type QuiescenceLanguage = Pick<Language<Pick<CommonVariables<Processes>, "state" | "status">>, "deadlockFree">
 
 /**
- * In a state in which nothing can happen any more, these fields of these processes have these values, as far as the processes are up. Where
- * there is no such state, it claims nothing.
+ * In every terminal state, each of these processes that is up has these field values. It holds vacuously if there is no
+ * terminal state.
  */
 export const endsIn = (
   { deadlockFree }: QuiescenceLanguage,

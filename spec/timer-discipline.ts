@@ -1,22 +1,22 @@
 /**
- * Timer discipline: a timer is set exactly as long as its owner has something to do when it fires. Safety does not rest on it. But a
- * process that waits in vain is woken for nothing, and one that should wait and does not is never woken.
+ * Timer discipline: a timer is set exactly while its owner has something to do when it fires. Safety does not depend on
+ * it, but a superfluous timer causes needless wake-ups, and a missing one can leave a process waiting forever.
  *
  * @module
  */
 import type { Always, CommonVariables, Language, Processes, Properties, State } from "../src/index.ts"
 
-/** What is looked at of those who wait. */
+/** The variables that timer properties read. */
 export type TimerVariables = Pick<CommonVariables<Processes>, "state" | "status" | "timers">
 
-/** The constructor of properties that it takes to say so. */
+/** The property constructors that {@link waits} needs. */
 export type TimerLanguage = Pick<Language<TimerVariables>, "always">
 
 /**
- * The timers that are set, of these processes, are those that they need.
+ * The invariant that these processes have exactly the timers that they need.
  *
- * @param timersOf - given the local state of one of them, its name and the whole state: the names of its timers that must be set while it
- *   is up.
+ * @param timersOf - given a process's local state, its name and the whole state, returns the timers that must be set
+ *   while it is up.
  */
 export const waits = <S>(
   { always }: TimerLanguage,
@@ -32,14 +32,14 @@ export const waits = <S>(
   })
 
 /**
- * How long timers of a process are set for, in a system whose clock goes on for ever: never for longer, and for so long at some time.
+ * Pins the durations of a process's timers, in a system whose clock has no horizon.
  *
- * | property | formula |
- * |---|---|
- * | `TIMER ends` | `∀ timer : what is left ≤ ticks` |
- * | `TIMER lasts` | `what is left = ticks` is possible |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `TIMER ends` | the timer is never set for longer | `∀ timer : remaining ≤ ticks` |
+ * | `TIMER lasts` | it is sometimes set for that long | `remaining = ticks` is reachable |
  *
- * @param ticks - by the names of the timers.
+ * @param ticks - the duration of each timer, by name.
  */
 export const lasts = (
   { always, reachable }: Pick<Language<TimerVariables>, "always" | "reachable">,

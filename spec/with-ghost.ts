@@ -1,5 +1,5 @@
 /**
- * Systems with what a specification must remember.
+ * Adds the ghost variables that a specification needs to a system.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import {
   system,
 } from "../src/index.ts"
 
-/** Adds a ghost of this name to a system, beside those that it has: some processes get one each. */
+/** Returns a function that adds a ghost variable to a system, with one copy for each selected process. */
 export const withGhost = <const K extends string, S, V extends Schema.Top>(
   name: K,
   processesOf: (system: { readonly definition: { readonly processes: Processes } }) => ReadonlyArray<string>,

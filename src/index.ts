@@ -1,5 +1,5 @@
 /**
- * The language: models, actions and properties; processes, networks, faults and systems; histories.
+ * The modelling languages: models, actions and properties; processes, networks, faults and systems; histories.
  *
  * @module
  */

@@ -1,7 +1,8 @@
 /**
- * A system that runs as a whole: starts each of its processes as one of the operating system, and kills, pauses and cuts them off.
+ * Runs each process of a system as an OS process, and kills, pauses and partitions them.
  *
- * All of them are on 127.0.0.1, and reach each other by links of this process, which can be cut. None is left when it is closed, or when this process ends.
+ * All run on 127.0.0.1 and connect through proxies in this process. None survives closing the cluster, or the exit of
+ * this process.
  *
  * @module
  */
@@ -19,7 +20,7 @@ import { freePorts } from "../../test/src/runtime/free-ports.ts"
 import { type Chosen, type Settings, wholeOf } from "./settings.ts"
 import type { Whole } from "./whole.ts"
 
-/** Writes a program into one file of a folder, and gives that: so it starts in no time after it was killed. */
+/** Bundles a program into one file and returns its path, so that a killed process restarts quickly. */
 export const bundled = async (program: string, folder: string): Promise<string> => {
   const outfile = join(folder, "process.mjs")
   await build({
@@ -34,16 +35,16 @@ export const bundled = async (program: string, folder: string): Promise<string> 
   return outfile
 }
 
-/** A system that runs. */
+/** A running system. */
 export class Cluster implements AsyncDisposable {
   readonly whole: Whole
   /** The file into which the clients record. */
   readonly history: string
-  /** What processes have said before they ended by themselves, as none should. */
+  /** The error output of processes that exited unexpectedly. */
   readonly failures: Array<string> = []
   readonly #folder: string
   readonly #program: string
-  /** What a process of the system is told when it starts. */
+  /** The settings that a process starts with. */
   readonly settings: (name: string) => Omit<Settings, "life">
   readonly #links: ReadonlyArray<{ readonly from: string; readonly to: string; readonly link: Link }>
   readonly #scope: Scope.Closeable
@@ -71,8 +72,8 @@ export class Cluster implements AsyncDisposable {
   /**
    * Starts the processes of a system.
    *
-   * @param how - `isLinked`: whether they can be cut off, as they can unless it is false; then no link is in the way. `hasClients`: whether the clients are started
-   *   too.
+   * @param how - `isLinked`: whether they connect through proxies, and so can be partitioned. `hasClients`: whether to
+   *   start the clients too. Both are true by default.
    */
   static async start(
     chosen: Chosen,
@@ -117,12 +118,12 @@ export class Cluster implements AsyncDisposable {
     return cluster
   }
 
-  /** The names of those that run. */
+  /** The names of the running processes. */
   get running(): ReadonlyArray<string> {
     return [...this.#children.keys()]
   }
 
-  /** Starts a process that does not run: with what it has on its disk, if it has run before. */
+  /** Starts a process that is not running. It recovers from its disk if it has run before. */
   async begin(name: string, acceptDataLoss = false): Promise<void> {
     if (this.#isOver || this.#children.has(name)) return
     const life = (this.#lives.get(name) ?? 0) + 1
@@ -138,12 +139,12 @@ export class Cluster implements AsyncDisposable {
     const ended = once(child, "exit").then(() => {
       if (this.#children.get(name) !== child) return
       this.#children.delete(name)
-      this.failures.push(`${name} has ended: ${said}`)
+      this.failures.push(`${name} exited: ${said}`)
     })
     await Promise.race([once(child, "message"), ended])
   }
 
-  /** Kills a process, at whatever it is. */
+  /** Kills a process with `SIGKILL`. */
   async kill(name: string): Promise<void> {
     const child = this.#children.get(name)
     if (child === undefined) return
@@ -153,14 +154,14 @@ export class Cluster implements AsyncDisposable {
     await ended
   }
 
-  /** Removes what a process that does not run has on its disk. */
+  /** Deletes the disk of a process that is not running. */
   wipe(name: string): void {
     for (const end of ["", "-wal", "-marker"]) {
       rmSync(join(this.#folder, "data", `${encodeURIComponent(name)}.sqlite${end}`), { force: true })
     }
   }
 
-  /** Stops a process for a while. It does not notice. */
+  /** Pauses a process for a while. */
   async pause(name: string, milliseconds: number): Promise<void> {
     const pid = this.#children.get(name)?.pid
     if (pid === undefined) return
@@ -169,7 +170,7 @@ export class Cluster implements AsyncDisposable {
     goOn()
   }
 
-  /** Cuts a process off from all others for a while. */
+  /** Partitions a process from all others for a while. */
   async cut(name: string, milliseconds: number): Promise<void> {
     const own = this.#links.filter(({ from, to }) => from === name || to === name)
     const heal = own.map(({ link }) => link.begin({ _tag: "Cut" }))
@@ -177,7 +178,7 @@ export class Cluster implements AsyncDisposable {
     for (const end of heal) end()
   }
 
-  /** Ends all processes, and removes what they have written. */
+  /** Stops all processes, and deletes their files. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isOver = true
     await Promise.all(this.running.map((name) => this.kill(name)))

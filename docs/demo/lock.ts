@@ -1,5 +1,5 @@
 /**
- * A lock with a lease, under which clients do work of their own.
+ * The lock demo: a lease that clients hold while they work.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { named, names, unordered } from "../../src/index.ts"
 import { leastLease, pessimisticLock } from "../../src/lock/index.ts"
 import type { Whole } from "./whole.ts"
 
-/** A way to break the server. */
+/** A seeded bug of the lock server. */
 export type LockSabotage = keyof typeof pessimisticLockSabotage
 
 /** So many milliseconds a tick takes. */
@@ -19,7 +19,7 @@ const TICK = 10
 /** For so many ticks a client relies on its lease. */
 const TERM = 100
 
-/** A lock on a server, which breaks a rule if one is named. */
+/** A lock server and its clients, with an optional seeded bug. */
 export const lock = (
   { clients, sabotage }: { readonly clients: number; readonly sabotage?: LockSabotage | undefined },
 ): Whole => {
@@ -56,7 +56,7 @@ export const lock = (
             if (requests > earlier && phase !== "waiting") resolve(phase === "holding")
           }
         })
-        if (!await node.choose("acquire") || !await isHeld) throw new Error("somebody else has it")
+        if (!await node.choose("acquire") || !await isHeld) throw new Error("another client holds the lock")
         return { _tag: "LockOk" }
       })
       await pause(0.5 * TERM * TICK * random())

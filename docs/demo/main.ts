@@ -1,6 +1,6 @@
 /**
- * The demonstration: `npm run demo [store|lock|shop] [RULE]`. Servers and clients run as processes of this machine, and a page shows what happens to them and what the
- * oracle says. Where a rule is named, the servers break it.
+ * The demo: `npm run demo [store|lock|shop] [BUG]`. Servers and clients run as local processes under fault injection,
+ * and a web page shows the faults and the linearizability verdict. `BUG` names a seeded bug for the servers.
  *
  * @module
  */
@@ -21,7 +21,7 @@ const rules = {
   lock: Object.keys(pessimisticLockSabotage),
   shop: ["anyVersion"],
 }
-const titles = { store: "A store that Raft replicates", lock: "A lock with a lease", shop: "A shop of small services" }
+const titles = { store: "A Raft key-value store", lock: "A lock with a lease", shop: "A shop of microservices" }
 
 const [system = "store", sabotage] = process.argv.slice(2)
 if (
@@ -29,15 +29,15 @@ if (
   (sabotage !== undefined && !rules[system].includes(sabotage))
 ) {
   console.error(
-    `npm run demo [store|lock|shop] [RULE]\nThe servers break a rule if one is named. Of the store: ${
+    `npm run demo [store|lock|shop] [BUG]\nBUG names a seeded bug for the servers. For the store: ${
       rules.store.join(", ")
     }. ` +
-      `Of the lock: ${rules.lock.join(", ")}. Of the shop: ${rules.shop.join(", ")}.`,
+      `For the lock: ${rules.lock.join(", ")}. For the shop: ${rules.shop.join(", ")}.`,
   )
   process.exit(2)
 }
 const chosen = { system, servers: 3, clients: 3, sabotage } as Chosen
-const title = `${titles[system]}${sabotage === undefined ? "" : `, which breaks a rule: ${sabotage}`}`
+const title = `${titles[system]}${sabotage === undefined ? "" : `, with the seeded bug ${sabotage}`}`
 
 let shown: Shown | undefined
 const readers = new Set<ServerResponse>()
@@ -56,7 +56,7 @@ const server = createServer((request, response) => {
   response.on("close", () => readers.delete(response))
   tell()
 }).listen(0, "127.0.0.1", () => {
-  console.log(`${title}: open http://127.0.0.1:${(server.address() as AddressInfo).port}/ (Ctrl-C ends it)`)
+  console.log(`${title}: open http://127.0.0.1:${(server.address() as AddressInfo).port}/ (Ctrl-C to stop)`)
 })
 
 let current: Cluster | undefined
@@ -88,7 +88,7 @@ for (let seed = 1;; seed++) {
   shown = { ...shown, observed, ended: performance.now() }
   tell()
   const { answered, verdict } = observed
-  console.log(`run ${seed}: ${answered} operations were answered: ${verdict.verdict}`)
+  console.log(`run ${seed}: ${answered} operations completed: ${verdict.verdict}`)
   // What was found stays on the page.
   if (verdict.verdict !== "consistent") break
   before = { runs: before.runs + 1, answered: before.answered + answered }

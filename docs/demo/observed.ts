@@ -1,5 +1,5 @@
 /**
- * What the clients of a system see while there is trouble, and whether it could be.
+ * Checks the clients' history for linearizability while faults are injected.
  *
  * @module
  */
@@ -9,14 +9,14 @@ import { readHistory } from "../../model-check/testing/experiment/index.ts"
 import type { Cluster } from "./cluster.ts"
 import { type Trouble, troubles } from "./troubles.ts"
 
-/** What is known so far. */
+/** The history so far, and its verdict. */
 export interface Observed {
   readonly operations: ReadonlyArray<RecordedOperation<any, any>>
   readonly answered: number
   readonly verdict: HistoryVerdict<any, any>
 }
 
-/** Judges what the clients have recorded until now. */
+/** Checks the history recorded so far. */
 export const judged = ({ history, whole }: Cluster): Observed => {
   const { operations } = readHistory(history)
   return {
@@ -27,9 +27,9 @@ export const judged = ({ history, whole }: Cluster): Observed => {
 }
 
 /**
- * Lets there be trouble for some time, and judges what the clients see again and again: until it cannot be, or the time is over.
+ * Injects faults and checks the history every second, until it is no longer consistent or time is up.
  *
- * @param told - is told of what is known, and of each trouble.
+ * @param told - called with each verdict and each fault.
  */
 export const observe = async (
   cluster: Cluster,

@@ -1,5 +1,5 @@
 /**
- * The page of the demonstration: who runs, what has happened, and whether the clients' answers can be right.
+ * The demo's web page: the processes, the faults, and the verdict on the history.
  *
  * @module
  */
@@ -10,17 +10,17 @@ import type { Observed } from "./observed.ts"
 import type { Trouble } from "./troubles.ts"
 import type { Whole } from "./whole.ts"
 
-/** What there is to show. */
+/** The state that the page shows. */
 export interface Shown {
   readonly title: string
   readonly whole: Whole
-  /** When it began, and when each trouble did, in milliseconds. */
+  /** The start time in milliseconds. */
   readonly began: number
-  /** When it was over, if it is. */
+  /** The end time, once the run has ended. */
   readonly ended?: number
   readonly troubles: ReadonlyArray<Trouble & { readonly at: number }>
   readonly observed: Observed | undefined
-  /** How many operations were answered in earlier runs, and how many such runs there were. */
+  /** The number of earlier runs, and of their completed operations. */
   readonly before: { readonly runs: number; readonly answered: number }
 }
 
@@ -44,7 +44,7 @@ news.addEventListener("message", ({ data }) => {
 news.addEventListener("error", () => { document.getElementById("over").hidden = false })
 news.addEventListener("open", () => { document.getElementById("over").hidden = true })`
 
-/** The page, whose parts come with the news. */
+/** The page's skeleton. Server-sent events fill in its parts. */
 export const page = (title: string): string =>
   `<!doctype html>
 <html lang="en">
@@ -54,14 +54,14 @@ export const page = (title: string): string =>
 <style>${STYLE}</style>
 <main>
 <h1>${escaped(title)}</h1>
-<p id="over" class="quiet" hidden>The demonstration has ended.</p>
-<p id="verdict" role="status">It starts.</p>
+<p id="over" class="quiet" hidden>The demo has stopped.</p>
+<p id="verdict" role="status">Starting…</p>
 <p id="load" class="quiet"></p>
 <ul id="who" aria-label="Processes"></ul>
-<h2>What the clients were answered last</h2>
+<h2>Latest operations</h2>
 <div id="picture" role="region" aria-label="Operations" tabindex="0"></div>
 <pre id="reason"></pre>
-<h2>Trouble</h2>
+<h2>Injected faults</h2>
 <ul id="troubles"></ul>
 </main>
 <script>${SCRIPT}</script>
@@ -70,7 +70,7 @@ export const page = (title: string): string =>
 
 const seconds = (milliseconds: number): string => `${Math.floor(milliseconds / 1_000)} s`
 
-/** The parts of the page, by their places in it. */
+/** The HTML of the page's parts, by element ID. */
 export const parts = (
   { before, began, observed, troubles, whole }: Shown,
   now: number,
@@ -79,7 +79,7 @@ export const parts = (
     troubles.findLast(({ at, milliseconds, who }) => who === name && now < at + milliseconds)
   const who = [...whole.servers, ...whole.clients].map((name) => {
     const trouble = current(name)
-    return `<li${trouble ? " class=\"bad\"" : ""}>${escaped(name)}: ${trouble?.what ?? "runs"}</li>`
+    return `<li${trouble ? " class=\"bad\"" : ""}>${escaped(name)}: ${trouble?.what ?? "running"}</li>`
   })
   const listed = troubles.slice(-LISTED).toReversed().map(({ at, milliseconds, what, who }) =>
     `<li>after ${seconds(at - began)}: ${escaped(who)} is ${what} for ${(milliseconds / 1_000).toFixed(1)} s</li>`
@@ -88,15 +88,15 @@ export const parts = (
   if (observed === undefined) return processes
   const { answered, operations, verdict } = observed
   const isRight = verdict.verdict === "consistent"
-  const earlier = before.runs === 0 ? "" : `; ${before.answered} more in ${before.runs} runs before, all right`
+  const earlier = before.runs === 0 ? "" : `; ${before.answered} more in ${before.runs} earlier runs, all linearizable`
   return {
     ...processes,
     verdict: isRight
-      ? `<span class="good">All ${answered} answers can be right: the servers look like one object.</span>`
+      ? `<span class="good">Linearizable: all ${answered} results are consistent with a single copy of the object.</span>`
       : verdict.verdict === "unknown"
-      ? "It takes too long to say whether these answers can be right."
-      : `<span class="bad">These answers cannot be right: no single object would give them.</span>`,
-    load: `${answered} operations were answered in ${seconds(now - began)}${earlier}.`,
+      ? "No verdict: the linearizability check reached its limit."
+      : `<span class="bad">Not linearizable: no order of the operations explains these results.</span>`,
+    load: `${answered} operations completed in ${seconds(now - began)}${earlier}.`,
     picture: isRight
       ? timeLine(operations.slice(-DRAWN), { verdict: "unknown", reached: "end" } as never)
       : timeLine(operations, verdict),

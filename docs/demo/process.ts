@@ -1,5 +1,5 @@
 /**
- * One process of a system that runs as a whole, as {@link Cluster} starts it: a server, or a client that takes one turn after the other.
+ * The entry point of one OS process of a {@link Cluster}: a server, or a client that runs turns in a loop.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What a process of a system is told when it starts.
+ * The settings of a demo process.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { bookshop, type ShopSabotage } from "./shop.ts"
 import { store, type StoreSabotage } from "./store.ts"
 import type { Whole } from "./whole.ts"
 
-/** Which system runs. */
+/** The choice of system, its size and its seeded bug. */
 export type Chosen =
   | {
     readonly system: "store"
@@ -19,13 +19,13 @@ export type Chosen =
   | { readonly system: "lock"; readonly clients: number; readonly sabotage?: LockSabotage | undefined }
   | { readonly system: "shop"; readonly clients: number; readonly sabotage?: ShopSabotage | undefined }
 
-/** What a process of it is told. */
+/** The settings that a process starts with. */
 export interface Settings {
   readonly chosen: Chosen
   readonly name: string
-  /** How often it has started. */
+  /** Its incarnation number, starting at 1. */
   readonly life: number
-  /** Whether it has lost its disk, and is to run all the same. */
+  /** Whether it may start although it has lost its disk. */
   readonly acceptDataLoss?: boolean
   readonly peers: { readonly [process: string]: string }
   readonly directory: string
@@ -34,6 +34,6 @@ export interface Settings {
   readonly seed: number
 }
 
-/** The system that was chosen. */
+/** Builds the chosen system. */
 export const wholeOf = (chosen: Chosen): Whole =>
   chosen.system === "store" ? store(chosen) : chosen.system === "lock" ? lock(chosen) : bookshop(chosen)

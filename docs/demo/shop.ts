@@ -1,5 +1,6 @@
 /**
- * A shop of small services, whose stores Raft replicates. Every few seconds it opens anew, with one book, and all customers want it.
+ * The shop demo: microservices on Raft-replicated stores. Every few seconds it restocks one book, which all customers
+ * order.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import { raftCluster } from "../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../src/service/index.ts"
 import type { Whole } from "./whole.ts"
 
-/** A way to break the services: they take a book whatever has happened since they saw that it is there. */
+/** A seeded bug: the services take a book without checking that its version is unchanged. */
 export type ShopSabotage = "anyVersion"
 
 const Result = Schema.Literals(["ordered", "refused"])
@@ -38,7 +39,7 @@ const raft: ReplicatedStore = (service) =>
 const isAnswer = (answer: unknown): answer is { readonly result: OrderOk["result"] } =>
   Object(answer)._tag === "Completed"
 
-/** A shop, whose services break a rule if one is named. */
+/** The shop, with an optional seeded bug. */
 export const bookshop = (
   { clients, sabotage }: { readonly clients: number; readonly sabotage?: ShopSabotage | undefined },
 ): Whole => {

@@ -1,5 +1,5 @@
 /**
- * A store of texts that Raft replicates.
+ * The store demo: a key-value store of strings, replicated by Raft.
  *
  * @module
  */
@@ -21,15 +21,18 @@ const object = keyValueStore()
 
 const { changesAtOnce: _, changesEarly: __, nobodyTold: ___, ...broken } = raftSabotage(object)
 
-/** Ways to break the servers. Their members stay, and clients find the leader themselves: so nobody breaks the rules about these. */
+/**
+ * The seeded bugs of the servers. Those of membership changes and leader hints are omitted, because the demo uses
+ * neither.
+ */
 export const storeSabotage = broken
-/** The name of one. */
+/** The name of a seeded bug of the store. */
 export type StoreSabotage = keyof typeof storeSabotage
 
 /** So many entries a log has, before a server takes a snapshot. */
 const LONG = 200
 
-/** A replicated store, whose servers break a rule if one is named. */
+/** The replicated store, with an optional seeded bug. */
 export const store = (
   { clients = 3, sabotage, servers = 3 }: {
     readonly servers?: number

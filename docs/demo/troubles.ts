@@ -1,5 +1,5 @@
 /**
- * Troubles: what happens to the processes of a system, as a seed has it.
+ * The demo's nemesis: injects process faults, chosen by a seed.
  *
  * @module
  */
@@ -11,9 +11,12 @@ import type { Cluster } from "./cluster.ts"
 /** So much is recorded of an operation, about. */
 const BYTES = 200
 
-/** Something that happens to a process. */
+/** A fault of one process. */
 export interface Trouble {
-  /** Whoever has lost its disk was killed, and starts with an empty one. No protocol here allows that, so it only happens where it is asked for. */
+  /**
+   * `without its disk` is a kill followed by a restart with an empty disk. None of these protocols tolerates that, so
+   * it is injected only on request.
+   */
   readonly what: "killed" | "paused" | "cut off" | "without its disk"
   readonly who: string
   readonly milliseconds: number
@@ -27,11 +30,11 @@ const progress = async ({ history }: Cluster, operations: number): Promise<void>
 }
 
 /**
- * Lets processes be killed, paused and cut off, one trouble after the other; some of them overlap. In the end all are well again.
+ * Kills, pauses and partitions processes repeatedly; the faults may overlap. All have ended when it returns.
  *
- * @param kinds - of these troubles; unless given, all that the protocols put up with.
- * @param isOver - whether there are to be no more.
- * @param told - is told of each when it begins.
+ * @param kinds - the faults to choose from; by default, all that the protocols tolerate.
+ * @param isOver - whether to stop.
+ * @param told - called when a fault starts.
  */
 export const troubles = async (
   cluster: Cluster,

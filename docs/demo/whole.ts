@@ -1,36 +1,36 @@
 /**
- * What runs as a whole: a system of which every process is one of the operating system, and what its clients see.
+ * A deployable system: its processes, each run as an OS process, and the specification that its clients see.
  *
  * @module
  */
 import type { JudgedObject } from "../../model-check/oracle/index.ts"
 import type { RunnableSystem, RunningNode, RunOptions } from "../../src/runtime/index.ts"
 
-/** What a client is given for a turn. */
+/** The context of one turn of a client. */
 export interface Turn {
   readonly node: RunningNode
-  /** Its name in the history. Each of its lives has another one. */
+  /** Its name in the history, which differs for each incarnation. */
   readonly client: string
-  /** From 0 to 1, which it is not. */
+  /** Returns a pseudo-random number in [0, 1). */
   readonly random: () => number
-  /** Does an operation, and records it. */
+  /** Runs an operation, and records it. */
   readonly call: (
     operation: { readonly _tag: string; readonly [field: string]: unknown },
     work: () => Promise<unknown>,
   ) => Promise<unknown>
 }
 
-/** A system that runs as a whole. */
+/** A deployable system, with its workload and specification. */
 export interface Whole {
   readonly system: RunnableSystem
-  /** Those that may be killed, paused and cut off. */
+  /** The servers that may be killed, paused and partitioned. */
   readonly servers: ReadonlyArray<string>
-  /** Those that the protocol assumes to be well. */
+  /** The processes that the protocol assumes never fail. */
   readonly steady?: ReadonlyArray<string>
   readonly clients: ReadonlyArray<string>
-  /** What all servers together look like to the clients. */
+  /** The sequential specification that the servers implement together. */
   readonly object: JudgedObject<any, any>
-  /** How long a process waits, and what its application does. */
+  /** The timeouts and application callbacks of a process. */
   readonly options: (
     name: string,
     node: () => RunningNode,

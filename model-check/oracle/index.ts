@@ -1,5 +1,6 @@
 /**
- * Judges what a real system did.
+ * Checks the recorded behaviour of a real system: histories for linearizability and weaker consistency models (as
+ * Knossos and Porcupine do), and transactions for serializability and other isolation levels (as Elle does).
  *
  * @module touchstone/oracle
  */

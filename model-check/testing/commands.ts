@@ -1,8 +1,8 @@
 /**
- * Commands for fast-check, from a model: what is done to a real system, one thing after the other, and what must be seen then.
+ * Generates fast-check commands from a model, for model-based testing.
  *
- * {@link conforms} needs no other library for that. These are for a property of fast-check that you have already: it draws the commands,
- * shrinks them, and replays them.
+ * {@link conforms} does the same without another library. Use these commands if you already have a fast-check property:
+ * fast-check then generates, shrinks and replays them.
  *
  * @module
  */
@@ -20,23 +20,23 @@ import { type SeenState, unlike } from "./observation.ts"
 /** The `cloneMethod` of fast-check, which is an optional dependency and cannot be imported here. */
 const CLONE = Symbol.for("fast-check/cloneMethod")
 
-/** Where the model is in a run: the steps that have been taken. */
+/** The model's side of a fast-check run: the initial state and the steps taken so far. */
 export interface ModelRun {
   readonly start: CompiledState
   readonly steps: Array<CompiledStep>
 }
 
-/** A command as fast-check has them, for a system `S`. */
+/** A fast-check `AsyncCommand` for a system `S`. */
 export interface ModelCommand<S> {
-  /** Whether the model can do anything. */
+  /** Whether any action of the model is enabled. */
   readonly check: (run: Readonly<ModelRun>) => boolean
-  /** @throws {@link NotAsExpected}, if the system does something else. */
+  /** @throws {@link NotAsExpected} if the system diverges from the model. */
   readonly run: (run: ModelRun, system: S) => Promise<void>
-  /** What the command does, as fast-check shows it. */
+  /** The command's label in fast-check's output. */
   readonly toString: () => string
 }
 
-/** What a system `S` does for each action of a model with the variables `V`, and what is learned then of the state: `{}` if that is nothing. */
+/** The implementation of each action on a system `S`. Each returns the part of the state that it observed, or `{}`. */
 export type Acting<V extends Variables, A, S> = {
   readonly [action in keyof A]: (
     system: S,
@@ -44,19 +44,22 @@ export type Acting<V extends Variables, A, S> = {
   ) => SeenState<V> | PromiseLike<SeenState<V>> | Effect.Effect<SeenState<V>, unknown>
 }
 
-/** What it takes to let fast-check run a model. */
+/** The result of {@link commandsOf}: the pieces for `fc.commands` and `fc.asyncModelRun`. */
 export interface ModelCommands<S> {
-  /** The model before the first command. */
+  /** Creates the model's side of a new run. */
   readonly begin: () => ModelRun
-  /** One of the steps that the model can take then. A number tends to stand for the same one, also where other commands before it are left out. */
+  /**
+   * Maps a number to a command that takes one of the enabled steps. The same number tends to select the same step when
+   * earlier commands are removed, which helps shrinking.
+   */
   readonly command: (number: number) => ModelCommand<S>
 }
 
 /**
- * Makes commands for fast-check of a model.
+ * Turns a model into fast-check commands, for stateful, model-based testing with `fc.commands`.
  *
- * @param model - it begins in its first initial state.
- * @param actions - what the system does for each action.
+ * @param model - the model. Runs start in its first initial state.
+ * @param actions - the implementation of each action on the system.
  * @throws a ModelError.
  *
  * @example
@@ -107,7 +110,7 @@ export const commandsOf = <V extends Variables, A, S>(
         if (lines.length === 0) return
         const trace = traceLines(model, compiled.trace(run.start, run.steps))
         throw new NotAsExpected({
-          message: [`${model.name}: the system does something else`, ...trace, ...lines].join("\n  "),
+          message: [`${model.name}: the system diverges from the model`, ...trace, ...lines].join("\n  "),
         })
       },
       toString: () => text,

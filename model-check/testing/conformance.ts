@@ -1,13 +1,12 @@
 /**
- * Conformance: whether a real system does what a model does.
+ * Model-based testing: checks that a real system conforms to a model.
  *
- * Walks of the model drive the system, step by step, and what can be seen of its state is compared with the model's: what Quviq QuickCheck
- * does with state machines (Arts, Hughes, Johansson and Wiger, *Testing telecoms software with Quviq QuickCheck*, Erlang Workshop 2006). A
- * walk that shows a difference is made shorter before it is reported.
+ * Random walks of the model drive the system step by step, and its observable state is compared with the model's, as in
+ * Quviq QuickCheck's state machines (Arts, Hughes, Johansson and Wiger, *Testing telecoms software with Quviq
+ * QuickCheck*, Erlang Workshop 2006). A failing walk is shrunk before it is reported.
  *
- * A walk decides all that the model leaves open. So the system must do what the walk says, and nothing by itself: its clock, its network
- * and its chance must be in the hands of the test. Where a system acts by itself, record what it does, and judge that
- * (`touchstone/oracle`).
+ * A walk resolves all of the model's nondeterminism, so the test must control the system's clock, network and
+ * randomness. If a system acts on its own, record its behaviour and check that instead (`touchstone/oracle`).
  *
  * @module
  */
@@ -29,37 +28,39 @@ import { showAction, showValue } from "../report/value.ts"
 import { NotAsExpected, promised } from "./not-as-expected.ts"
 import { isTelling, type SeenState, unlike } from "./observation.ts"
 
-/** What a system gives: at once, by a promise, or by an Effect that needs `R`. */
+/** A value that is returned directly, as a promise, or as an Effect that requires `R`. */
 export type Given<A, R = never> = A | PromiseLike<A> | Effect.Effect<A, unknown, R>
 
-/** What a system `S` does for each action of a model, given its arguments: at once, by a promise, or by an Effect. */
+/** The implementation of each action on a system `S`. Each may be synchronous, or return a promise or an Effect. */
 export type Performing<S, A> = { readonly [action in keyof A]: (system: S, parameters: A[action]) => unknown }
 
 type NeededBy<F> = F extends (...args: any) => infer G ? G extends Effect.Effect<any, any, infer R> ? R : never : never
 
-/** How a real system is driven and observed, and by which walks. */
+/** The options of {@link conforms}: how to create, drive and observe the system, and which walks to run. */
 export interface ConformanceOptions<V extends Variables, A, S, F extends Performing<S, A>, R = never, Q = never> {
-  /** Makes a system in its initial state, a new one for each walk. If it does so by an Effect, that may have finalizers. */
+  /** Creates the system under test in its initial state, once per walk. An Effect may add finalizers. */
   readonly system: () => Given<S, R>
-  /** Brings a new system into the state in which the walk begins. It is needed where the model has several initial states. */
+  /** Puts a new system into the walk's initial state. It is needed if the model has several. */
   readonly begin?: (system: S, state: Plain<V>) => unknown
-  /** Ends a system that is no longer needed. If it fails, that is a defect. */
+  /** Disposes of a system after its walk. A failure here is a defect. */
   readonly release?: (system: S) => unknown
-  /** What the system does for each action. If it fails, that is a difference: the model says that the action is possible. */
+  /**
+   * The implementation of each action. A failure is a divergence, because the model says that the action is enabled.
+   */
   readonly actions: F
-  /** What can be seen of the system's state, in the words of the model; it is asked after each step. */
+  /** Maps the system's observable state to the model's variables. It is called after each step. */
   readonly observe: (system: S) => Given<SeenState<V>, Q>
-  /** How many walks; 100 unless given. */
+  /** The number of walks; 100 by default. */
   readonly walks?: number
-  /** The most steps of a walk; 20 unless given. */
+  /** The maximum number of steps per walk; 20 by default. */
   readonly depth?: number
-  /** Where the walks go is a function of the model and this number; 0 unless given. */
+  /** The random seed; 0 by default. The walks depend only on the model and the seed. */
   readonly seed?: number
-  /** Makes one walk and no other: that of a failure, which tells its numbers. */
+  /** Runs only this walk. A failure prints the numbers to pass. */
   readonly replay?: ReadonlyArray<number>
-  /** How long a call of the system may take; 1,000 unless given, and `Infinity` for as long as it takes. */
+  /** The timeout for each call of the system; 1,000 by default. `Infinity` disables it. */
   readonly milliseconds?: number
-  /** Actions that no walk takes, and why. */
+  /** The actions that no walk is expected to take, each with the reason. */
   readonly unreachable?: { readonly [action: string]: string }
 }
 
@@ -77,7 +78,7 @@ const OPTIONS = [
   "unreachable",
 ] as const
 
-/** What was tried. */
+/** The statistics of a successful model-based test. */
 export interface Conformance {
   readonly walks: number
   readonly steps: number
@@ -123,24 +124,24 @@ const called = (call: () => unknown, milliseconds: number): Effect.Effect<Result
     Effect.map((exit) => {
       if (Exit.isSuccess(exit)) return Result.succeed(exit.value)
       const cause = Cause.squash(exit.cause)
-      if (cause instanceof NotOver) return Result.fail(`was not over after ${milliseconds} ms`)
+      if (cause instanceof NotOver) return Result.fail(`timed out after ${milliseconds} ms`)
       return Result.fail(`failed: ${cause instanceof Error ? String(cause) : showValue(cause)}`)
     }),
   )
 
 /** Refuses options that are for another model. */
 const validate = ({ actions, name }: Model<any>, options: AnyOptions): void => {
-  withKnownKeys(`what conforms is told of ${name}`, options, OPTIONS)
+  withKnownKeys(`the options of conforms for ${name}`, options, OPTIONS)
   validateWalks(options)
-  withKnownKeys(`the actions that the system does for ${name}`, options.actions, Object.keys(actions))
-  withKnownKeys(`what is unreachable in ${name}`, options.unreachable ?? {}, Object.keys(actions))
+  withKnownKeys(`the actions of the system for ${name}`, options.actions, Object.keys(actions))
+  withKnownKeys(`the unreachable actions of ${name}`, options.unreachable ?? {}, Object.keys(actions))
   const missing = Object.keys(actions).find((action) => typeof options.actions[action] !== "function")
   if (missing !== undefined) {
     throw new InvalidDefinition({ reason: `the system has no function for the action ${missing} of ${name}` })
   }
   const { milliseconds = 1 } = options
   if (milliseconds > 0) return
-  throw new InvalidDefinition({ reason: `milliseconds is ${showValue(milliseconds)}; give a positive number` })
+  throw new InvalidDefinition({ reason: `milliseconds is ${showValue(milliseconds)}; expected a positive number` })
 }
 
 /** Does what can be a fault of the model, or of the options. */
@@ -163,7 +164,7 @@ const drive = Effect.fnUntraced(function*(
 ) {
   const different = (after: number, ...lines: ReadonlyArray<string>): Difference => ({ after, lines })
   const made = yield* called(system, milliseconds)
-  if (Result.isFailure(made)) return different(0, `making the system ${made.failure}`)
+  if (Result.isFailure(made)) return different(0, `creating the system ${made.failure}`)
   if (release !== undefined) {
     yield* Effect.addFinalizer(() =>
       Effect.map(called(() => release(made.success), milliseconds), (released) => {
@@ -211,7 +212,7 @@ const told = Effect.fnUntraced(function*(
   const { difference: { after, lines } } = found
   const course = { start, taken: found.taken }
   const { trace } = walker.follow(course)
-  const title = `${model.name}: the system does something else${after === 0 ? " at the start" : ""}`
+  const title = `${model.name}: the system diverges from the model${after === 0 ? " at the start" : ""}`
   const said = [title, ...traceLines(model, trace), ...lines].join("\n  ")
   return [
     said,
@@ -222,20 +223,22 @@ const told = Effect.fnUntraced(function*(
         said,
         () => tracePage(title, said, spaceTimeOf(model, trace), lines.join("; ")),
       ),
-    `  again: { replay: [${walker.numbers(course).join(", ")}] }`,
+    `  reproduce with: { replay: [${walker.numbers(course).join(", ")}] }`,
   ].join("\n")
 })
 
 /**
- * Checks that a real system does what a model does, as far as some walks of the model show it.
+ * Model-based testing: drives a real system along random walks of a model, and checks after each step that its observed
+ * state matches the model's.
  *
- * Each walk has a system of its own. After each step, what can be seen of the system must be what the model has. The model says what
- * is possible, so nothing else is tried: that a lock refuses a second owner is seen if the model has an action for it, after which
- * nothing has changed. An action that no walk takes is a failure too, since it was never tried.
+ * Each walk gets a new system, and a failing walk is shrunk. Only enabled actions are run: to test that a lock rejects
+ * a second owner, add an action for that attempt that leaves the state unchanged. The test also fails if some action
+ * was never taken.
  *
- * @param model - the model; its properties are not looked at.
- * @param options - how the system is driven and observed.
- * @returns what was tried; fails with {@link NotAsExpected}, whose message is a short trace, what was expected after it, and what was seen.
+ * @param model - the model. Its properties are ignored.
+ * @param options - how to create, drive and observe the system.
+ * @returns the statistics. Fails with {@link NotAsExpected}, whose message has the shrunk trace, and the expected and
+ *   observed values.
  *
  * @example
  * ```ts
@@ -294,17 +297,13 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
     const taken = Object.fromEntries(times)
     const complaints = [
       ...[...observed].filter(([, isTold]) => !isTold)
-        .map(([name]) =>
-          `observe gives ${name} and has never told anything of it; give some of its keys, or leave it out`
-        ),
+        .map(([name]) => `observe returns ${name}, but never any of its keys; return some of them, or omit it`),
       ...(replay === undefined ?
         [
           ...Object.keys(taken).filter((action) => taken[action] === 0 && !Object.hasOwn(unreachable, action))
-            .map((action) =>
-              `${action} was never tried in ${walks} walks of ${depth} steps; make more, or longer ones`
-            ),
+            .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
           ...Object.keys(unreachable).filter((action) => taken[action] !== 0)
-            .map((action) => `${action} is said to be unreachable, which it is not`),
+            .map((action) => `${action} is listed as unreachable, but was reached`),
         ] :
         []),
     ]
@@ -313,9 +312,10 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
   })
 
 /**
- * {@link conforms} for tests without Effect: `await assertConforms(model, { … })` in any test that may be asynchronous.
+ * The promise version of {@link conforms}, for model-based testing in any test runner:
+ * `await assertConforms(model, { … })`.
  *
- * @returns a promise of what was tried, rejected with an `Error` whose message shows the difference.
+ * @returns the statistics. Rejects with an `Error` whose message shows the divergence.
  *
  * @example
  * ```ts
@@ -331,7 +331,7 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
  *   observe: (lamp) => ({ on: lamp.isOn }),
  * })
  * await told.catch((error: Error) => error.message)
- * // => `lamp: the system does something else
+ * // => `lamp: the system diverges from the model
  * //   0 initial state
  * //       on = false
  * //   1 toggle
@@ -340,7 +340,7 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
  * //       on: true → false
  * //   on is true, expected false
  * //   diagram: node_modules/.cache/touchstone/lamp-0f3e02a7.html
- * //   again: { replay: [0, 0, 0] }`
+ * //   reproduce with: { replay: [0, 0, 0] }`
  * ```
  */
 export const assertConforms = <V extends Variables, A, S, const F extends Performing<S, A>>(

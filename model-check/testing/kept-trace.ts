@@ -1,9 +1,9 @@
 /**
- * Kept traces: what a trace of a former version says in the terms of this one, so that it can still be replayed.
+ * Migrates traces from earlier versions, so that they can still be replayed.
  *
- * Up to version 0.2 of this package, a message to a process that has stopped forever stayed on its way, and could be lost. Now it is gone when the
- * process stops, or when it is sent: nobody could ever receive it. So such messages are taken out of the states of a trace, the steps by which one
- * was lost are left out, and what that had spent is there again.
+ * Up to version 0.2, a message to a process that had stopped forever stayed in flight, and could be lost. Now it is
+ * dropped when the process stops, or when it is sent. So the migration removes such messages from the states, drops the
+ * steps that lost them, and refunds the loss budget.
  *
  * @module
  */
@@ -16,7 +16,7 @@ type Values = { readonly [name: string]: any }
 
 const LOSSES: ReadonlySet<unknown> = new Set(["lose", "loseUnsent"])
 
-/** The steps of a trace in today's terms; `undefined` in the place of each that there is no longer. */
+/** The migrated steps of a trace, with `undefined` for each step that was dropped. */
 export const keptSteps = (model: Model<any>, steps: TraceJson["steps"]): ReadonlyArray<Step | undefined> => {
   const { processes } = model
   if (processes === undefined) return steps

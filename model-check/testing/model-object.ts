@@ -1,7 +1,7 @@
 /**
- * A model as an object that operations are applied to: so what several clients did to a real system at once is judged by the model.
+ * Uses a model as a sequential specification, to check concurrent histories of a real system for linearizability.
  *
- * {@link conforms} drives a system by one step after the other. Here several actions are under way at the same time, and the judge looks
+ * {@link conforms} drives a system one step at a time. Here several actions run concurrently, and the checker searches
  * for the order in which they took effect (see `touchstone/oracle`).
  *
  * @module
@@ -13,16 +13,16 @@ import { CompiledModel, type CompiledState } from "../engine/step/compiled-model
 import { Expected } from "../oracle/traces/expected-event.ts"
 import { type SeenState, unlike } from "./observation.ts"
 
-/** An action of a model with its arguments: `{ _tag: "arrive", who: "a" }`. */
+/** An action and its arguments as an operation: `{ _tag: "arrive", who: "a" }`. */
 export type ActionOperation<A> = {
   readonly [action in keyof A & string]: { readonly _tag: action } & Readonly<A[action]>
 }[keyof A & string]
 
-/** A model as an object. Its states are numbers, which mean nothing else. */
+/** A model as a sequential specification. Its states are opaque numbers. Created by {@link objectOf}. */
 export interface ModelObject<V extends Variables, A>
   extends NondeterministicObject<number, ActionOperation<A>, SeenState<V>>
 {
-  /** What a system can be asked, to draw from at random: all actions, with all arguments that are known from the beginning. */
+  /** Every action with every combination of arguments known in the initial state. Draw random operations from it. */
   readonly operations: ReadonlyArray<ActionOperation<A>>
 }
 
@@ -30,13 +30,14 @@ export interface ModelObject<V extends Variables, A>
 const BEGINNING = 0
 
 /**
- * Makes an object of a model. Its operations are the actions. An answer is what the caller learned of the state as it was right after the action,
- * in the words of the model; `{}` if it learned nothing but that the action was taken.
+ * Turns a model into a sequential specification for linearizability checking. The operations are the model's actions. A
+ * result is the part of the state that the caller observed right after the action, or `{}`.
  *
- * An action that is not enabled cannot have been taken. What a system refuses has to be an action as well, one that changes nothing.
+ * A disabled action cannot have succeeded. If the system can reject a request, model that as an action that changes
+ * nothing.
  *
- * @throws a ModelError; when it is asked, InvalidEvent for an action or an argument that does not exist, and InvalidDefinition for a
- *   variable that does not exist.
+ * @throws a ModelError. During a check, it throws InvalidEvent for an unknown action or argument, and InvalidDefinition
+ *   for an unknown variable.
  *
  * @example
  * ```ts
@@ -56,7 +57,7 @@ const BEGINNING = 0
  * const system = recorded(seats, {
  *   book: async () => {
  *     const before = free
- *     await Promise.resolve() // Meanwhile somebody else books the same seat.
+ *     await Promise.resolve() // Another client books the same seat here.
  *     free = before - 1
  *     return { free }
  *   },

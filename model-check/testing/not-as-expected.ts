@@ -1,14 +1,14 @@
 /**
- * The failure of a test.
+ * The error of a failed assertion.
  *
  * @module
  */
 import { Data, Effect, Result } from "effect"
 
-/** Something is not as expected. The message says what, and shows the trace. */
+/** An assertion on a model, a system or a trace failed. The message has the reason and the trace. */
 export class NotAsExpected extends Data.TaggedError("NotAsExpected")<{ readonly message: string }> {}
 
-/** The promise of a test for runners that know nothing of Effect. */
+/** Runs an Effect test as a promise, for any test runner. */
 export const promised = async <A>(test: Effect.Effect<A, NotAsExpected>): Promise<A> => {
   const found = await Effect.runPromise(Effect.result(test))
   // A plain error, made here: its stack leads to the test, and every runner shows its message as lines.

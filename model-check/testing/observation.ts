@@ -1,5 +1,5 @@
 /**
- * Observations: what can be seen of the state of a real system, in the words of a model.
+ * Compares the observed state of a real system with the state of a model.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import type { BagOf, ListOf, RecordOf, SetOf, StructOf, Variable, Variables } fr
 import { without } from "../report/trace.ts"
 import { showSet, showValue } from "../report/value.ts"
 
-/** What can be seen of a variable: of a record or a struct, some keys are enough. */
+/** The observed value of a variable. A record or a struct may be partial. */
 export type SeenValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]?: SeenValue<E> }
   : D extends StructOf<infer F> ? SeenState<F>
   : D extends SetOf<infer A> | BagOf<infer A> ? Iterable<A>
@@ -22,7 +22,7 @@ export type SeenValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k 
   : D extends { readonly Type: infer T } ? T
   : never
 
-/** A part of a state of the variables `V`. What it leaves out cannot be seen. */
+/** A partial state of the variables `V`. Whatever it omits is not compared. */
 export type SeenState<V> = { readonly [name in keyof V]?: SeenValue<V[name]> }
 
 type Values = { readonly [name: string]: unknown }
@@ -34,7 +34,7 @@ const partsOf = (variable: Variable): Variables | undefined => {
   return Object.fromEntries(variable.keys.map((key: string | number) => [key, variable.of as Variable]))
 }
 
-/** Whether there is anything to compare in what was seen of a variable: of a record without keys, there is not. */
+/** Whether an observed value has anything to compare. An empty record does not. */
 export const isTelling = (variable: Variable, seen: unknown): boolean => {
   const parts = partsOf(variable)
   return parts === undefined ||
@@ -49,16 +49,16 @@ const members = (of: unknown, kind: "set" | "bag"): ReadonlyArray<unknown> | und
 }
 
 /**
- * What was seen and is not what a state of a model has, a line each.
+ * Yields one line for each observed value that differs from the model's state.
  *
- * @throws an InvalidDefinition where there is no such variable, or no such part of it.
+ * @throws InvalidDefinition for an unknown variable, key or field.
  */
 export function* unlike(variables: Variables, state: Values, seen: unknown, path = ""): Generator<string> {
   // A map, or a promise, would look as if it said nothing.
   if (!isPlain(seen)) {
-    const reason = `observe gives ${show(seen)}${path && ` for ${path}`}`
+    const reason = `observe returns ${show(seen)}${path && ` for ${path}`}`
     throw new InvalidDefinition({
-      reason: `${reason}; give a plain object with some of: ${Object.keys(variables).join(", ")}`,
+      reason: `${reason}; expected a plain object with some of: ${Object.keys(variables).join(", ")}`,
     })
   }
   for (const [key, value] of Object.entries(seen)) {
@@ -67,7 +67,7 @@ export function* unlike(variables: Variables, state: Values, seen: unknown, path
     if (variable === undefined) {
       const known = Object.keys(variables).join(", ")
       throw new InvalidDefinition({
-        reason: `observe tells of ${name}, which the model does not have; there are: ${known}`,
+        reason: `observe returns ${name}, which the model does not declare; expected one of: ${known}`,
       })
     }
     const parts = partsOf(variable)
@@ -78,9 +78,9 @@ export function* unlike(variables: Variables, state: Values, seen: unknown, path
     if ("kind" in variable && (variable.kind === "set" || variable.kind === "bag")) {
       const [expected, found] = [state[key], value].map((of) => members(of, variable.kind))
       const different = expected === undefined || found === undefined ?
-        [`is ${showValue(value)}, which has no members`] :
+        [`is ${showValue(value)}, which is not a collection`] :
         [
-          ...[without(found, expected)].filter(({ length }) => length > 0).map((more) => `has ${showSet(more)} too`),
+          ...[without(found, expected)].filter(({ length }) => length > 0).map((more) => `also has ${showSet(more)}`),
           ...[without(expected, found)].filter(({ length }) => length > 0).map((less) => `lacks ${showSet(less)}`),
         ]
       if (different.length > 0) yield `${name} ${different.join(", and ")}`

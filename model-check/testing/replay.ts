@@ -1,5 +1,5 @@
 /**
- * Replaying: a trace of yesterday, and what the model of today makes of it.
+ * Replays stored traces against the current version of a model.
  *
  * @module
  */
@@ -17,13 +17,15 @@ import { showAction, showValue } from "../report/value.ts"
 import { asItIs, follow, wayIn } from "../report/way.ts"
 import { keptSteps } from "./kept-trace.ts"
 
-/** What came of a trace. */
+/** The result of {@link replay}. */
 export interface Replay {
-  /** The behaviour of the model, with the values that were JSON: up to the end of the trace, a violation, or a difference. */
+  /** The replayed behaviour, with JSON decoded to real values. It stops early at a violation or a difference. */
   readonly trace: Trace
-  /** The property that is violated at the end of it, if one is: there the replay ends. */
+  /** The property that is violated in its last state, if any. */
   readonly violation: Violation | undefined
-  /** The first step of the trace that the model no longer takes, the initial state being 0, and why; nothing if it takes them all. */
+  /**
+   * The first step that the model no longer takes (0 is the initial state), and why. Undefined if it takes them all.
+   */
   readonly difference: { readonly step: number; readonly reason: string } | undefined
 }
 
@@ -35,7 +37,7 @@ const text = (values: Values): string => encode(asJson.values(values))
 const changes = (now: Values, before: Values): string => {
   const [is, was] = [asJson.values(now), asJson.values(before)]
   return Object.keys({ ...was, ...is }).filter((name) => encode(is[name]) !== encode(was[name]))
-    .map((name) => `${name} is ${showValue(is[name])}, and was ${showValue(was[name])}`)
+    .map((name) => `${name} is ${showValue(is[name])}, but was ${showValue(was[name])}`)
     .join("; ")
 }
 
@@ -72,16 +74,17 @@ const replayWay = (given: Model<any>, way: string): Replay => {
 }
 
 /**
- * Takes the steps of a trace once more, and says what is different now. So a counterexample of yesterday, kept as the JSON that
- * `touchstone check --json` prints, is a test of today: that what was wrong then no longer is.
+ * Replays a stored trace against a model, and reports the first violation or difference. Use it to turn a
+ * counterexample from `touchstone check --json` into a regression test.
  *
- * The model itself finds out which values the JSON stands for, since it has them at each step. So the trace that comes back is whole:
- * `Option`, `bigint`, `undefined`, `Map`, `Set` and instances of classes are what they were. Where a variable may be both of two values with
- * the same JSON, such as `null` and `undefined`, all behaviours that the trace may stand for are tried, up to the first violation of any.
+ * JSON values are resolved against the model's own values at each step, so the returned trace has the original
+ * `Option`, `bigint`, `undefined`, `Map`, `Set` and class instances. If two values have the same JSON, such as `null`
+ * and `undefined`, all matching behaviours are tried, up to the first violation in any of them.
  *
- * @param model - the model, as it is today.
- * @param trace - a trace as JSON, or as it is in a report; or a way, as the address of `touchstone explore` has it behind its `#`.
- * @throws a ModelError when the model is at fault, and an InvalidDefinition when this is no trace.
+ * @param model - the current model.
+ * @param trace - a trace as JSON or from a report; or an explorer path, the part after `#` in the URL of
+ *   `touchstone explore`.
+ * @throws a ModelError if the model is invalid, and InvalidDefinition if the trace is malformed.
  *
  * @example
  * ```ts
@@ -112,10 +115,10 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
   if (typeof trace === "string") return replayWay(model, trace)
   const given = decode(trace)
   if (Result.isFailure(given)) {
-    throw new InvalidDefinition({ reason: `this is no trace that can be replayed: ${given.failure.message}` })
+    throw new InvalidDefinition({ reason: `cannot replay a malformed trace: ${given.failure.message}` })
   }
   const [first, ...steps] = keptSteps(model, given.success.steps)
-  if (first === undefined) throw new InvalidDefinition({ reason: "a trace that can be replayed has at least a state" })
+  if (first === undefined) throw new InvalidDefinition({ reason: "cannot replay a trace without an initial state" })
   const walker = new Walker(model, { stutters: true })
   /** The way at whose end the walker is. */
   let at: Way | undefined
@@ -133,7 +136,7 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
   let reached = started.filter(({ state }) => text(state) === text(first.state))
   let difference: Replay["difference"]
   if (reached.length === 0) {
-    const reason = `there is no such initial state: ${changes(started[0]?.state ?? {}, first.state)}`
+    const reason = `the model has no such initial state: ${changes(started[0]?.state ?? {}, first.state)}`
     return { trace: { steps: [] }, violation: undefined, difference: { step: 0, reason } }
   }
   for (const [index, step] of steps.entries()) {
@@ -171,12 +174,12 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
 }
 
 /**
- * Traces of a model as JSON and back, with nothing lost that the model can tell apart: see {@link replay}. The JSON is that of
- * `touchstone check --json`.
+ * Creates a Schema codec between a model's traces and the JSON of `touchstone check --json`. It preserves every value
+ * that the model can distinguish: see {@link replay}.
  *
- * Decoding fails where the trace is no behaviour of the model, and says at which step.
+ * Decoding fails, and names the step, if the trace is not a behaviour of the model.
  *
- * @param model - the model; its properties are not looked at.
+ * @param model - the model. Its properties are ignored.
  *
  * @example
  * ```ts
@@ -203,7 +206,7 @@ export const traceCodec = (model: Model<any>): Schema.Codec<Trace, TraceJson> =>
       decode: (json, options) => {
         const { difference, trace } = replay({ ...model, properties: {} }, json)
         if (difference === undefined) return Effect.succeed(trace)
-        const message = `no behaviour of ${model.name}, for at step ${difference.step} ${difference.reason}`
+        const message = `not a behaviour of ${model.name}: at step ${difference.step}, ${difference.reason}`
         return Effect.fail(new SchemaIssue.InvalidValue({ message }, json, options))
       },
       encode: (trace) => Effect.succeed(asJson.trace(model, trace)),

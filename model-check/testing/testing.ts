@@ -1,6 +1,6 @@
 /**
- * Models and suites in the tests of a project, whatever runs them. The message of a failure is what differs from what was expected,
- * and the trace.
+ * Assertions for any test runner: model checking, fuzzing, model-based testing, trace validation and counterexample
+ * replay. A failure's message has the difference from what was expected, and the trace.
  *
  * @module touchstone/testing
  */
@@ -37,26 +37,29 @@ export type { SeenState, SeenValue } from "./observation.ts"
 export * from "./replay.ts"
 export { assertRefines, type LoggedTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
 
-/** How a test checks a model: as {@link touchstone!check | check} does, but not by walks, which prove nothing. */
+/**
+ * The options of {@link touchstone!check | check} that a test may use. Random simulation is excluded, because it proves
+ * nothing: use {@link fuzz} for that.
+ */
 export interface TestOptions extends Omit<CheckOptions, "search" | "walks" | "depth" | "replay"> {
   readonly search?: "bfs" | "dfs" | "dfid"
 }
 
-/** What is expected of a model that holds, and how to check it. Counts are compared where they are given. */
+/** The options of {@link holds}. Each count that is given must match exactly. */
 export interface HoldsOptions extends TestOptions {
-  /** Distinct states. */
+  /** The expected number of distinct states. */
   readonly distinct?: number
-  /** Generated states: each enabled step of each distinct state counts, and each initial state. */
+  /** The expected number of generated states: the initial states, plus every enabled step of every distinct state. */
   readonly generated?: number
-  /** Levels of the search, the initial states being level 1. */
+  /** The expected depth of the search. The initial states have depth 1. */
   readonly depth?: number
-  /** What this model cannot put to the test, by name, and why. */
+  /** The properties and actions that the model is not expected to exercise, each with the reason. */
   readonly unreachable?: { readonly [name: string]: string }
 }
 
-/** What is expected of a model that violates a property, and how to check it. */
+/** The options of {@link violates}. */
 export interface ViolatesOptions extends TestOptions {
-  /** The length of a shortest counterexample. */
+  /** The expected length of the shortest counterexample. */
   readonly steps?: number
 }
 
@@ -95,7 +98,9 @@ const complaint = (outcome: Outcome, besides: ReadonlyArray<string> = []): strin
   return [
     said,
     ...isDrawn ? drawnIn(nameOf(outcome), said, () => [...page([{ outcome: rendered }], [])].join("")) : [],
-    ...violated.flatMap(({ replay }) => replay === undefined ? [] : [`    again: { replay: [${replay.join(", ")}] }`]),
+    ...violated.flatMap(({ replay }) =>
+      replay === undefined ? [] : [`    reproduce with: { replay: [${replay.join(", ")}] }`]
+    ),
   ].join("\n")
 }
 
@@ -107,7 +112,7 @@ const reportOf = (outcome: Outcome, besides?: ReadonlyArray<string>): Effect.Eff
 
 /** Where nothing is claimed, nothing can be wrong. */
 const nothingClaimed = (report: Report): ReadonlyArray<string> =>
-  report.properties.length === 0 ? ["it has no property, so this says nothing"] : []
+  report.properties.length === 0 ? ["it has no property, so the check is vacuous"] : []
 
 /**
  * What a model that holds leaves untested, although it is there for it. One system need not do all that its processes can, so of a
@@ -123,20 +128,20 @@ const silent = (
   return [
     ...nothingClaimed(report),
     ...all.filter(({ name }) => !Object.hasOwn(unreachable, name))
-      .map(({ name, reason }) => `${name} was never put to the test: ${reason}`),
+      .map(({ name, reason }) => `${name} was never exercised: ${reason}`),
     ...Object.keys(unreachable).filter((name) => !vacuous.some((one) => one.name === name))
-      .map((name) => `${name} is said to be unreachable, which it is not`),
+      .map((name) => `${name} is listed as unreachable, but was reached`),
   ]
 }
 
 /**
- * Checks that a model holds.
+ * Asserts that all properties of a model hold, by exhaustive model checking.
  *
- * It also fails where that would say nothing: where the model has no property, where one was never put to the test (the left side
- * of its implication was never true), or where an action was never enabled. If that is by design, say why in `unreachable`.
+ * It also fails if the check is vacuous: the model has no property, the premise of an implication was never true, or an
+ * action was never enabled. If that is intended, give the reason in `unreachable`.
  *
- * @param options - the counts that it must have, and how to check it.
- * @returns the report; fails with {@link NotAsExpected}, whose message shows the counterexample.
+ * @param options - the expected counts, and the options of the check.
+ * @returns the report. Fails with {@link NotAsExpected}, whose message shows the counterexample.
  *
  * @example
  * ```ts
@@ -167,10 +172,11 @@ export const holds = <M extends Model<any>>(
 }
 
 /**
- * Checks that a model violates a property. The others are not looked at, so none of them can hide it.
+ * Asserts that a model violates a property, for example to show that a seeded bug is caught. The other properties are
+ * not checked, so none can mask it.
  *
- * @param options - the length of the counterexample, and how to check the model.
- * @returns the report; fails with {@link NotAsExpected}.
+ * @param options - the expected length of the counterexample, and the options of the check.
+ * @returns the report. Fails with {@link NotAsExpected}.
  *
  * @example
  * ```ts
@@ -197,8 +203,8 @@ export const violates = <M extends Model<any>>(
   const claimed = Object.hasOwn(model.properties, property) ? model.properties[property] : undefined
   if (claimed === undefined) {
     const known = Object.keys(model.properties)
-    const message = `${model.name} has no property ${property}; there ${
-      known.length === 0 ? "are none" : `${known.length === 1 ? "is" : "are"}: ${known.join(", ")}`
+    const message = `${model.name} has no property ${property}; ${
+      known.length === 0 ? "it has none" : `expected one of: ${known.join(", ")}`
     }`
     return Effect.fail(new NotAsExpected({ message }))
   }
@@ -209,17 +215,17 @@ export const violates = <M extends Model<any>>(
   )
 }
 
-/** Which walks are made. */
+/** The options of {@link fuzz}. */
 export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "seed" | "replay"> {}
 
 /**
- * Looks for a violation of a model that is too large to check: by guided walks, 10,000 of at most 100 steps unless told otherwise. A walk
- * that violates a property is made shorter before it is reported. Where none does, that says little: {@link holds} proves, and this does
- * not.
+ * Fuzzes a model that is too large to check exhaustively, by random simulation: 10,000 walks of at most 100 steps by
+ * default. A violating walk is shrunk before it is reported. Unlike {@link holds}, a pass proves nothing.
  *
- * @param model - the model; it may be infinite.
- * @param options - the number of walks, their `depth` in steps and their `seed`; or `replay`, the numbers of the one walk of a failure.
- * @returns the report; fails with {@link NotAsExpected}, whose message shows the trace.
+ * @param model - the model, which may have infinitely many states.
+ * @param options - the number of `walks`, their `depth` in steps and the `seed`; or `replay`, the numbers that a
+ *   failure printed.
+ * @returns the report. Fails with {@link NotAsExpected}, whose message shows the trace.
  *
  * @example
  * ```ts
@@ -235,22 +241,22 @@ export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "see
  *   properties: { low: always((s) => s.n < 2) },
  * })
  * const { message } = await Effect.runPromise(Effect.flip(fuzz(counter)))
- * message.split("\n").at(-1) // => "    again: { replay: [0, 0, 0] }"
+ * message.split("\n").at(-1) // => "    reproduce with: { replay: [0, 0, 0] }"
  * ```
  */
 export const fuzz = (model: Model<any>, options: FuzzOptions = {}): Effect.Effect<Report, NotAsExpected> =>
   Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
     // One walk says nothing of the whole state graph.
     const isClaimed = Object.values(model.properties).some(isDecidedByWalks)
-    return reportOf(outcome, isClaimed ? [] : ["it has no property that a walk can violate, so this says nothing"])
+    return reportOf(outcome, isClaimed ? [] : ["it has no property that a walk can violate, so the check is vacuous"])
   })
 
 /**
- * Checks all configurations of a suite: that what should hold holds, with the counts that are pinned, that each sabotaged variant is
- * caught, and that all that the models can do is put to the test by some configuration that holds.
+ * Checks every configuration of a suite. Those that should hold must do so with their pinned counts, each seeded bug
+ * must be caught, and every part of the models must be exercised by some configuration that holds.
  *
- * @param options - whether to check what takes `long`, too, and how to check each model.
- * @returns the outcomes; fails with {@link NotAsExpected}, whose message is about all that are not as expected.
+ * @param options - `all` includes the configurations marked `long`; the other options apply to each check.
+ * @returns the outcomes. Fails with {@link NotAsExpected}, whose message covers every unexpected outcome.
  *
  * @example
  * ```ts
@@ -305,16 +311,16 @@ export const checkSuite = (
       const isPart = !all && configurations.some(({ expected, long }) => long === true && expected.verdict === "holds")
       complaints.push(...untested({ unreachable }, holding, isPart).map((said) => `${name}: ${said}`))
       const open = isPart ? undefined : unreachableText({ unreachable }, holding)
-      if (open !== undefined) complaints.push(`${name}: if that is by design, say why in the suite:\n${open}`)
+      if (open !== undefined) complaints.push(`${name}: if this is intended, give the reasons in the suite:\n${open}`)
     }
     if (complaints.length === 0) return outcomes
     return yield* new NotAsExpected({ message: complaints.join("\n\n") })
   })
 
 /**
- * {@link holds} for tests without Effect: `await assertHolds(model)` in any test that may be asynchronous.
+ * The promise version of {@link holds}, for model checking in any test runner: `await assertHolds(model)`.
  *
- * @returns a promise of the report, rejected with an `Error` whose message shows the counterexample.
+ * @returns the report. Rejects with an `Error` whose message shows the counterexample.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Traces in tests: a failure that says which event cannot be, and what the model expected.
+ * Trace validation as a test assertion.
  *
  * @module
  */
@@ -13,12 +13,12 @@ import { tracePage } from "../report/page.ts"
 import { spaceTimeOf } from "../report/space-time.ts"
 import { NotAsExpected } from "./not-as-expected.ts"
 
-/** What a system has logged: a list of events, or one for each of several machines. */
+/** The log of a system: an array of events, or one such array per machine. */
 export type LoggedTrace = ReadonlyArray<TraceEvent> | ReadonlyArray<ReadonlyArray<TraceEvent>>
 
-/** How a test judges a trace. */
+/** The options of {@link assertRefines}. */
 export interface TraceAssertionOptions extends OracleOptions {
-  /** Whether a trace without any event will do. It is a failure unless given: what logs nothing shows nothing. */
+  /** Accepts a trace without events. By default that fails, because the check would be vacuous. */
   readonly allowEmpty?: boolean
 }
 
@@ -31,14 +31,14 @@ const drawnNearest = (model: Model<any>, verdict: TraceVerdict, message: string)
     ? verdict.nearest
     : []
   if (trace.steps.length < 2) return []
-  const end = `Then this cannot be: ${next.map(({ event }) => eventText(event)).join("; or ")}`
+  const end = `The model then rejects: ${next.map(({ event }) => eventText(event)).join("; or ")}`
   return drawnIn(model.name, message, () => tracePage(model.name, message, spaceTimeOf(model, trace), end))
 }
 
 /**
- * The verdict on a trace, and why.
+ * The verdict on a trace, with its explanation.
  *
- * @throws NotAsExpected where there is no event, and there should be.
+ * @throws NotAsExpected if the trace is empty, unless that is allowed.
  */
 export const judgeTrace = (
   model: Model<any>,
@@ -47,7 +47,7 @@ export const judgeTrace = (
 ): { readonly verdict: TraceVerdict; readonly message: string } => {
   if (!allowEmpty && trace.flat().length === 0) {
     const message =
-      `${model.name}: no event was recorded, which shows nothing; if there need not be any, say { allowEmpty: true }`
+      `${model.name}: no events were recorded, so the check is vacuous; to accept that, pass { allowEmpty: true }`
     throw new NotAsExpected({ message })
   }
   const verdict = new Oracle(model, options).judge(...isSeveral(trace) ? trace : [trace])
@@ -58,11 +58,13 @@ export const judgeTrace = (
 }
 
 /**
- * Asserts that what a system has logged is a behaviour of a model: that the system *refines* it, as far as the trace goes. What an event may say is
- * said at {@link Oracle}, which judges event by event, and traces one after the other.
+ * Trace validation: asserts that a system's log is a behaviour of a model, so that the system *refines* the model as
+ * far as the log shows. See {@link TraceEvent} for the events, and {@link Oracle} to validate online or to validate
+ * many traces.
  *
- * @param trace - the events in their order; or the logs of several machines, each in its own.
- * @throws NotAsExpected, whose message is the explanation, also where a limit is reached or there is no event; InvalidEvent; InvalidOrder.
+ * @param trace - the events in order, or one log per machine.
+ * @throws NotAsExpected with the explanation, including if a limit is reached or the trace is empty; InvalidEvent;
+ *   InvalidOrder.
  *
  * @example
  * ```ts

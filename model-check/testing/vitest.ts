@@ -1,5 +1,6 @@
 /**
- * Matchers for vitest: `import "touchstone/vitest"` in a test, or in its `setupFiles`.
+ * Vitest matchers for models, histories, traces and simulations. To register them, add `import "touchstone/vitest"` to
+ * a test or to `setupFiles`.
  *
  * @module touchstone/vitest
  */
@@ -20,17 +21,18 @@ import type { Scenario } from "./simulation/scenario.ts"
 import { holds, type HoldsOptions, type NotAsExpected, violates, type ViolatesOptions } from "./testing.ts"
 import { judgeTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
 
-/** What can be expected of a model. Each has to be awaited. */
+/** The matchers for model checking: `toHold` and `toViolate`. Both must be awaited. */
 export interface ModelMatchers {
   /**
-   * That the model holds, as {@link touchstone/testing!holds | holds} has it. If not, the message is the trace.
+   * Asserts that all properties of the model hold, like {@link touchstone/testing!holds | holds}. A failure shows the
+   * counterexample.
    *
    * @example
    * `await expect(model).toHold({ distinct: 288 })`
    */
   readonly toHold: (options?: HoldsOptions) => Promise<void>
   /**
-   * That the model violates a property, as {@link touchstone/testing!violates | violates} has it.
+   * Asserts that the model violates a property, like {@link touchstone/testing!violates | violates}.
    *
    * @example
    * `await expect(model).toViolate("agreement", { steps: 12 })`
@@ -38,13 +40,13 @@ export interface ModelMatchers {
   readonly toViolate: (property: string, options?: ViolatesOptions) => Promise<void>
 }
 
-/** What can be expected of a history: of recorded operations, or of the recorder that has them. */
+/** The matchers for linearizability and weaker consistency models. They accept recorded operations, or a recorder. */
 export interface HistoryMatchers {
   /**
-   * That an object explains it: in some order, each operation takes effect between its invocation and its answer. If not, the message is
-   * the explanation. Where a limit is reached, or no operation was answered, there is no verdict, and the test fails, with `not` too.
+   * Asserts that a history is linearizable with respect to a sequential specification. A failure shows the explanation.
+   * If a limit is reached or no operation completed, there is no verdict and the test fails, even with `not`.
    *
-   * What was `recorded`, or is the run of an experiment, has its object with it: then none need be given.
+   * The result of `recorded` or `experiment` carries its specification, so the argument may be omitted.
    *
    * @example
    * `expect(history).toBeLinearizable(mutex())`
@@ -57,7 +59,8 @@ export interface HistoryMatchers {
     (options?: Omit<AssertionOptions, "consistency">): void
   }
   /**
-   * The same for what promises less than that.
+   * Asserts that a history meets a consistency model, such as sequential or causal consistency. Otherwise it is like
+   * `toBeLinearizable`.
    *
    * @example
    * `expect(history).toBeConsistent(register(0), { consistency: "causal" })`
@@ -68,12 +71,12 @@ export interface HistoryMatchers {
   }
 }
 
-/** What can be expected of a trace: of the events that a system has logged, or of the logs of several machines. */
+/** The matcher for trace validation. It accepts an array of logged events, or one such array per machine. */
 export interface TraceMatchers {
   /**
-   * That it is a behaviour of a model, as {@link touchstone/testing!assertRefines | assertRefines} has it. If not, the message says which
-   * event cannot be, and what the model expected. Where a limit is reached, or nothing was logged, there is no verdict: then the test
-   * fails, with `not` too.
+   * Asserts that a trace is a behaviour of a model, like {@link touchstone/testing!assertRefines | assertRefines}. A
+   * failure shows the rejected event, and what the model allows instead. If a limit is reached or the trace is empty,
+   * there is no verdict and the test fails, even with `not`.
    *
    * @example
    * `expect(events).toRefine(TwoPhase({ rms: 3 }))`
@@ -81,11 +84,11 @@ export interface TraceMatchers {
   readonly toRefine: (model: Model<any>, options?: TraceAssertionOptions) => void
 }
 
-/** What can be expected of a scenario of `touchstone/simulation`. It has to be awaited. */
+/** The matcher for a scenario of `touchstone/simulation`. It must be awaited. */
 export interface SimulationMatchers {
   /**
-   * That it holds under every schedule, as in {@link touchstone/simulation!assertSimulation | assertSimulation}. If not,
-   * the message is the schedule.
+   * Asserts that the scenario passes under every schedule, like
+   * {@link touchstone/simulation!assertSimulation | assertSimulation}. A failure shows the schedule.
    *
    * @example
    * `await expect(scenario).toHoldInSimulation({ faults: { lost: 1 } })`
@@ -108,7 +111,7 @@ const result = async (
   checked: (model: Model<any>) => Effect.Effect<unknown, NotAsExpected>,
 ): Promise<{ readonly pass: boolean; readonly message: () => string }> => {
   // Whatever goes wrong would satisfy it: a limit, a typo.
-  if (isNot) throw new Error(`there is no \`not\` for this; write ${instead}`)
+  if (isNot) throw new Error(`this matcher does not support \`not\`; write ${instead}`)
   if (!isModel(received)) throw new TypeError("expect(…) was not given a model")
   return Effect.runPromise(Effect.match(checked(received), {
     onFailure: ({ message }) => ({ pass: false, message: () => message }),
@@ -122,7 +125,9 @@ const judged = (received: unknown, given?: JudgedObject | AssertionOptions, more
   if (!isHistory) throw new TypeError("expect(…) was not given a history")
   const history = received as RecordedHistory
   const [object, options] = isJudgedObject(given) ? [given, more] : [Object(received).object, given]
-  if (!isJudgedObject(object)) throw new TypeError("by which object is it to be judged? Give one, such as mutex()")
+  if (!isJudgedObject(object)) {
+    throw new TypeError("no specification to check the history against; pass one, such as mutex()")
+  }
   const verdict = judgeEvidence(object, history, options)
   return { pass: verdict.verdict === "consistent", message: () => messageOf(recordedIn(history), verdict) }
 }
@@ -142,7 +147,9 @@ expect.extend({
   },
   async toHoldInSimulation(received: unknown, options?: SimulationAssertionOptions) {
     // An incomplete search would satisfy it.
-    if (this.isNot) throw new Error("there is no `not` for this; expect the verdict of simulate(scenario) instead")
+    if (this.isNot) {
+      throw new Error("this matcher does not support `not`; assert on the verdict of simulate(scenario) instead")
+    }
     const { failure } = await judgeSimulation(received as Scenario, options)
     return { pass: failure === undefined, message: () => failure ?? "" }
   },

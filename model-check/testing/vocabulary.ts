@@ -13,7 +13,7 @@ export interface Vocabulary {
   readonly steps: ReadonlyArray<string>
   /** The operations that have an `owner`. */
   readonly owned: ReadonlyArray<string>
-  /** By operation, the result that only says that it is done. */
+  /** For each operation that has one, its result without fields: a bare acknowledgement. */
   readonly plainAnswers: { readonly [operation: string]: unknown }
 }
 

@@ -1,12 +1,13 @@
 /**
- * Causal consistency of registers, fast: after Bouajjani, Enea, Guerraoui and Hamza, *On verifying causal consistency* (POPL 2017).
+ * Fast causal-consistency checking for registers, after Bouajjani, Enea, Guerraoui and Hamza, *On verifying causal
+ * consistency* (POPL 2017).
  *
- * Where it is known which write a read has seen, it follows which writes have reached a replica before which others. What had reached the
- * replica of a process before it wrote reaches all others before that write. And what had reached the replica of a reader, and was not what
- * he read, was overwritten there by what he read. When nothing new follows any more, the writes can reach every replica in such an order,
- * unless one of them would have to come before itself.
+ * If each read identifies its write, ordering constraints follow. The writes that reached a process's replica before it
+ * wrote must reach every replica before that write. And a write that had reached a reader's replica, but was not the
+ * one read, must precede the one read there. These rules are applied to a fixed point; the history is consistent unless
+ * some write must precede itself.
  *
- * The writes of a process reach all others in their order. So *what comes before* is a vector: of each process, how many writes.
+ * A process's writes reach all replicas in order, so the predecessors of a write form a vector clock.
  *
  * @module
  */
@@ -141,12 +142,12 @@ const orderOf = (steps: ReadonlyArray<ReadonlyArray<Step>>): ReadonlyArray<numbe
 }
 
 /**
- * Judges whether a history is causally consistent, if each operation overwrites everything in its part of the object or only asks, and each
- * answer tells which write it has seen.
+ * Checks causal consistency without a search. It applies if every operation either overwrites its part of the object or
+ * is read-only, and each result identifies the write that it saw.
  *
- * @param threads - what each process did. Writes without an answer may have been made or not.
- * @param hasTime - whether to go on: it takes longer than others that are fast.
- * @returns `undefined` if that is not so, or there is no time left.
+ * @param threads - the operations of each process. Writes without a result may or may not have taken effect.
+ * @param hasTime - whether to continue; this check is slower than the other fast paths.
+ * @returns `undefined` if it does not apply, or time runs out.
  * @throws KeepsState
  */
 export const judgeByCauses = (

@@ -1,12 +1,12 @@
 /**
- * Where a search for a witness has been: which operations were done, and the state of the object.
+ * The visited set of the linearizability search: pairs of a set of linearized operations and an object state.
  *
  * @module
  */
 
 /**
- * Sets of operations, each with a state. Operations that were answered have the first bits, in the order of their invocation, so that only a
- * few words are neither full nor empty. After them, from a word of their own on, come the open ones, which may be done or not.
+ * Bit sets of linearized operations, each with a state. Completed operations have the first bits, in invocation order,
+ * so that only a few words are neither full nor empty. Pending operations, which are optional, start at a new word.
  */
 export class Configurations {
   readonly #bits: Int32Array
@@ -27,7 +27,7 @@ export class Configurations {
   #table = new Int32Array(1 << 5)
   #count = 0
 
-  /** @param answered - how many operations were answered, and `open` how many were not. */
+  /** @param answered - the number of completed operations; `open` is that of pending ones. */
   constructor(answered: number, open: number) {
     this.#answered = Math.ceil(answered / 32)
     this.#bits = new Int32Array(this.#answered + Math.ceil(open / 32))
@@ -42,17 +42,17 @@ export class Configurations {
     }
   }
 
-  /** The bytes that it takes. */
+  /** The memory used, in bytes. */
   get bytes(): number {
     return this.#records.byteLength + this.#table.byteLength
   }
 
-  /** The bit of an operation, by its place among those that were answered, or among the open ones. */
+  /** The bit of an operation, by its index among the completed or the pending operations. */
   bitOf(place: number, isAnswered: boolean): number {
     return isAnswered ? place : 32 * this.#answered + place
   }
 
-  /** Does what was not done, or takes it back. */
+  /** Marks an operation as linearized, or undoes that. */
   flip(bit: number): void {
     const word = bit >>> 5
     ;(this.#bits[word] as number) ^= 1 << (bit & 31)
@@ -63,8 +63,8 @@ export class Configurations {
   }
 
   /**
-   * Notes that the search is here, unless it has been here before, or where the same was done but fewer of the open operations: from
-   * there it could do all that it can from here.
+   * Records the current configuration. Returns false if it was visited, or is subsumed by one that has linearized fewer
+   * pending operations.
    */
   isNew(state: number): boolean {
     const { high, low } = this

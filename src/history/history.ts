@@ -1,10 +1,10 @@
 /**
- * Histories: what clients asked of a concurrent object and what they were answered, and whether a sequential object could
- * have answered so.
+ * Histories as model state: the operations that clients invoked on a concurrent object, their results, and tests for
+ * linearizability and sequential consistency.
  *
- * A history keeps no times, only what consistency depends on: the order of each client's operations, and for each
- * operation how many operations of every other client had been answered when it was invoked. So two runs that no test of
- * consistency can tell apart have the same history, which keeps state spaces small.
+ * A history stores no timestamps. It has only each client's order of operations and, for each operation, how many
+ * operations of every other client had completed when it was invoked. So runs that no consistency check can distinguish
+ * have the same history, which keeps state spaces small.
  *
  * @module
  */
@@ -12,44 +12,44 @@ import type { SequentialObject } from "./sequential-object.ts"
 import { Transitions } from "./transitions.ts"
 import { type Entry, WitnessSearch } from "./witness.ts"
 
-/** For each client, how many of its operations had been answered. */
+/** The number of completed operations of each client. */
 export type Answered = { readonly [client: string]: number }
 
-/** An operation that was invoked. */
+/** An operation that was invoked and has not returned. */
 export interface Pending {
   readonly operation: unknown
-  /** What came before it: for each other client, the number of its operations answered by then. */
+  /** Its real-time predecessors: for each other client, the number of operations completed at the invocation. */
   readonly after: Answered
 }
 
-/** An operation that was answered. */
+/** An operation that has returned, with its result. */
 export interface Completed extends Pending {
   readonly result: unknown
 }
 
-/** The operations of one client; it invokes one at a time. */
+/** The operations of one client, which has at most one pending at a time. */
 export interface ClientHistory {
   readonly completed: ReadonlyArray<Completed>
   readonly pending: Pending | null
   /**
-   * The operations for whose answers it gave up waiting, in the order of invocation. The `after` of each also says how many of the
-   * client's own operations had been answered: that is its place among them.
+   * The operations that it stopped waiting for, in invocation order. The `after` of each also counts the client's own
+   * completed operations, which gives its position among them.
    */
   readonly abandoned?: ReadonlyArray<Pending>
 }
 
-/** The operations of all clients. */
+/** A concurrent history: the operations of each client. */
 export type History = { readonly [client: string]: ClientHistory }
 
-/** A history in which nothing has happened. */
+/** The history without operations. */
 export const emptyHistory: History = {}
 
 const clientOf = (history: History, client: string): ClientHistory =>
   Object.hasOwn(history, client) ? history[client] as ClientHistory : { completed: [], pending: null }
 
 /**
- * A history in which a client has invoked an operation. A client that invokes another one before the answer has given up
- * waiting: the first one stays pending forever.
+ * Adds an invocation to a history. If the client already has a pending operation, that one is abandoned and stays
+ * pending forever.
  *
  * @example
  * ```ts
@@ -76,7 +76,8 @@ export const invoked = (history: History, client: string, operation: unknown): H
 }
 
 /**
- * A history in which a client has been answered. An answer for which no client waits changes nothing.
+ * Adds a response to a history, which completes the client's pending operation. If there is none, the history is
+ * unchanged.
  *
  * @example
  * ```ts
@@ -172,11 +173,11 @@ const hasWitness = <S>(object: SequentialObject<S, any, any>, history: History, 
 }
 
 /**
- * Whether a history is linearizable: every operation seems to take effect at once, at some moment between its invocation
- * and its answer (Herlihy and Wing, *Linearizability: a correctness condition for concurrent objects*, ACM TOPLAS 12(3),
- * 1990). A pending operation may have taken effect or not.
+ * Tests a history for linearizability: every operation appears to take effect atomically at some point between its
+ * invocation and its response (Herlihy and Wing, *Linearizability: a correctness condition for concurrent objects*, ACM
+ * TOPLAS 12(3), 1990). A pending operation may or may not have taken effect.
  *
- * @param object - what the operations do, one after the other.
+ * @param object - the sequential specification.
  *
  * @example
  * ```ts
@@ -194,12 +195,12 @@ export const isLinearizable = <S>(object: SequentialObject<S, any, any>, history
   hasWitness(object, history, true)
 
 /**
- * Whether a history is sequentially consistent: some order of all operations, in which each client's own are as it invoked
- * them, explains the answers (Lamport, *How to make a multiprocessor computer that correctly executes multiprocess
- * programs*, 1979). One without an answer may be left out. Where no client gave up waiting this is weaker than
- * {@link isLinearizable}: a stale read is allowed.
+ * Tests a history for sequential consistency: some total order that respects each client's program order explains all
+ * results (Lamport, *How to make a multiprocessor computer that correctly executes multiprocess programs*, 1979). A
+ * pending operation may be omitted. Unless a client abandoned an operation, this is weaker than {@link isLinearizable}:
+ * it allows stale reads.
  *
- * @param object - what the operations do, one after the other.
+ * @param object - the sequential specification.
  *
  * @example
  * ```ts
@@ -216,19 +217,19 @@ export const isLinearizable = <S>(object: SequentialObject<S, any, any>, history
 export const isSequentiallyConsistent = <S>(object: SequentialObject<S, any, any>, history: History): boolean =>
   hasWitness(object, history, false)
 
-/** Something that a history may record. */
+/** An event of a system that a {@link Recording} can turn into an invocation or a response. */
 export type Observation =
   | { readonly _tag: "Sent"; readonly from: string; readonly to: string; readonly message: any }
   | { readonly _tag: "Delivered"; readonly from: string; readonly to: string; readonly message: any }
   | { readonly _tag: "Chosen"; readonly process: string; readonly input: string; readonly args: any }
   | { readonly _tag: "Replied"; readonly from: string; readonly value: any }
 
-/** What a history keeps: which observations are the invocation of an operation, and which an answer. */
+/** Defines how a system records its history: which observations are invocations, and which are responses. */
 export interface Recording {
-  /** The operation that an observation is the invocation of, and the client that asks for it. */
+  /** Returns the client and the operation, if the observation is an invocation. */
   readonly invocation: (
     observation: Observation,
   ) => { readonly client: string; readonly operation: unknown } | undefined
-  /** The result that an observation is the answer with, and the client that is answered. */
+  /** Returns the client and the result, if the observation is a response. */
   readonly response: (observation: Observation) => { readonly client: string; readonly result: unknown } | undefined
 }

@@ -1,6 +1,6 @@
 /**
- * Linearizability of locks, fast. While one owner has a lock, no other gets it: from the one operation to the other, it is a *block*, as a
- * write of a register with its reads is one. So blocks are put in order as those are (Gibbons and Korach, *Testing shared memories*, 1997).
+ * Fast linearizability checking for locks. A critical section, from acquire to release, is a *block*, like a register's
+ * write with its reads, and blocks are ordered in the same way (Gibbons and Korach, *Testing shared memories*, 1997).
  *
  * @module
  */
@@ -10,9 +10,10 @@ import type { Entry } from "./witness.ts"
 import { type Block, orderOf, type ZoneVerdict } from "./zones.ts"
 
 /**
- * Judges whether the history of a lock is linearizable, if each owner does one thing after the other, and only the last may have no answer.
+ * Checks the history of a lock without a search. It applies if each owner's operations are sequential, and only the
+ * last may lack a result.
  *
- * @returns `undefined` if that is not so, or if an owner was refused the lock, and nothing else is wrong.
+ * @returns `undefined` if it does not apply, or if an owner was denied the lock and nothing else is wrong.
  */
 export const judgeLock = (
   { initial, locked, step }: NondeterministicObject<any, any, any>,

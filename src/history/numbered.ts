@@ -1,5 +1,5 @@
 /**
- * Numbers for values.
+ * Interns values as consecutive integers.
  *
  * @module
  */
@@ -10,10 +10,10 @@ import type { NumberStore } from "../model/number-lists.ts"
 /** What a value takes besides its name, and what a name takes in a map, in bytes. */
 const VALUE = 64
 
-/** Numbers for values, from 0: equal values have the same number, and what they consist of is read once. */
+/** Assigns IDs to values, starting at 0. Equal values get the same ID, and shared parts are read once. */
 export class Numbered {
   readonly values: Array<unknown> = []
-  /** About how many bytes they take, and all else that is in their store. */
+  /** The approximate bytes used by the values and by everything else in their store. */
   bytes = 0
 
   readonly store: NumberStore = {

@@ -1,9 +1,10 @@
 /**
- * Linearizability of queues, fast: after Henzinger, Sezgin and Vafeiadis, *Aspect-oriented linearizability proofs* (CONCUR 2013).
+ * Fast linearizability checking for queues, after Henzinger, Sezgin and Vafeiadis, *Aspect-oriented linearizability
+ * proofs* (CONCUR 2013).
  *
- * Where each value is put in once, it is known which operation took out what another one had put in. Then two values are in order if one
- * was put in before the other one, or taken out before it. The history is wrong if that contradicts itself, or if an operation found the
- * queue empty while there was always something in it. If not, this finds an order of all operations.
+ * If each value is enqueued once, every dequeue identifies its enqueue. One value precedes another if it was enqueued
+ * or dequeued before it. The history is not linearizable if this order has a cycle, or if a dequeue found the queue
+ * empty while it never was. Otherwise this module constructs a linearization.
  *
  * @module
  */
@@ -136,10 +137,11 @@ const whenEmpty = (
 }
 
 /**
- * Entries that took a value out although fewer had begun to put it in by then: that is wrong whatever the order is.
+ * Finds dequeues of a value that outnumber the enqueues started by then, which no order can explain.
  *
- * @param threads - what each process did.
- * @param isShared - whether they all take from one queue. If not, each has a copy of it, and several may take the same.
+ * @param threads - the operations of each process.
+ * @param isShared - whether all processes share one queue. Otherwise each has a replica, and several may dequeue the
+ *   same value.
  * @returns `undefined` if there are none.
  */
 export const takenFromNowhere = (
@@ -179,11 +181,12 @@ export const takenFromNowhere = (
 }
 
 /**
- * Judges whether the history of a queue is linearizable, if no value was put in twice, and everybody who took something was answered.
+ * Checks the history of a queue without a search. It applies if no value was enqueued twice, and every dequeue that
+ * took a value has a result.
  *
- * @param entries - nothing was {@link takenFromNowhere}.
- * @param follows - whether an entry comes after the one before it, although their times are the same.
- * @returns `undefined` if that is not so.
+ * @param entries - a history in which {@link takenFromNowhere} finds nothing.
+ * @param follows - whether an entry follows the previous one although their times are equal.
+ * @returns `undefined` if it does not apply.
  */
 export const judgeQueue = (
   { apply, initial, queued }: SequentialObject<any, any, any>,

@@ -1,5 +1,5 @@
 /**
- * Sequential objects: what a concurrent object does when operations come one after the other.
+ * Sequential specifications: how a concurrent object behaves when its operations run one at a time.
  *
  * @module
  */
@@ -7,43 +7,48 @@ import { Schema } from "effect"
 import { encode } from "../model/encoding.ts"
 import { withWords } from "./words.ts"
 
-/** An object that operations are applied to, one at a time. */
+/**
+ * A deterministic sequential specification (a *model* in Knossos and Porcupine), against which histories are checked.
+ */
 export interface SequentialObject<S, Operation, Result> {
   readonly initial: S
-  /** What an operation makes of the state, and what it answers. */
+  /** Returns the next state and the result of an operation. */
   readonly apply: (state: S, operation: Operation) => readonly [state: S, result: Result]
   /**
-   * The part of the object that an operation has to do with, where one part does not depend on another: a key of a store. A history is
-   * linearizable if that of each part is (Herlihy and Wing 1990, theorem 1), which is much less work to find out.
+   * The independent partition that an operation touches, such as a key of a store. A history is linearizable if each
+   * partition's history is (locality: Herlihy and Wing 1990, theorem 1), which is much faster to check.
    */
   readonly part?: (operation: Operation) => string
   /**
-   * Whether an operation only asks: it never changes the state, whatever that is. A search for an order need not try when such an operation
-   * took place: as soon as the object would answer so.
+   * Whether an operation is read-only in every state. The search linearizes such an operation as soon as its result
+   * matches, without trying other positions.
    */
   readonly isQuery?: (operation: Operation) => boolean
   /**
-   * Whether an operation overwrites all that was there, in its part of the object: neither what it leaves nor what it answers depends on the
-   * state before. Where every operation does so or only asks, and no value that was read had been written twice, a history is judged in no
-   * time, however many operations there are at once.
+   * Whether an operation is a blind write: neither its result nor the new state of its partition depends on the old
+   * state. If every operation is a blind write or read-only, and no value that was read was written twice, the history
+   * is checked without a search, at any concurrency.
    */
   readonly overwrites?: (operation: Operation) => boolean
   /**
-   * Whether, once this is the state, an operation can be answered so only after one that {@link overwrites}: whatever is appended to a
-   * text, the text stays. A search for an order does not go on where an answer can no longer come.
+   * Whether, from this state, an operation can return this result only after one that {@link overwrites}. For example,
+   * appends never change the prefix of a string. The search prunes such states.
    */
   readonly isTooLate?: (state: S, operation: Operation, result: Result) => boolean
   /**
-   * Where the object is a queue that is empty at first: what an operation has put in or taken out, by its answer. Where no value was put in
-   * twice, a history is judged in no time, however many operations there are at once.
+   * For a queue that starts empty: what an operation enqueued or dequeued, given its result. If no value was enqueued
+   * twice, the history is checked without a search, at any concurrency.
    */
   readonly queued?: (operation: Operation, answer: Answer<Result>) => Queued | undefined
 }
 
-/** What an operation was answered; `undefined` if that is not known. */
+/** The result of an operation, or `undefined` if it is unknown. */
 export type Answer<Result> = { readonly result: Result } | undefined
 
-/** What was done to a queue: something was put in at its end, taken out at its beginning, nothing was there, or it is not known which of these two. */
+/**
+ * The effect of an operation on a queue: it enqueued a value (`Put`), dequeued one (`Taken`), found the queue `Empty`,
+ * or is a dequeue with an `Unknown` result.
+ */
 export type Queued =
   | { readonly _tag: "Put"; readonly value: unknown }
   | { readonly _tag: "Taken"; readonly value: unknown }
@@ -51,14 +56,14 @@ export type Queued =
   | { readonly _tag: "Unknown" }
 
 /**
- * An object of whose operations several things may come, or none: a set that gives any of its members, a lock that no owner can take while
- * another has it.
+ * A sequential specification in which an operation may have several outcomes, or none: for example, a set that returns
+ * any member, or a lock that blocks while it is held.
  */
 export interface NondeterministicObject<S, Operation, Result> {
   readonly initial: S
   /**
-   * The states to which an operation may lead if it is answered so, or has any answer where that is not known. None: it cannot be. Where the
-   * object is {@link timed}, it is also told when the operation took effect.
+   * The states that an operation can lead to with this result, or with any result if it is unknown. An empty array
+   * means that the result is impossible. A {@link timed} object also receives the operation's time interval.
    */
   readonly step: (state: S, operation: Operation, answer: Answer<Result>, during?: During) => ReadonlyArray<S>
   /** As in a {@link SequentialObject}. */
@@ -66,62 +71,62 @@ export interface NondeterministicObject<S, Operation, Result> {
   /** As in a {@link SequentialObject}. */
   readonly isQuery?: (operation: Operation) => boolean
   /**
-   * Where the object is a lock that is free at first, and that its owner cannot take twice: whose it is, and whether an operation has taken or
-   * released it, by its answer. Where each owner does one thing after the other, a wrong history is then found out in no time.
+   * For a non-reentrant lock that starts free: the owner and the effect of an operation, given its result. If each
+   * owner's operations are sequential, a violation is found without a search.
    */
   readonly locked?: (operation: Operation, answer: Answer<Result>) => Locked | undefined
-  /** What it may answer to an operation, so that a reason can say what would have been right. */
+  /** The possible results of an operation, so that an explanation can say what was expected. */
   readonly answers?: (state: S, operation: Operation) => ReadonlyArray<unknown>
-  /** Where one owner has the object at a time. */
+  /** Present if the object has at most one owner at a time. */
   readonly owned?: {
-    /** Who has it. */
+    /** The current owner. */
     readonly by: (state: S) => string | null
-    /** What is left of it when he loses it. */
+    /** The state after the owner loses the object. */
     readonly lost: (state: S) => S
   }
   /**
-   * Where it matters how long something takes, as with a lease: the unit of the history's times. Without one, each operation has to say its
-   * `milliseconds`.
+   * Present if durations matter, as with a lease. `unit` is that of the history's times; without it, each operation
+   * must have `milliseconds`.
    */
   readonly timed?: { readonly unit?: TimeUnit }
 }
 
-/** What times are counted in. */
+/** The supported units of a history's timestamps. */
 export const TIME_UNITS = ["seconds", "milliseconds", "microseconds", "nanoseconds"] as const
 /** One of the {@link TIME_UNITS}. */
 export type TimeUnit = typeof TIME_UNITS[number]
 
-/** When an operation took effect, in milliseconds: no earlier than it was invoked, and no later than it was answered. */
+/** The interval in which an operation took effect, from invocation to response, in milliseconds. */
 export interface During {
   readonly from: number
   readonly until: number
 }
 
 /**
- * What an operation on a lock has done, by its answer: its owner has taken it, or released it. Where he could not, it was `Taken` by somebody, or
- * `NotHeld` by him. Without an answer, he may have `Asked` for it in vain, or may have `Left` it; so too where the answer does not say whether he had it.
+ * The effect of an operation on a lock. It succeeded (`Locked`, `Unlocked`), or failed because the lock was `Taken` or
+ * `NotHeld` by this owner. If the result is missing or does not say, an acquire is `Asked` and a release is `Left`.
  */
 export interface Locked {
   readonly _tag: "Locked" | "Unlocked" | "Taken" | "NotHeld" | "Asked" | "Left"
   readonly owner: string
 }
 
-/** Reads a register. */
+/** The Schema of a register's read operation. */
 export const Read = Schema.TaggedStruct("Read", {})
-/** Writes a register. */
+/** The Schema of a register's write operation. */
 export const Write = Schema.TaggedStruct("Write", { value: Schema.Unknown })
-/** The answer to a read. */
+/** The Schema of a read's result. */
 export const ReadOk = Schema.TaggedStruct("ReadOk", { value: Schema.Unknown })
-/** The answer to a write. */
+/** The Schema of a write's result. */
 export const WriteOk = Schema.TaggedStruct("WriteOk", {})
 
 /** An operation on a {@link register}. */
 export type RegisterOperation = typeof Read.Type | typeof Write.Type
-/** The answer of a {@link register}. */
+/** The result of an operation on a {@link register}. */
 export type RegisterResult = typeof ReadOk.Type | typeof WriteOk.Type
 
 /**
- * A register: it is read and written.
+ * The sequential specification of a read/write register with the given initial value.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Which write each answer has seen, where that is known.
+ * Computes the reads-from relation of a history, if it is unambiguous.
  *
  * @module
  */
@@ -10,16 +10,16 @@ import type { SequentialObject } from "./sequential-object.ts"
 import { QueryChangesState, SOME_ANSWER } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 
-/** An operation of which the object says that it overwrites everything does not. */
+/** An operation that the object declares a blind write (`overwrites`) depends on the previous state. */
 export class KeepsState extends Data.TaggedError("KeepsState")<{ readonly operation: unknown }> {
   override get message(): string {
-    return `overwrites says that what ${
+    return `overwrites is true for ${
       show(this.operation)
-    } leaves and answers does not depend on the state before, and it does`
+    }, but its result or its next state depends on the previous state`
   }
 }
 
-/** What was there at first, before anybody wrote anything. */
+/** The source of a read that saw the initial state. */
 export const AT_FIRST = -1
 /** What was read was written more than once, or by nobody knows which. */
 const SEVERAL = -2
@@ -33,10 +33,10 @@ interface Part {
 }
 
 /**
- * For each question, the number of the write that it has seen, or {@link AT_FIRST}; if each operation overwrites everything in its part of the
- * object or only asks, and each answer tells which write it has seen.
+ * Maps each read to the write that it saw, or to {@link AT_FIRST}. It applies if every operation is a blind write or
+ * read-only, and each result identifies its write.
  *
- * @returns `undefined` if that is not so; an entry whose answer nothing could have brought about is `wrong`.
+ * @returns `undefined` if it does not apply; `wrong` for an entry whose result no write explains.
  * @throws {@link KeepsState}; QueryChangesState.
  */
 export const sourcesOf = (

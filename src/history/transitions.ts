@@ -1,6 +1,6 @@
 /**
- * What an object does, as numbers: its states have numbers, and so have the kinds of what was recorded. Each step of the object is worked
- * out once, however many searches ask for it.
+ * The memoised transition table of a sequential specification. States and kinds of recorded operations are numbered,
+ * and each transition is computed once for all searches.
  *
  * @module
  */
@@ -10,32 +10,32 @@ import { show } from "../model/show.ts"
 import { Numbered } from "./numbered.ts"
 import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
 
-/** What is said to have been answered where an operation took effect, and nothing is asked of its answer. */
+/** The placeholder result of an operation that must take effect, but may return anything. */
 export const SOME_ANSWER = { result: undefined }
 
-/** An operation, and what it was answered, if it was. */
+/** An operation, and its result if it has one. */
 export interface Recorded {
   readonly operation: unknown
   readonly answer: Answer<unknown>
-  /** When it took effect, where the object asks for that. */
+  /** The interval in which it took effect, for timed objects. */
   readonly during?: During | undefined
 }
 
-/** An operation of which the object says that it only asks changes the state. */
+/** An operation that the object declares read-only (`isQuery`) changes the state. */
 export class QueryChangesState extends Data.TaggedError("QueryChangesState")<{ readonly operation: unknown }> {
   override get message(): string {
-    return `isQuery says that ${show(this.operation)} never changes the state of the object, and it does`
+    return `isQuery is true for ${show(this.operation)}, but it changes the state of the object`
   }
 }
 
-/** An object has nothing to say to an operation. */
+/** The object's `apply` did not return a state and a result. */
 export class NoAnswer
   extends Data.TaggedError("NoAnswer")<{ readonly operation: unknown; readonly returned: unknown }>
 {
   override get message(): string {
-    return `apply of the object returns ${show(this.returned)} for ${
+    return `the object's apply returns ${show(this.returned)} for ${
       show(this.operation)
-    }; it must return the next state and the answer. Does it know this operation?`
+    }; it must return [state, result]. Does it handle this operation?`
   }
 }
 
@@ -45,7 +45,10 @@ export const NONE = -1
 /** For each part of an object on which something was done, the number of its state, unless that is as at first. */
 type PartStates = { readonly [part: string]: number }
 
-/** The steps of an object. Where it has parts, each has a state of its own, and begins as the object does. */
+/**
+ * The transitions of an object. If it has partitions, each has its own state, which starts as the object's initial
+ * state.
+ */
 export class Transitions {
   readonly #object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
   readonly #numbered = new Numbered()
@@ -60,10 +63,10 @@ export class Transitions {
   /** To which state a kind leads from a state, both counted from 1; or `NONE`, or less for a list of them. */
   readonly #next = new Children(this.#numbered.store)
   readonly #lists: Array<ReadonlyArray<number>> = []
-  /** The state of each part at first. */
+  /** The initial state of each partition. */
   readonly #first: number
 
-  /** The state at first. */
+  /** The initial state. */
   readonly initial: number
 
   constructor(object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>) {
@@ -72,12 +75,12 @@ export class Transitions {
     this.initial = object.part === undefined ? this.#first : this.#numbered.of({})
   }
 
-  /** The bytes that the steps take, with the states. */
+  /** The bytes used by the transitions and the states. */
   get bytes(): number {
     return this.#numbered.bytes
   }
 
-  /** Equal operations with equal answers are of the same kind, if they took effect in the same time where that matters. */
+  /** The ID shared by equal operations with equal results and, for timed objects, equal intervals. */
   kindOf(recorded: Recorded): number {
     let kind = this.#known.get(recorded)
     if (kind !== undefined) return kind
@@ -97,17 +100,17 @@ export class Transitions {
     return kind
   }
 
-  /** Whether what is of this kind only asks. */
+  /** Whether operations of this kind are read-only. */
   isQuery(kind: number): boolean {
     return this.#isQuery[kind] as boolean
   }
 
-  /** Whether what is of this kind overwrites all that was there. */
+  /** Whether operations of this kind are blind writes. */
   overwrites(kind: number): boolean {
     return "apply" in this.#object && (this.#object.overwrites?.(this.#kinds[kind]?.operation) ?? false)
   }
 
-  /** Whether the answer of this kind can come only after something was overwritten, as far as the object says. */
+  /** Whether the object says that this kind's result now requires a blind write first. */
   isTooLate(state: number, kind: number): boolean {
     if (!("apply" in this.#object) || this.#object.isTooLate === undefined) return false
     const { answer, operation } = this.#kinds[kind] as Recorded
@@ -132,10 +135,10 @@ export class Transitions {
   }
 
   /**
-   * A state to which a kind leads.
+   * A successor of a state under a kind.
    *
-   * @param alternative - which one of them, the first being 0.
-   * @returns its number, or {@link NONE} if there are not so many.
+   * @param alternative - the 0-based index of the successor.
+   * @returns its number, or {@link NONE} if there are fewer.
    */
   after(state: number, kind: number, alternative: number): number {
     const next = this.#next.get(state + 1, kind) || this.#learn(state, kind)
@@ -143,7 +146,7 @@ export class Transitions {
     return next === NONE ? NONE : this.#lists[-2 - next]?.[alternative] ?? NONE
   }
 
-  /** All states to which a kind leads. */
+  /** All successors of a state under a kind. */
   statesAfter(state: number, kind: number): ReadonlyArray<number> {
     const states: Array<number> = []
     for (let after = this.after(state, kind, 0); after !== NONE; after = this.after(state, kind, states.length)) {
@@ -189,10 +192,10 @@ export class Transitions {
   }
 
   /**
-   * The first of some entries whose answer the object would not give in any state that the others can bring it to, in whatever order, and
-   * whatever they were answered: nobody has written what was read.
+   * The first entry whose result is impossible in every state that the others can reach, in any order and with any
+   * results: for example, a read of a value that was never written.
    *
-   * @param steps - `undefined` also if it would take more than so many.
+   * @param steps - the work limit; beyond it, the result is `undefined`.
    */
   impossible(entries: ReadonlyArray<Recorded>, steps: number): number | undefined {
     const parts = Map.groupBy(entries.keys(), (entry) => this.#object.part?.(entries[entry]?.operation))

@@ -1,32 +1,35 @@
 /**
- * The search for a witness: an order of operations in which a sequential object would have given the answers that were recorded.
+ * The search for a linearization (a *witness*): an order of operations in which the sequential specification returns
+ * the recorded results.
  *
- * After Wing and Gong, *Testing and verifying concurrent objects* (Journal of Parallel and Distributed Computing 17, 1993): depth first,
- * one operation after the other among those that may come next. After Lowe, *Testing for linearizability* (Concurrency and Computation:
- * Practice and Experience 29(4), 2017), it never goes on twice from the same operations with the same state of the object. Whether it finds
- * a witness takes exponential time in the worst case (Gibbons and Korach, *Testing shared memories*, 1997), so it works step by step, and
- * the caller may stop it.
+ * It is the depth-first search of Wing and Gong, *Testing and verifying concurrent objects* (Journal of Parallel and
+ * Distributed Computing 17, 1993), with the memoisation of Lowe, *Testing for linearizability* (Concurrency and
+ * Computation: Practice and Experience 29(4), 2017): no pair of a set of operations and a state is expanded twice. The
+ * worst case is exponential (Gibbons and Korach, *Testing shared memories*, 1997), so the search runs in steps, and the
+ * caller may stop it.
  *
- * Where there is a witness, there is one that is as short as can be, and this is the kind that it looks for:
+ * If a witness exists, then so does one in this normal form, and only those are searched:
  *
- * - What only asks takes effect as soon as the object would answer so.
- * - What was never answered takes effect only if it changes the state, and never if less would do.
- * - Of equal operations with equal answers, of which each may come next, the one that must be over first does.
+ * - A read-only operation takes effect as soon as its result matches.
+ * - A pending operation takes effect only if it changes the state, and not if fewer would do.
+ * - Among equal candidates with equal results, the one that returned first goes first.
  *
  * @module
  */
 import { Configurations } from "./configurations.ts"
 import { NONE, type Recorded, Transitions } from "./transitions.ts"
 
-/** An operation that is to be put in order. Without an answer it may have taken effect or not, with whatever result. */
+/** An operation to linearize. Without a result, it may or may not have taken effect, with any result. */
 export interface Entry extends Recorded {
-  /** It takes effect no earlier than this. Times are compared, and mean nothing else. */
+  /** The earliest time at which it can take effect. Only the order of times matters. */
   readonly invoked: number
-  /** If it was answered, it takes effect no later than this: of two operations, one that returned before the other was invoked comes first. */
+  /**
+   * The latest time at which it can take effect, if it has a result. It precedes every operation invoked after that.
+   */
   readonly returned: number
 }
 
-/** How a search ended: a witness was `found`, there is `none`, or the `memory` was not enough to know. */
+/** How a search ended: a witness was `found`, there is `none`, or it ran out of `memory`. */
 export type SearchEnding = "found" | "none" | "memory"
 
 /** There was nothing else to try. */
@@ -35,11 +38,10 @@ const FORCED = -1
 /**
  * A search for a witness.
  *
- * The operations are given in *threads*: those of one thread take effect one after the other, if they take effect at all, and return in that
- * order.
+ * Operations are grouped in *threads*. Those of one thread take effect in order, if at all, and return in that order.
  */
 export class WitnessSearch {
-  /** What is to be put in order, one thread after the other. */
+  /** The operations of all threads, concatenated. */
   readonly entries: ReadonlyArray<Entry>
   readonly #transitions: Transitions
   readonly #most: number
@@ -94,8 +96,9 @@ export class WitnessSearch {
   ending: SearchEnding | undefined
 
   /**
-   * @param transitions - what the object does.
-   * @param bytes - the memory that what has been tried may take.
+   * @param transitions - the object's transition table.
+   *
+   * @param bytes - the memory limit of the visited set.
    */
   constructor(transitions: Transitions, threads: ReadonlyArray<ReadonlyArray<Entry>>, bytes: number = Infinity) {
     this.#transitions = transitions
@@ -181,26 +184,26 @@ export class WitnessSearch {
     this.#state = transitions.initial
   }
 
-  /** The operations in the order of the witness, as numbers of {@link entries}, if one was found; else in the order in which it is now trying them. */
+  /** The witness as indices into {@link entries}, if one was found; otherwise the order that is being tried. */
   get order(): ReadonlyArray<number> {
     return Array.from(this.#picked.subarray(0, this.#depth))
   }
 
-  /** Of all orders that were tried, one that explains the most answers, as far as it goes. */
+  /** The partial order tried so far that explains the most results. */
   get longest(): ReadonlyArray<number> {
     return this.#longest
   }
 
-  /** After {@link longest}, those that would have had to come, and none can come next. */
+  /** The operations that could follow {@link longest} by their times, but whose results do not match. */
   get stuck(): ReadonlyArray<number> {
     return this.#stuck
   }
 
   /**
-   * Goes on.
+   * Continues the search.
    *
-   * @param steps - so many operations at most are tried.
-   * @returns whether the search is over.
+   * @param steps - the maximum number of operations to try.
+   * @returns whether the search has ended.
    */
   run(steps: number = Infinity): boolean {
     for (let left = steps; left > 0 && this.ending === undefined; left--) {

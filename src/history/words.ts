@@ -1,6 +1,6 @@
 /**
- * The words in which an object is asked, and answers. A recorder translates what a system says into these, and may slip. A slip is named,
- * so that no system is blamed for it.
+ * The vocabulary of an object: the Schemas of its operations and results. A recorder translates a system's calls into
+ * it, and may get that wrong. Malformed input is reported as such, so that the system is not blamed.
  *
  * @module
  */
@@ -11,26 +11,26 @@ import { show } from "../model/show.ts"
 /** Schemas by the `_tag` of what they describe. */
 type Cases = { readonly [tag: string]: Schema.Top & { readonly fields: Schema.Struct.Fields } }
 
-/** What an object understands. */
+/** The operations and results that an object accepts. */
 export interface Words {
   readonly operations: Cases
   readonly results: Cases
-  /** Those who are known before anybody names them, such as participants. */
+  /** The names that are valid from the start, such as the participants. */
   readonly known?: ReadonlyArray<string>
-  /** Whom an operation or its answer names, and whether that makes him known. */
+  /** The name that an operation or its result mentions, and whether it introduces that name. */
   readonly named?: (operation: any, answer: any) => { readonly name: string; readonly isNew: boolean } | undefined
 }
 
 /** A copy of an object may understand more, and so it has no words of its own. */
 const wordsOfObjects = new WeakMap<object, Words>()
 
-/** An object, of which it is known what it understands. */
+/** Attaches a vocabulary to an object. */
 export const withWords = <O extends object>(words: Words, object: O): O => {
   wordsOfObjects.set(object, words)
   return object
 }
 
-/** What an object understands, if that is known. */
+/** The vocabulary of an object, if it has one. */
 export const wordsOf = (object: object): Words | undefined => wordsOfObjects.get(object)
 
 const tagOf = (value: unknown): string | undefined =>
@@ -44,17 +44,19 @@ const misnamed = (what: string, value: unknown, cases: Cases): string | undefine
     Object.keys(fields).find((name) => !(name in (value as object)) && fields[name]?.ast.context?.isOptional !== true)
   if (fields !== undefined && missing === undefined) return undefined
   const tags = Object.keys(cases)
-  if (tag === undefined) return `${what} is an object with a _tag (${tags.join(", ")}), not ${show(value)}`
+  if (tag === undefined) return `${what} must be an object with a _tag (${tags.join(", ")}), not ${show(value)}`
   if (fields === undefined || missing === undefined) {
     const [near] = meant(tag.toLowerCase(), tags.map((known) => known.toLowerCase()))
     const known = tags.find((known) => known.toLowerCase() === near)
-    return `there is no ${tag}; ${known === undefined ? `there are: ${tags.join(", ")}` : `did you mean ${known}?`}`
+    return `unknown tag ${tag}; ${
+      known === undefined ? `expected one of: ${tags.join(", ")}` : `did you mean ${known}?`
+    }`
   }
   const [near] = nearest(missing, Object.keys(value as object).filter((other) => !Object.hasOwn(fields, other)))
-  return `${tag} has no ${missing}${near === undefined ? "" : `, but ${near}`}: ${show(value)}`
+  return `${tag} has no field ${missing}${near === undefined ? "" : ` (it has ${near})`}: ${show(value)}`
 }
 
-/** What is wrong with an operation, whatever it was answered: no client can have asked for it. */
+/** Says why an operation is not in the vocabulary, or returns undefined if it is. */
 export const unknownOperation = (words: Words, operation: unknown): string | undefined =>
   misnamed("an operation", operation, words.operations)
 
@@ -75,20 +77,20 @@ const wrongField = (value: object, cases: Cases): string | undefined => {
 /** What is wrong with an answer to an operation, whatever came before. */
 const wrongAnswer = (words: Words, operation: object, result: unknown): string | undefined => {
   const tag = tagOf(operation) as string
-  if (result === undefined) return `nothing was answered to ${tag}: does its function return the answer?`
+  if (result === undefined) return `${tag} has no result; does its function return one?`
   const expected = `${tag}Ok`
   const answered = tagOf(result) ?? ""
-  return misnamed("an answer", result, words.results) ??
+  return misnamed("a result", result, words.results) ??
     (answered !== expected && answered.endsWith("Ok") && Object.hasOwn(words.results, expected)
-      ? `${answered} is no answer to ${tag}, but ${expected} is`
+      ? `${answered} is not a result of ${tag}; expected ${expected}`
       : wrongField(result as object, words.results))
 }
 
 /**
- * Finds an operation, or an answer to one, that the object does not understand, or that names a participant that it does not know.
+ * Finds an operation or a result that is malformed, or that names an unknown participant.
  *
- * @param recorded - all that was recorded, each {@link unknownOperation | known}.
- * @returns its number, and what is wrong.
+ * @param recorded - the whole history; each operation has passed {@link unknownOperation}.
+ * @returns its index, and the reason.
  */
 export const slipIn = (
   words: Words,
@@ -108,7 +110,7 @@ export const slipIn = (
     const others = nearest(name, [...known]).join(", ")
     return {
       index,
-      reason: `${name} is none of ${others || "those that there are"}: a slip in the recording, or a wrong answer`,
+      reason: `${name} is not one of ${others || "the known names"}; either the recording or the result is wrong`,
     }
   }
   return undefined

@@ -1,10 +1,10 @@
 /**
- * Linearizability of registers, fast: after Gibbons and Korach, *Testing shared memories* (SIAM Journal on Computing 26(4), 1997).
+ * Fast linearizability checking for registers, after Gibbons and Korach, *Testing shared memories* (SIAM Journal on
+ * Computing 26(4), 1997).
  *
- * Where it is known which write a read has seen, a write and its reads follow each other without another write between them: they are a
- * *block*. One block must come before another one if something in it was answered before something in the other one was invoked. Blocks can
- * be put in order unless two of them must each come before the other one. So it is enough to know of each when something in it was first
- * answered, and when something in it was last invoked.
+ * If each read identifies its write, a write and its reads form a *block* that no other write interrupts. One block
+ * precedes another if one of its operations returned before one of the other's was invoked. The blocks can be ordered
+ * unless two must each precede the other. So each block needs only its earliest response and its latest invocation.
  *
  * @module
  */
@@ -12,23 +12,23 @@ import type { SequentialObject } from "./sequential-object.ts"
 import { AT_FIRST, sourcesOf } from "./sources.ts"
 import type { Entry } from "./witness.ts"
 
-/** An order of entries, those that were not answered being in it where they were seen; or entries whose answers cannot all be right. */
+/** A linearization, which includes pending entries only if they were observed; or entries whose results conflict. */
 export type ZoneVerdict = { readonly order: ReadonlyArray<number> } | { readonly wrong: ReadonlyArray<number> }
 
-/** Operations between which there is no other one that changes anything. */
+/** A run of operations that no other state change interrupts. */
 export interface Block {
-  /** The entry that wrote it; none for what was there at first. */
+  /** The write; undefined for the initial state. */
   readonly write: number | undefined
   readonly reads: Array<number>
-  /** When something in it was first answered, and what. */
+  /** The time of its earliest response; `first` is that entry. */
   answered: number
   first: number | undefined
-  /** When something in it was last invoked, and what. */
+  /** The time of its latest invocation; `last` is that entry. */
   invoked: number
   last: number | undefined
 }
 
-/** Puts blocks in order, or names operations of two of which each must come before the other one. */
+/** Orders the blocks, or returns the operations of two blocks that must each precede the other. */
 export const orderOf = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray<Entry>): ZoneVerdict => {
   const pair = (one: Block, other: Block): ZoneVerdict => ({
     wrong: [...new Set([one.first, one.last, other.first, other.last])].filter((entry) => entry !== undefined),
@@ -69,11 +69,11 @@ export const orderOf = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray<Ent
 }
 
 /**
- * Judges whether a history is linearizable, if each operation overwrites everything or only asks, and each answer tells which write it has
- * seen.
+ * Checks linearizability without a search. It applies if every operation is a blind write or read-only, and each result
+ * identifies the write that it saw.
  *
- * @param entries - all of one part of the object.
- * @returns `undefined` if that is not so.
+ * @param entries - the history of one partition.
+ * @returns `undefined` if it does not apply.
  * @throws KeepsState
  */
 export const judgeByZones = (

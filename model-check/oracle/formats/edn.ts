@@ -1,6 +1,6 @@
 /**
- * EDN, the *extensible data notation* in which Jepsen writes its histories, as plain data whose equality is that of EDN: lists are equal to
- * vectors, sets and maps have no order, `1` is equal to `1N`, and the keyword `:a` differs from the text `"a"`.
+ * Parses EDN (*extensible data notation*), the format of Jepsen's histories, into plain data with EDN's equality: lists
+ * equal vectors, sets and maps are unordered, `1` equals `1N`, and the keyword `:a` differs from the string `"a"`.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { Schema } from "effect"
 import { placesIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
-/** What is written as a word of its own: a keyword `:a`, a symbol `a`, a character `\a`, a ratio `1/2`. */
+/** A bare token: a keyword `:a`, a symbol `a`, a character `\a` or a ratio `1/2`. */
 export class EdnWord extends Schema.Class<EdnWord>("EdnWord")({ word: Schema.String }) {
   override toString(): string {
     return this.word
@@ -19,7 +19,7 @@ export class EdnWord extends Schema.Class<EdnWord>("EdnWord")({ word: Schema.Str
   }
 }
 
-/** A value of EDN. A tagged one is an object; a record of Clojure, such as `#jepsen.history.Op{…}`, is its map. */
+/** An EDN value. A tagged value is an object; a Clojure record, such as `#jepsen.history.Op{…}`, is its map. */
 export type EdnValue =
   | null
   | boolean
@@ -58,7 +58,7 @@ const KNOWN: { readonly [word: string]: EdnValue } = {
 
 const words = new Map<string, EdnWord>()
 
-/** The word of this spelling. Those that are written often are one object each. */
+/** The token with this spelling. The first 10,000 are interned. */
 export const ednWord = (word: string): EdnWord => {
   let known = words.get(word)
   if (known === undefined) {
@@ -78,9 +78,9 @@ interface Open {
 const ENDS: { readonly [sign: string]: string } = { "(": ")", "[": "]", "{": "}", "#{": "}" }
 
 /**
- * The values that are written in a text, and where each ends.
+ * Parses the values in a text.
  *
- * @param most - after so many it stops, whatever comes behind them.
+ * @param most - the number of values after which the rest is ignored.
  * @throws {@link UnreadableHistory}
  */
 export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<EdnValue> => {
@@ -106,7 +106,7 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
   const close = (end: string, at: number): EdnValue => {
     const within = open.pop()
     if (within === undefined || ENDS[within.sign] !== end) {
-      return refuse(at, `there is nothing that this ${end} could close`)
+      return refuse(at, `unmatched ${end}`)
     }
     const { parts, sign } = within
     if (sign === "#{") return new Set(parts)
@@ -129,7 +129,7 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
       content :
       content.replace(ESCAPE, (escape, code?: string, letter = "") =>
         code === undefined
-          ? ESCAPED[letter] ?? refuse(at, `${escape} is not known in a text of EDN`)
+          ? ESCAPED[letter] ?? refuse(at, `unknown escape sequence ${escape} in an EDN string`)
           : String.fromCharCode(Number.parseInt(code, 16)))
   }
   const valueOf = (token: string): EdnValue => {

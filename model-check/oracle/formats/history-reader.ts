@@ -1,5 +1,5 @@
 /**
- * Reading a recorded history from a text.
+ * Parses history files.
  *
  * @module
  */
@@ -19,32 +19,32 @@ import { TextLines, TextValues, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
 /**
- * How a history is written:
+ * The format of a history file:
  *
- * - `json-lines`: our own, events or operations as JSON, on lines of their own or in an array;
- * - `jepsen`: Jepsen's operations as maps, one after the other or in a vector, in EDN as in its `history.edn`, or in JSON;
- * - `jepsen-log`: what Jepsen logs, `INFO  jepsen.util - 0 :invoke :read nil`, or its `history.txt`.
+ * - `json-lines`: Touchstone's format, with events or operations as JSON, one per line or in an array;
+ * - `jepsen`: Jepsen's operation maps, in sequence or in a vector, as EDN (`history.edn`) or JSON;
+ * - `jepsen-log`: Jepsen's log lines, such as `INFO  jepsen.util - 0 :invoke :read nil`, or its `history.txt`.
  */
 export type HistoryFormat = "json-lines" | "jepsen" | "jepsen-log"
 
-/** Finds the values of a text of some format. */
+/** The tokeniser for a format. */
 export const valuesOf = (format: HistoryFormat): TextValues | TextLines =>
   format === "jepsen-log" ? new TextLines() : new TextValues(format === "jepsen" ? "edn" : "json")
 
-/** Reads an operation of Jepsen's. */
+/** The parser of one Jepsen operation in a format. */
 export const jepsenReader = (
   format: HistoryFormat,
 ): (written: WrittenValue, mayBeAnonymous?: boolean) => JepsenOperation | undefined =>
   format === "jepsen" ? jepsenMap : jepsenLogLine
 
-/** How to read a history. */
+/** The options of a {@link HistoryReader}. */
 export interface ReadingOptions extends JepsenSettings {
-  /** How it is written; `json-lines` unless given. */
+  /** The format of the text; `json-lines` by default. */
   readonly format?: HistoryFormat
 }
 
 /**
- * Reads a history, line by line, so that its text need not fit into memory.
+ * A streaming parser for history files in JSON Lines or Jepsen's formats. The text need not fit into memory.
  *
  * @example
  * ```ts
@@ -60,7 +60,7 @@ export class HistoryReader extends RecordingReader {
   /** For each operation its line, where some were done in one go. */
   #lines: ReadonlyArray<number> | undefined
 
-  /** @param object - what the history is one of: the words of its operations differ. */
+  /** @param object - the name of the specification, which determines the valid operations. */
   constructor(object: RecordableName, { format = "json-lines", ...settings }: ReadingOptions = {}) {
     if (format === "json-lines") super(valuesOf(format), jsonLine(recordableObjects[object]))
     else {
@@ -72,16 +72,16 @@ export class HistoryReader extends RecordingReader {
     }
   }
 
-  /** For each operation, in the order of {@link end}, the line on which it was invoked. */
+  /** The line of each operation's invocation, in the order of {@link end}. */
   override get lines(): ReadonlyArray<number> {
     return this.#lines ?? super.lines
   }
 
   /**
-   * All that was read.
+   * Ends the input, and returns the operations.
    *
-   * @param options - `allowEmpty`: whether there may be nothing.
-   * @throws {@link UnreadableHistory} when there was nothing, or it cannot have been so.
+   * @param options - `allowEmpty`: accepts an input without operations.
+   * @throws {@link UnreadableHistory} if the history is empty or malformed.
    */
   override end(options: { readonly allowEmpty?: boolean } = {}): ReadonlyArray<RecordedOperation<any, any>> {
     const operations = super.end(options)
@@ -91,8 +91,7 @@ export class HistoryReader extends RecordingReader {
       if (recorded.operation._tag !== "Drain") return [{ recorded, line }]
       const taken = dequeues(recorded)
       if (taken === undefined) {
-        const reason =
-          "it is not known what this :drain has taken out, so the history does not say whether the queue is right"
+        const reason = "the outcome of this :drain is unknown, so the history of the queue cannot be checked"
         throw new UnreadableHistory({ line, column: 1, reason })
       }
       return taken.map((recorded) => ({ recorded, line }))

@@ -1,6 +1,6 @@
 /**
- * Histories as Jepsen writes them: operations as maps of EDN, as objects of JSON, or as lines of its log. Knossos, Elle and Porcupine have theirs
- * in these formats too.
+ * Reads Jepsen histories: operations as EDN maps, JSON objects or log lines. Knossos, Elle and Porcupine use these
+ * formats too.
  *
  * @module
  */
@@ -13,21 +13,20 @@ import { byTag, JsonText } from "./json-text.ts"
 import { placesIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
-/** What such a history does not say by itself. */
+/** How to interpret the parts of a Jepsen history that are ambiguous. */
 export interface JepsenSettings {
   /**
-   * What it means that a read was answered `nil`: that nothing was there (`absent`), or that it is not known what was there (`unknown`).
-   * `absent` unless given.
+   * The meaning of a read that returned `nil`: there was no value (`absent`, the default), or the value is `unknown`.
    */
   readonly readNil?: "absent" | "unknown"
   /**
-   * What a compare-and-set that failed says. That it did not take effect, for whatever reason (`nothing`); or that there was another value
-   * than the expected one (`different`), which is much more. `nothing` unless given.
+   * The meaning of a failed compare-and-set: only that it had no effect (`nothing`, the default), or also that the
+   * register held a `different` value than expected, which is a much stronger claim.
    */
   readonly failedCas?: "nothing" | "different"
   /**
-   * Whether each value is a pair of a key and a value, as `jepsen.independent` writes them: `[3 nil]`. Then the operations are those of
-   * {@link independentObjects}. `false` unless given.
+   * Whether each value is a `[key value]` pair, as `jepsen.independent` writes them: `[3 nil]`. The operations are then
+   * those of {@link independentObjects}. False by default.
    */
   readonly independent?: boolean
 }
@@ -52,7 +51,10 @@ const fieldsOf = <Name extends string>(
   return fields
 }
 
-/** Gives names to values that objects know by names, such as keys and accounts: the keyword `:x` is `x`, unless there is a text `"x"` too. */
+/**
+ * Maps EDN values to unique string names, for keys and accounts. The keyword `:x` becomes `x`, unless the string `"x"`
+ * has taken that name.
+ */
 export const naming = () => {
   const names = new Map<string, string>()
   const taken = new Set<string>()
@@ -160,10 +162,10 @@ const TYPES = ["invoke", "ok", "fail", "info"]
 /** What only asks, under any of its names: whether it took effect is all the same. */
 const READS = new Set(["read", "get"])
 
-/** Why an operation without a process cannot be read. */
-export const NO_PROCESS = "an operation has a :process, which is a number"
+/** The error for an operation without a process. */
+export const NO_PROCESS = "an operation needs a numeric :process"
 
-/** An operation of Jepsen's, and where its fields are. */
+/** A parsed Jepsen operation, which can report errors at the position of a field. */
 export interface JepsenOperation {
   readonly process: string
   readonly type: string
@@ -188,12 +190,17 @@ const jepsenOperation = (
   const isAnonymous = process === undefined || process === null
   if (isAnonymous && !mayBeAnonymous) return refuse("process", NO_PROCESS)
   if (!isAnonymous && !/^\d+$/.test(String(process))) return undefined
-  if (!TYPES.includes(nameOf(type))) refuse("type", `a :type is one of ${TYPES.map((type) => `:${type}`).join(", ")}`)
+  if (!TYPES.includes(nameOf(type))) {
+    refuse(
+      "type",
+      `:type must be one of ${TYPES.map((type) => `:${type}`).join(", ")}`,
+    )
+  }
   return { process: String(process ?? ""), type: nameOf(type), f: nameOf(f ?? ""), key, value, refuse }
 }
 
 /**
- * Reads an operation that is written as a map of EDN, or as an object of JSON.
+ * Parses an operation written as an EDN map or a JSON object.
  *
  * @param mayBeAnonymous - whether it may lack a process; its process is then `""`.
  * @throws {@link UnreadableHistory}
@@ -206,7 +213,10 @@ export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): Jepsen
   const place = placesIn(written)
   const fields = fieldsOf(values[0], "process", "type", "f", "key", "value")
   if (fields === undefined) {
-    throw new UnreadableHistory({ ...place(0), reason: "an operation is a map, like {:process 0, :type :invoke, …}" })
+    throw new UnreadableHistory({
+      ...place(0),
+      reason: "an operation must be a map, like {:process 0, :type :invoke, …}",
+    })
   }
   return jepsenOperation(fields, (field, reason) => {
     const found = written.text.search(new RegExp(`[:"]${field}(?![\\w-])`))
@@ -221,9 +231,9 @@ export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): Jepsen
 const LOGGED = /(?:^\uFEFF?|\bjepsen\.util\b)[\s:-]*(?=\d+\s+:)(\d+)\s+(:\S+)(?:\s+(:\S+))?\s*/
 
 /**
- * Reads an operation of a line of Jepsen's log. What comes behind the value, such as an error, may be any text.
+ * Parses an operation from a line of Jepsen's log. Any text after the value, such as an error, is ignored.
  *
- * @returns nothing for another line.
+ * @returns undefined for any other line.
  * @throws {@link UnreadableHistory}
  */
 export const jepsenLogLine = ({ column, line, text }: WrittenValue): JepsenOperation | undefined => {
@@ -248,13 +258,13 @@ const drainEvent = ({ process, refuse, type, value }: JepsenOperation): HistoryE
   if (type === "info") return { process, _tag: "Unknown" }
   return Array.isArray(value ?? [])
     ? { process, _tag: "Ok", result: value ?? [] }
-    : refuse("value", `what :drain has taken out is a list, not ${show(value)}`)
+    : refuse("value", `the value of :drain must be a list, not ${show(value)}`)
 }
 
 /**
- * What a process has taken out in one go, as operations of a queue.
+ * Expands a drain into the dequeues that it stands for.
  *
- * @returns nothing if that is not known.
+ * @returns undefined if its outcome is unknown.
  */
 export const dequeues = (
   { invoked, outcome, process }: RecordedOperation<unknown, any>,
@@ -272,28 +282,28 @@ export const dequeues = (
     }))
 
 /**
- * Says what an operation of Jepsen's is in the words of an object.
+ * Translates Jepsen operations into the events of a built-in specification.
  *
- * @throws {@link UnreadableHistory} where the object has no such operation, or could not give such an answer.
+ * @throws {@link UnreadableHistory} if the specification has no such operation, or the result is malformed.
  */
 export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => {
   const { failedCas = "nothing", independent = false, readNil = "absent" } = settings
   const own = translations[name]
   const { operations, results }: RecordableObject = recordableObjects[name]
-  const [isOperation, isResult] = [byTag("an operation", operations), byTag("an answer", results)]
+  const [isOperation, isResult] = [byTag("an operation", operations), byTag("a result", results)]
   const keyName = naming()
   const objectName = naming()
   return ({ f, key, process, refuse, type, value: given }: JepsenOperation): HistoryEvent => {
     if (own === undefined) {
       return refuse(
         "f",
-        `Jepsen's histories of a ${name} are not known; give one as JSON Lines, or judge it as another object`,
+        `Jepsen histories of a ${name} are not supported; use JSON Lines, or check it as another object`,
       )
     }
     const translation = Object.hasOwn(own, f) ? own[f] : undefined
     if (name === "queue" && f === "drain") return drainEvent({ f, process, refuse, type, value: given })
     if (translation === undefined) {
-      return refuse("f", `a ${name} has no :${f}; it has ${Object.keys(own).map((f) => `:${f}`).join(", ")}`)
+      return refuse("f", `a ${name} has no :${f}; expected one of: ${Object.keys(own).map((f) => `:${f}`).join(", ")}`)
     }
     if (type === "info") return { process, _tag: "Unknown" }
     if (type === "fail") {
@@ -302,16 +312,16 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
         : { process, _tag: "Failed" }
     }
     if (independent && !isPair(given)) {
-      return refuse("value", "each :value should be a pair of a key and a value, like [3 nil]")
+      return refuse("value", "each :value must be a [key value] pair, like [3 nil]")
     }
     const [object, value] = independent ? given as readonly [unknown, unknown] : [undefined, given]
     const pair = name === "key-value-store" && key === undefined
-    if (pair && !isPair(value)) return refuse("value", "there is neither a :key nor a :value of a key and a value")
+    if (pair && !isPair(value)) return refuse("value", "expected a :key, or a :value that is a [key value] pair")
     const [ofKey, ofValue] = pair ? value as readonly [unknown, unknown] : [key, value]
     if (type === "invoke") {
       const operation = translation.asks(ofValue, keyName, ofKey)
       const issue = operation === undefined ? { message: "" } : isOperation(operation)
-      if (issue !== undefined) refuse("value", `this is no value of :${f}. ${issue.message}`.trimEnd())
+      if (issue !== undefined) refuse("value", `invalid value for :${f}. ${issue.message}`.trimEnd())
       return {
         process,
         _tag: "Invoked",
@@ -321,7 +331,7 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
     if (READS.has(f) && ofValue === null && readNil === "unknown") return { process, _tag: "Unknown" }
     const result = translation.answers(ofValue, keyName)
     const issue = isResult(result)
-    if (issue !== undefined) refuse("value", `a ${name} cannot answer :${f} with ${show(ofValue)}. ${issue.message}`)
+    if (issue !== undefined) refuse("value", `:${f} of a ${name} cannot return ${show(ofValue)}. ${issue.message}`)
     return { process, _tag: "Ok", result }
   }
 }

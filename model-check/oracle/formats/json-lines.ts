@@ -1,5 +1,5 @@
 /**
- * Histories as JSON Lines: one event, or one operation with its times, on each line.
+ * The JSON Lines history format: each line is an event, or an operation with its times.
  *
  * @module
  */
@@ -11,21 +11,21 @@ import { byTag, JsonText, type Validator, validator } from "./json-text.ts"
 import type { WrittenValue } from "./text-values.ts"
 import { isTime, type TimedOperation } from "./written-time.ts"
 
-/** Who did it. */
+/** The Schema of a process ID. */
 export const Process = Schema.Union([Schema.String, Schema.Int]).annotate({
   description:
-    "who invoked the operation: a client, a connection, a thread. It does one after the other. 7 and \"7\" are the same",
+    "the process that invoked the operation: a client, a connection or a thread. Its operations are sequential. 7 and \"7\" are the same",
 })
-const Operation = Schema.Unknown.annotate({ description: "what the object was asked, like {\"_tag\":\"Read\"}" })
-const Result = Schema.Unknown.annotate({ description: "what it answered, like {\"_tag\":\"ReadOk\",\"value\":1}" })
-/** When it was. */
+const Operation = Schema.Unknown.annotate({ description: "the operation, like {\"_tag\":\"Read\"}" })
+const Result = Schema.Unknown.annotate({ description: "the result, like {\"_tag\":\"ReadOk\",\"value\":1}" })
+/** The Schema of a timestamp. */
 export const Time = Schema.Union([Schema.Finite, Schema.String]).annotate({
-  description: "a number of any unit, from one clock; or its digits as a text",
+  description: "a number in any unit, from one clock; or its digits as a string",
 })
 
 /** When it was, for objects that ask. Others may have noted anything under this name. */
 const milliseconds = Schema.optionalKey(Schema.Unknown).annotate({
-  description: "when it happened, by one clock for all: a number of milliseconds. Only leases ask for it",
+  description: "the time in milliseconds, on a clock that all processes share. Only leases need it",
 })
 
 const events = {
@@ -35,7 +35,7 @@ const events = {
     description: "the operation did not take effect, and never will",
   }),
   Unknown: Schema.TaggedStruct("Unknown", { process: Process, milliseconds }).annotate({
-    description: "it is not known whether the operation took effect, or still will",
+    description: "the outcome is indeterminate: the operation may have taken effect, or may still do so",
   }),
 }
 
@@ -54,11 +54,11 @@ const Recorded = Schema.Struct({
 /** A line of a history as JSON Lines. All lines of a file are events, in the order in which they happened, or all are operations. */
 const HistoryLine = Schema.Union([...Object.values(events), Recorded]).annotate({
   title: "touchstone judge --format json-lines",
-  description: "a line of a history: all are events, in the order in which they happened, or all are operations",
+  description: "a line of a history. Either all lines are events, in real-time order, or all are operations",
 })
 
 /**
- * The JSON Schema (draft 2020-12) of a line of a history, which is published with the documentation.
+ * Returns the JSON Schema (draft 2020-12) of one line of a history file. It is also published with the documentation.
  *
  * @example
  * ```ts
@@ -76,7 +76,7 @@ const outcome = byTag("an outcome", {
 }, "ignore")
 
 /**
- * Reads when something was invoked, and what came of it.
+ * Reads the invocation time and the outcome of an operation.
  *
  * @throws {@link UnreadableHistory}
  */
@@ -95,18 +95,18 @@ const recorded = validator(
   "ignore",
 )
 
-/** Says what is wrong with an event, whatever the object is that it has to do with. */
+/** Validates an event, independently of the specification. */
 export const eventValidator = (): Validator => byTag("an event", events, "ignore")
 
 /**
- * Reads an event, or an operation with its times, as a value of JSON. Fields that are not known are left out.
+ * Parses a JSON value as an event, or as an operation with its times. Unknown fields are ignored.
  *
  * @throws {@link UnreadableHistory}
  */
 export const jsonLine = ({ operations, results }: RecordableObject) => {
   const event = eventValidator()
   const operation = byTag("an operation", operations)
-  const result = byTag("an answer", results)
+  const result = byTag("a result", results)
   return (written: WrittenValue): HistoryEvent | TimedOperation => {
     const json = new JsonText(written)
     const value = json.value as any

@@ -1,5 +1,5 @@
 /**
- * JSON that somebody else has written: what is wrong with it is told by its line and column.
+ * Parses and validates external JSON, and reports errors with their line and column.
  *
  * @module
  */
@@ -9,16 +9,16 @@ import { meant } from "../../../src/model/nearest.ts"
 import { placesIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
-/** The names and places that lead to a part of a value. */
+/** The keys and indices that lead to a part of a value. */
 export type JsonPath = ReadonlyArray<string | number>
 
-/** Says what is wrong with a value, and where in it. */
+/** Returns the error in a value and its path, or undefined if the value is valid. */
 export type Validator = (value: unknown) => { readonly path: JsonPath; readonly message: string } | undefined
 
 /**
- * A validator for what a schema describes.
+ * Creates a validator from a Schema.
  *
- * @param others - what is done with fields that the schema does not know: they are an error unless given.
+ * @param others - the handling of unknown fields; an error by default.
  */
 export const validator = (schema: Schema.Codec<any, any>, others: "error" | "ignore" = "error"): Validator => {
   const { validate } = Schema.toStandardSchemaV1(schema, { parseOptions: { onExcessProperty: others } })["~standard"]
@@ -26,7 +26,7 @@ export const validator = (schema: Schema.Codec<any, any>, others: "error" | "ign
     const found = validate(value)
     if (found instanceof Promise || found.issues === undefined) return undefined
     const [issue] = found.issues
-    return { path: (issue?.path ?? []) as JsonPath, message: issue?.message ?? "it is not as it should be" }
+    return { path: (issue?.path ?? []) as JsonPath, message: issue?.message ?? "invalid value" }
   }
 }
 
@@ -40,11 +40,11 @@ export const byTag = (
   const known = [...validators.keys()].join(", ")
   return (value) => {
     if (typeof value !== "object" || value === null || !("_tag" in value)) {
-      return { path: [], message: `${what} is an object with a _tag: ${known}` }
+      return { path: [], message: `${what} must be an object with a _tag: ${known}` }
     }
     const own = validators.get(String(value._tag))
     return own === undefined
-      ? { path: ["_tag"], message: `${what} is one of ${known}, not ${String(value._tag)}` }
+      ? { path: ["_tag"], message: `${what} must be one of ${known}, not ${String(value._tag)}` }
       : own(value)
   }
 }
@@ -83,7 +83,7 @@ const errorIn = (text: string): number => {
   return first
 }
 
-/** A text that is JSON. */
+/** A parsed JSON text that knows the position of each part. */
 export class JsonText {
   readonly value: unknown
   readonly #text: string
@@ -98,7 +98,7 @@ export class JsonText {
     this.value = this.#parse()
   }
 
-  /** @throws {@link UnreadableHistory} when a part of it is not as it must be. */
+  /** @throws {@link UnreadableHistory} if the part at `within` is invalid. */
   must(validate: Validator, within: JsonPath = []): void {
     const issue = validate(this.#part(within))
     if (issue === undefined) return
@@ -107,10 +107,10 @@ export class JsonText {
     this.refuse(path, `${issue.message}${issue.path.length > 0 ? `, at ${path.join(".")}` : ""}`)
   }
 
-  /** @throws {@link UnreadableHistory} when there is an integer in a part that is too large to calculate with, or to be compared with numbers. */
+  /** @throws {@link UnreadableHistory} if the part contains an integer beyond the safe range. */
   mustBeSafe(within: JsonPath): void {
     const part = this.#part(within)
-    if (typeof part === "bigint") this.refuse(within, `the number ${part} is too large here; give it as a text`)
+    if (typeof part === "bigint") this.refuse(within, `the number ${part} is too large here; write it as a string`)
     if (typeof part !== "object" || part === null) return
     for (const [name, value] of Object.entries(part)) {
       if (typeof value === "bigint" || typeof value === "object") {
@@ -119,7 +119,7 @@ export class JsonText {
     }
   }
 
-  /** @throws {@link UnreadableHistory} when a field is unknown, and nearly the name of one that is missing: it is misspelt. */
+  /** @throws {@link UnreadableHistory} if an unknown field looks like a misspelling of a missing one. */
   mustNotMisspell(known: ReadonlyArray<string>, within: JsonPath = []): void {
     const part = this.#part(within)
     if (typeof part !== "object" || part === null) return
@@ -127,12 +127,12 @@ export class JsonText {
       if (known.includes(name)) continue
       const [other] = meant(name, known)
       if (other !== undefined && !(other in part)) {
-        this.refuse([...within, name], `there is no ${name}; is it ${other}?`)
+        this.refuse([...within, name], `unknown field ${name}; did you mean ${other}?`)
       }
     }
   }
 
-  /** @throws {@link UnreadableHistory} that names the place of a part, or of what it is missing in. */
+  /** @throws {@link UnreadableHistory} at the position of a part, or of its parent if it is missing. */
   refuse(path: JsonPath, reason: string): never {
     throw this.#unreadable(this.#offset(path), reason)
   }

@@ -1,5 +1,5 @@
 /**
- * Reading what was recorded, piece by piece: events in the order in which they happened, or operations with their times.
+ * The streaming core of the history readers. It accepts events in real-time order, or operations with their times.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import type { TextLines, TextValues, WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 import { type TimedOperation, withNumbers } from "./written-time.ts"
 
-/** Reads a recording whose values are written in some way. */
+/** Reads a recording in any format, given its tokeniser and its parser. */
 export class RecordingReader {
   readonly #values: TextValues | TextLines
   readonly #parse: (written: WrittenValue) => HistoryEvent | TimedOperation | undefined
@@ -25,8 +25,9 @@ export class RecordingReader {
   #torn: number | undefined
 
   /**
-   * @param values - finds the values in the text.
-   * @param parse - says what each is; some say nothing.
+   * @param values - splits the text into values.
+   *
+   * @param parse - parses a value, or returns undefined to skip it.
    */
   constructor(
     values: TextValues | TextLines,
@@ -36,21 +37,21 @@ export class RecordingReader {
     this.#parse = parse
   }
 
-  /** For each operation, in the order of {@link end}, the line on which it was invoked. */
+  /** The line of each operation's invocation, in the order of {@link end}. */
   get lines(): ReadonlyArray<number> {
     return this.#lines
   }
 
   /**
-   * The line of an event of which only the beginning is there, at the end of the file: the process was killed while it wrote that. Nothing is lost with it: what was
-   * being invoked was not sent yet, and what was being answered is open.
+   * The line of a truncated last event, if the writer was killed in the middle of it. Ignoring it is safe: a truncated
+   * invocation was not sent yet, and a truncated response leaves its operation pending.
    */
   get torn(): number | undefined {
     return this.#torn
   }
 
   /**
-   * Reads the next line. An empty one is none.
+   * Reads the next line. Blank lines are ignored.
    *
    * @throws {@link UnreadableHistory}
    */
@@ -59,7 +60,7 @@ export class RecordingReader {
   }
 
   /**
-   * Reads the next piece of a text, which may be cut anywhere. Whether each operation is on a line of its own is all the same.
+   * Reads the next chunk of text, which may be split anywhere. Operations need not be on separate lines.
    *
    * @throws {@link UnreadableHistory}
    */
@@ -68,10 +69,10 @@ export class RecordingReader {
   }
 
   /**
-   * All that was read.
+   * Ends the input, and returns the operations.
    *
-   * @param options - `allowEmpty`: whether there may be nothing.
-   * @throws {@link UnreadableHistory} when there was nothing, or it cannot have been so.
+   * @param options - `allowEmpty`: accepts an input without operations.
+   * @throws {@link UnreadableHistory} if the history is empty or malformed.
    */
   end({ allowEmpty = false }: { readonly allowEmpty?: boolean } = {}): ReadonlyArray<RecordedOperation<any, any>> {
     for (const written of this.#values.end()) {
@@ -80,7 +81,7 @@ export class RecordingReader {
       else this.#take(written)
     }
     if (this.#lines.length === 0 && !allowEmpty) {
-      this.#refuse(this.#values.line, 1, "up to here there is no operation; is it another format?")
+      this.#refuse(this.#values.line, 1, "no operations found; is the file in another format?")
     }
     const operations = this.#whole.length > 0 ? withNumbers(this.#whole) : this.#recorder.operations
     try {
@@ -98,7 +99,7 @@ export class RecordingReader {
     if (read === undefined) return
     const isWhole = !("_tag" in read)
     if (this.#lines.length > 0 && isWhole !== this.#whole.length > 0) {
-      this.#refuse(line, column, "this is an event and the lines before are operations, or the other way round")
+      this.#refuse(line, column, "events and operations cannot be mixed in one file")
     }
     if (isWhole) {
       this.#whole.push(read)

@@ -1,12 +1,12 @@
 /**
- * The values of a text that comes piece by piece: one after the other, or the members of one list. So a file need not fit into memory, and
- * whether each value is on a line of its own is all the same.
+ * Splits a stream of text into top-level values, or into the members of one top-level list. So a file need not fit into
+ * memory, and values need not be on separate lines.
  *
  * @module
  */
 import { UnreadableHistory } from "./unreadable-history.ts"
 
-/** A value as it is written, and where it begins. The first line is 1, and so is the first column. */
+/** The source text of a value, and its 1-based position. */
 export interface WrittenValue {
   readonly text: string
   readonly line: number
@@ -19,7 +19,7 @@ const LONGEST = 2 ** 24
 /** Nobody records what is nested so deeply, and whoever goes through it needs a stack for it. */
 const DEEPEST = 500
 
-/** Says where a place in a written value is in the file. */
+/** Converts offsets in a value's text to positions in the file. */
 export const placesIn = ({ column, line, text }: WrittenValue) => {
   /** Where its lines begin; looked for when it is asked for. A file that is one value may have a hundred thousand. */
   let starts: ReadonlyArray<number> | undefined
@@ -38,12 +38,14 @@ export const placesIn = ({ column, line, text }: WrittenValue) => {
 const tooLong = (place: { readonly line: number; readonly column: number }, longest: number): UnreadableHistory =>
   new UnreadableHistory({
     ...place,
-    reason: `what begins here has more than ${longest.toLocaleString("en-US")} characters; is it not closed?`,
+    reason: `the value that starts here has more than ${
+      longest.toLocaleString("en-US")
+    } characters; is a bracket or a quote not closed?`,
   })
 
 /**
- * Finds the values of a text, which is JSON or EDN. What is between them, such as commas and comments, says nothing. Whether each is written as it
- * must be is for others to say: here only brackets, quotation marks and comments are known.
+ * Splits JSON or EDN into values, skipping the commas and comments between them. It tracks only brackets, quotes and
+ * comments, and leaves validation to the parser.
  */
 export class TextValues {
   readonly #isEdn: boolean
@@ -79,9 +81,9 @@ export class TextValues {
   }
 
   /**
-   * Reads the next piece, which may be cut anywhere.
+   * Reads the next chunk, which may be split anywhere.
    *
-   * @returns the values that are complete by now.
+   * @returns the values that it completes.
    * @throws {@link UnreadableHistory}
    */
   read(piece: string): ReadonlyArray<WrittenValue> {
@@ -153,7 +155,7 @@ export class TextValues {
               break
             }
             begin(at)
-            if (++this.#depth > DEEPEST) refuse(at, `this is nested more than ${DEEPEST} deep`)
+            if (++this.#depth > DEEPEST) refuse(at, `this value is nested more than ${DEEPEST} levels deep`)
             break
           case "]":
           case ")":
@@ -163,7 +165,7 @@ export class TextValues {
               break
             }
             finish(at)
-            if (this.#list?.end !== character) refuse(at, `there is nothing that this ${character} could close`)
+            if (this.#list?.end !== character) refuse(at, `unmatched ${character}`)
             this.#list = undefined
             break
           case this.#isEdn ? ";" : "/":
@@ -198,10 +200,10 @@ export class TextValues {
   }
 
   /**
-   * Nothing more is to be read.
+   * Ends the input.
    *
-   * @returns what has not ended before: a word, or a value that is not complete.
-   * @throws {@link UnreadableHistory} when the list whose members were read is not closed.
+   * @returns the unterminated last token or value, if any.
+   * @throws {@link UnreadableHistory} if the top-level list is not closed.
    */
   end(): ReadonlyArray<WrittenValue> {
     if (this.#refusal !== undefined) throw this.#refusal
@@ -211,12 +213,12 @@ export class TextValues {
     throw new UnreadableHistory({
       line,
       column,
-      reason: `the list that begins here is not closed; is the file cut off, or does it only lack a ${end} at its end?`,
+      reason: `the list that starts here is not closed; is the file truncated, or only missing its final ${end}?`,
     })
   }
 }
 
-/** The lines of a text, each as a value. */
+/** Splits a stream of text into lines. */
 export class TextLines {
   #rest = ""
   #line = 1
@@ -226,7 +228,7 @@ export class TextLines {
     return this.#rest === "" ? Math.max(1, this.#line - 1) : this.#line
   }
 
-  /** Reads the next piece, and returns the lines that are complete by now. */
+  /** Reads the next chunk, and returns the lines that it completes. */
   read(piece: string): ReadonlyArray<WrittenValue> {
     const [first = "", ...others] = piece.split("\n")
     const lines = [this.#rest + first, ...others]
@@ -236,7 +238,7 @@ export class TextLines {
     return found
   }
 
-  /** Nothing more is to be read. The last line may have no end. */
+  /** Ends the input, and returns the unterminated last line, if any. */
   end(): ReadonlyArray<WrittenValue> {
     return this.#rest === "" ? [] : [{ text: this.#rest, line: this.#line, column: 1 }]
   }

@@ -1,13 +1,13 @@
 /**
- * A line of a file that cannot be read.
+ * The parse error of the history and trace readers.
  *
  * @module
  */
 import { Data } from "effect"
 
-/** A line of a file that is no part of a history. */
+/** A history or trace file has a syntax error or a malformed entry at this position. */
 export class UnreadableHistory extends Data.TaggedError("UnreadableHistory")<{
-  /** The first line is 1, and so is the first column. */
+  /** Lines and columns are 1-based. */
   readonly line: number
   readonly column: number
   readonly reason: string

@@ -1,16 +1,16 @@
 /**
- * Times as people record them. Nanoseconds since 1970 are greater than the integers that a number can hold; so such times are read exactly, and
- * counted from the first one.
+ * Parses timestamps. Nanoseconds since 1970 exceed the safe integers, so such times are read exactly and made relative
+ * to the earliest.
  *
  * @module
  */
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import type { Validator } from "./json-text.ts"
 
-/** A time as it was written: a number, one that is too large for that, or the digits of one. */
+/** A timestamp as written: a number, a bigint, or a string of digits. */
 export type WrittenTime = number | bigint | string
 
-/** An operation whose times are as they were written. */
+/** An operation whose timestamps are not yet normalised. */
 export type TimedOperation = Omit<RecordedOperation, "invoked" | "outcome"> & {
   readonly invoked: WrittenTime
   readonly outcome:
@@ -19,11 +19,11 @@ export type TimedOperation = Omit<RecordedOperation, "invoked" | "outcome"> & {
     | { readonly _tag: "Unknown" }
 }
 
-/** Whether something is a time. */
+/** Validates a timestamp. */
 export const isTime: Validator = (value) =>
   Number.isFinite(value) || typeof value === "bigint" || (typeof value === "string" && /^-?\d+(\.\d+)?$/.test(value))
     ? undefined
-    : { path: [], message: "a time is a number, such as seconds or nanoseconds since some moment" }
+    : { path: [], message: "a time must be a number, such as seconds or nanoseconds since some epoch" }
 
 /** As a number, if that is exact. */
 const exact = (time: WrittenTime): number | bigint => {
@@ -31,7 +31,7 @@ const exact = (time: WrittenTime): number | bigint => {
   return typeof time === "bigint" && Number.isSafeInteger(Number(time)) ? Number(time) : time
 }
 
-/** The operations with times that are numbers: if one is too large for that, all are counted from the earliest of such times. */
+/** Converts all timestamps to numbers. If some are too large for that, all become relative to the earliest of those. */
 export const withNumbers = (operations: ReadonlyArray<TimedOperation>): ReadonlyArray<RecordedOperation> => {
   const timesOf = (
     { invoked, outcome }: TimedOperation,

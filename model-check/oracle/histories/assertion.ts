@@ -1,5 +1,5 @@
 /**
- * Histories in tests: what is recorded while a test runs, and a failure that explains what is wrong.
+ * Assertions on recorded histories, for tests.
  *
  * @module
  */
@@ -12,31 +12,32 @@ import { type ConsistentHistory, type HistoryVerdict, judge, type JudgeOptions }
 import type { RecordedOperation } from "./recorded-operation.ts"
 import { timeLinePage } from "./time-line.ts"
 
-/** What was recorded: a list of operations, or the recorder that has them. */
+/** A recorded history: an array of operations, or a recorder that has them. */
 export type RecordedHistory<Operation = unknown, Result = unknown> =
   | ReadonlyArray<RecordedOperation<Operation, Result>>
   | {
     readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
-    /** What was to happen meanwhile and did not, such as a fault: then a history that is right shows less than it seems to. */
+    /** Planned events that did not happen, such as a fault. A consistent history then proves less than it seems to. */
     readonly missed?: ReadonlyArray<string>
-    /** Why operations have failed, the most frequent reason first. */
+    /** The reasons for failed operations, most frequent first. */
     readonly failures?: ReadonlyArray<string>
   }
 
-/** How to judge a history in a test. */
+/** The options of {@link assertConsistent}. */
 export interface AssertionOptions extends JudgeOptions {
-  /** Whether a history may say nothing: no operation was answered. That is refused unless it is meant, since any object explains it. */
+  /** Accepts a history in which no operation completed. By default that fails, because it is vacuously consistent. */
   readonly allowEmpty?: boolean
 }
 
-/** What was recorded, as a list. */
+/** The operations of a history. */
 export const recordedIn = <Operation, Result>(history: RecordedHistory<Operation, Result>) =>
   "operations" in history ? history.operations : history
 
 /**
- * Judges a history by which a test stands or falls.
+ * Checks a history for a test, and rejects one that is inconclusive.
  *
- * @throws {@link NotConsistent} where the history shows nothing, whatever is expected of it; InvalidHistory; InvalidLimit.
+ * @throws {@link NotConsistent} if the history proves nothing, whichever verdict is expected; InvalidHistory;
+ *   InvalidLimit.
  */
 export const judgeEvidence = <Operation, Result>(
   object: JudgedObject<Operation, Result>,
@@ -55,15 +56,19 @@ export const judgeEvidence = <Operation, Result>(
     throw new NotConsistent({ verdict: "unknown", message })
   }
   if (empty !== undefined) {
-    refuse(`${empty}${failure === undefined ? "" : ` (${failure})`}; if that may be, say { allowEmpty: true }`)
+    refuse(`${empty}${failure === undefined ? "" : ` (${failure})`}; to accept that, pass { allowEmpty: true }`)
   }
   if (verdict.verdict === "consistent" && missed.length > 0) {
-    refuse(`${missed.join("\n")}\nWithout that, the history is right. If that is enough, judge its \`operations\``)
+    refuse(
+      `${
+        missed.join("\n")
+      }\nApart from that, the history is consistent. To accept it, check its \`operations\` instead`,
+    )
   }
   return verdict
 }
 
-/** The message of a test that a verdict decides: why it is so, and where a history that is refused is drawn. */
+/** The message for a test: the explanation and, for an inconsistent history, the path of its diagram. */
 export const messageOf = <Operation, Result>(
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
   verdict: HistoryVerdict<Operation, Result>,
@@ -73,20 +78,19 @@ export const messageOf = <Operation, Result>(
   return [said, ...drawnIn("history", said, () => timeLinePage("A history", operations, verdict))].join("\n")
 }
 
-/** A history is not consistent, or there is no verdict. The message is the explanation. */
+/** A history is inconsistent, or the check was inconclusive. The message is the explanation. */
 export class NotConsistent extends Data.TaggedError("NotConsistent")<{
   readonly verdict: Exclude<HistoryVerdict<any, any>["verdict"], "consistent">
   readonly message: string
 }> {}
 
 /**
- * Asserts that an object explains a history: that it is linearizable, or has the weaker `consistency` that is asked for. What it takes to
- * judge is said at {@link judge}.
+ * Asserts that a history is linearizable, or meets the weaker `consistency` model given in the options. See
+ * {@link judge} for how it is checked.
  *
- * It also fails where that would say nothing: where no operation was answered, or where an answer is in words that the object does not
- * have.
+ * It also fails if the check would be vacuous: if no operation completed, or a result is malformed.
  *
- * @param object - what the operations do, one after the other.
+ * @param object - the sequential specification.
  * @throws {@link NotConsistent}, whose message is the explanation; InvalidHistory; InvalidLimit.
  *
  * @example

@@ -1,9 +1,9 @@
 /**
- * The search for an explanation by replicas that exchange their changes in causal order: causal memory, after Ahamad and others, *Causal
- * memory: definitions, implementation, and programming* (Distributed Computing 9, 1995), for any object.
+ * Checks causal consistency for any object, as defined by Ahamad et al., *Causal memory: definitions, implementation,
+ * and programming* (Distributed Computing 9, 1995).
  *
- * Depth first, as the search for one order of all. Each process has a replica. The next step is always one of a process: its next operation,
- * before which changes of others may reach its replica. Changes reach a replica as late as can be.
+ * The search is depth-first, like that for a linearization. Each process has a replica. A step runs the next operation
+ * of one process, after possibly applying updates from others. Updates are applied as late as possible.
  *
  * @module
  */
@@ -43,7 +43,7 @@ interface Node {
   readonly before: Node | undefined
 }
 
-/** A search for an explanation in which each process sees the changes in causal order. */
+/** A search for an execution in which each process applies the updates in causal order. */
 export class CausalSearch {
   readonly #transitions: Transitions
   readonly #threads: ReadonlyArray<ReadonlyArray<Entry>>
@@ -65,7 +65,7 @@ export class CausalSearch {
   steps = 0
   ending: SearchEnding | undefined
 
-  /** @param threads - the operations of each process. Those without an answer may have taken effect, at their place, or never. */
+  /** @param threads - the operations of each process. A pending one takes effect at its position, or never. */
   constructor(transitions: Transitions, threads: ReadonlyArray<ReadonlyArray<Entry>>, bytes: number = Infinity) {
     this.#transitions = transitions
     this.#threads = threads
@@ -88,7 +88,7 @@ export class CausalSearch {
     this.#stack = [[this.#best][Symbol.iterator]()]
   }
 
-  /** The operations in the order in which they were done where the search has come furthest. */
+  /** The order of operations at the furthest point that the search has reached. */
   get order(): ReadonlyArray<number> {
     const order: Array<number> = []
     for (let node: Node | undefined = this.#best; node !== undefined; node = node.before) {
@@ -101,7 +101,7 @@ export class CausalSearch {
     return this.order
   }
 
-  /** Those of which one would have to come next. */
+  /** The next completed operation of each process at that point. */
   get stuck(): ReadonlyArray<number> {
     return this.#threads.flatMap((thread, process) => {
       const next = thread.findIndex(({ answer }, index) =>

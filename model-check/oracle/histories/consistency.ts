@@ -1,7 +1,7 @@
 /**
- * What may be asked of a history, from the strongest to the weakest, and what each of these means for the search.
+ * Consistency models, from the strongest to the weakest, and how each is mapped onto the search.
  *
- * A *question* is an operation that only asks, as the object says by `isQuery`; all others are *changes*.
+ * A *query* is an operation that the object's `isQuery` declares read-only; all others are *updates*.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { encode } from "../../../src/model/encoding.ts"
 import { CausalSearch } from "./causal-search.ts"
 import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
 
-/** What may be asked, by name. */
+/** The names of the consistency models. */
 export const CONSISTENCIES = [
   "linearizable",
   "sequential",
@@ -24,44 +24,45 @@ export const CONSISTENCIES = [
 ] as const
 
 /**
- * What is asked of a history.
+ * The consistency model to check a history against. A *query* is a read-only operation; all others are *updates*.
  *
- * Of all operations there is one order that explains all answers, and
+ * Two models require one total order of all operations that explains all results:
  *
- * - `linearizable`: each operation takes effect at some moment between its invocation and its answer (Herlihy and Wing, *Linearizability*,
- *   ACM TOPLAS 12(3), 1990);
- * - `sequential`: those of each process are as it invoked them (Lamport, *How to make a multiprocessor computer that correctly executes
- *   multiprocess programs*, 1979).
+ * - `linearizable`: each operation takes effect between its invocation and its response (Herlihy and Wing,
+ *   *Linearizability*, ACM TOPLAS 12(3), 1990);
+ * - `sequential`: the order respects each process's program order (Lamport, *How to make a multiprocessor computer that
+ *   correctly executes multiprocess programs*, 1979).
  *
- * `causal`: each process has a replica of the object, which gives its answers. It takes the operations of its process as they are invoked,
- * and sooner or later the changes of others, but none before the changes that the replica of that process had taken before it (Ahamad and
- * others, *Causal memory*, 1995).
+ * `causal`: each process gets its results from its own replica. The replica applies the process's operations in program
+ * order, and the updates of others only after the updates that causally precede them (Ahamad et al., *Causal memory*,
+ * 1995).
  *
- * The session guarantees are those of Terry and others, *Session guarantees for weakly consistent replicated data* (1994). Each process may
- * see the changes in another order, which explains its own answers; of the answers to others nothing is asked. No question sees what its own
- * process changes later, and
+ * The session guarantees are those of Terry et al., *Session guarantees for weakly consistent replicated data* (1994).
+ * Each process may see the updates in a different order, which has to explain only its own results. No query sees a
+ * later update of its own process, and:
  *
- * - `monotonic-reads`: what a question of a process has seen, its later ones see too;
- * - `read-your-writes`: a question sees what its process has changed before, in the order in which it did;
- * - `monotonic-writes`: a process that sees a change sees what the same process has changed before, in the order in which it did.
+ * - `monotonic-reads`: a query sees every update that an earlier query of its process saw;
+ * - `read-your-writes`: a query sees the earlier updates of its process, in program order;
+ * - `monotonic-writes`: a process that sees an update also sees the earlier updates of the same writer, in program
+ *   order.
  *
- * And `convergent`: once nothing changes any more, all agree. One order of all changes explains the answers to all questions that were
- * asked after the last change was answered. If there is none, the verdict is `unknown`.
+ * `convergent` is eventual consistency: one order of all updates explains every query invoked after the last update
+ * completed. If there is no such query, the verdict is `unknown`.
  */
 export type Consistency = typeof CONSISTENCIES[number]
 
-/** An object by which a history is judged. */
+/** A sequential specification of either kind, deterministic or not. */
 export type JudgedObject<Operation = any, Result = any> =
   | SequentialObject<any, Operation, Result>
   | NondeterministicObject<any, Operation, Result>
 
-/** Whether something says what operations do. */
+/** Whether a value is a sequential specification. */
 export const isJudgedObject = (given: unknown): given is JudgedObject => {
   const { apply, step } = Object(given)
   return typeof apply === "function" || typeof step === "function"
 }
 
-/** Recorded operations as threads that take effect one after the other, and the same without threads. */
+/** Recorded operations as search threads, and the same operations as a flat list. */
 export interface Threads {
   readonly threads: ReadonlyArray<ReadonlyArray<Entry>>
   readonly recorded: ReadonlyArray<RecordedOperation>
@@ -79,9 +80,9 @@ const after = (
 }
 
 /**
- * An object whose questions may be answered as if some of its last changes had not been made yet.
+ * Wraps an object so that queries may return results from one of its recent states (bounded staleness).
  *
- * @param versions - how many states an answer may be from, the newest being one of them.
+ * @param versions - the number of states that a query may read, including the newest.
  */
 export const withStaleAnswers = (object: JudgedObject, versions: number): JudgedObject => ({
   ...(object.isQuery !== undefined && { isQuery: object.isQuery }),
@@ -93,32 +94,32 @@ export const withStaleAnswers = (object: JudgedObject, versions: number): Judged
       : after(object, states[0], operation, answer).map((next) => [next, ...states].slice(0, versions)),
 })
 
-/** How a history is to be judged: by which object, and which operations are put in order together. */
+/** A consistency model applied to a history: the object, and the ordering constraints for the search. */
 export interface Criterion {
   readonly object: JudgedObject
-  /** Whether times are those of the history. */
+  /** Whether the history's real-time order must be respected. */
   readonly isRealTime: boolean
-  /** Whether an order explains everything in which the operations of each process are as it invoked them. */
+  /** Whether any order that respects each process's program order will do. */
   readonly isInTurn: boolean
-  /** Whether each process may see the changes in an order of its own that respects causes. */
+  /** Whether each process may see the updates in its own causal order. */
   readonly isCausal: boolean
-  /** Whether there is nothing that could be wrong: nobody asked after the last change. */
+  /** Whether the check is vacuous, because no query follows the last update. */
   readonly isEmpty: boolean
-  /** Whether parts of the object can be judged by themselves. */
+  /** Whether the object's partitions can be checked separately. */
   readonly byPart: boolean
-  /** Those whose answers are judged by themselves; `undefined` for all at once. */
+  /** The processes whose results are checked separately; `undefined` stands for all together. */
   readonly processes: ReadonlyArray<string | undefined>
-  /** The search for an explanation. */
+  /** Starts the search for a witness. */
   readonly search: (transitions: Transitions, threads: Threads, bytes?: number) => WitnessSearch | CausalSearch
   /**
-   * Of the operations of a part, those whose answers may be to blame. What a process has changed elsewhere meanwhile may tell in which order it
-   * asked.
+   * The operations of a partition whose results may be at fault. A process's updates to other partitions may determine
+   * the order of its queries.
    */
   readonly suspectsOf: (
     operations: ReadonlyArray<RecordedOperation>,
     process: string | undefined,
   ) => ReadonlyArray<RecordedOperation>
-  /** Operations of which the answers are taken as known, and others, as the search is to see them. */
+  /** Converts operations to search threads. Only the results of those in `answers` are taken as known. */
   readonly threadsOf: (
     operations: ReadonlyArray<RecordedOperation>,
     answers: ReadonlySet<RecordedOperation>,
@@ -160,11 +161,11 @@ const ownIntervals = (
 }
 
 /**
- * What a consistency means for a history.
+ * Applies a consistency model to a history.
  *
- * @param operations - those that did not fail, in the order of invocation.
- * @param staleFor - how much earlier than it was asked a question may take effect.
- * @param times - when each operation took effect by a clock, where the object asks for that.
+ * @param operations - the operations that did not fail, in invocation order.
+ * @param staleFor - how long before its invocation a query may take effect.
+ * @param times - the clock interval of each operation, for timed objects.
  */
 export const criterionOf = (
   object: JudgedObject,

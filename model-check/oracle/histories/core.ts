@@ -1,5 +1,5 @@
 /**
- * Which answers of a wrong history cannot all be right.
+ * Shrinks an inconsistent history to a core of conflicting results.
  *
  * @module
  */
@@ -9,17 +9,17 @@ import type { Criterion } from "./consistency.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
 
-/** A part of a criterion: some of the operations, and whose answers are judged. */
+/** One subproblem of a check: some operations, and the process whose results are checked. */
 export interface Asked<Operation, Result> {
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
   readonly process: string | undefined
   readonly transitions: Transitions
 }
 
-/** Operations whose answers cannot all be right, whatever the others were. */
+/** Operations whose results conflict, whatever the other results were. */
 export interface Core<Operation, Result> {
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
-  /** Whether none of them can be left out. */
+  /** Whether no operation can be removed. */
   readonly isMinimal: boolean
 }
 
@@ -28,10 +28,10 @@ const TRIAL = 20_000
 const EXPLAINING = 1_000_000
 
 /**
- * The core of a history that is known to be wrong, as small as it gets in a million steps. First the last one to which something went wrong in
- * real time is found, since nothing that was answered later is to blame.
+ * The core of an inconsistent history, shrunk for at most a million steps. It first finds the shortest inconsistent
+ * prefix in real time, since no later result is at fault.
  *
- * @param suspects - among these it is looked for first.
+ * @param suspects - the operations to try first.
  */
 export const coreOf = <Operation, Result>(
   criterion: Criterion,

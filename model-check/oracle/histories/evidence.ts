@@ -1,25 +1,25 @@
 /**
- * What a history has to say. Where no operation was answered any object explains it, and that shows nothing of the system.
+ * Detects vacuous histories. If no operation completed, every specification accepts the history.
  *
  * @module
  */
 
-/** What was there to judge. */
+/** How much evidence a verdict rests on. */
 export interface Evidence {
-  /** How many operations were answered. Where none was, anything explains the history, and it says nothing. */
+  /** The number of operations that completed successfully. If it is 0, the history is vacuously consistent. */
   readonly answered: number
 }
 
 /**
- * Why a history shows nothing, if it does not.
+ * Says why a history is vacuous, or returns undefined if it is not.
  *
- * @param recorded - how many operations were recorded.
+ * @param recorded - the number of recorded operations.
  */
 export const emptiness = ({ answered }: Evidence, recorded: number): string | undefined =>
   answered > 0
     ? undefined
     : recorded === 0
-    ? "no operations were recorded, which shows nothing"
+    ? "no operations were recorded, so the check is vacuous"
     : recorded === 1
-    ? "what was recorded was not answered, which shows nothing"
-    : `none of the ${recorded} operations was answered, which shows nothing`
+    ? "the only recorded operation did not complete, so the check is vacuous"
+    : `none of the ${recorded} operations completed, so the check is vacuous`

@@ -1,5 +1,5 @@
 /**
- * What is told of a verdict, in words.
+ * Explains the verdict on a history in words.
  *
  * @module
  */
@@ -24,9 +24,10 @@ const lines = (
 }
 
 /**
- * Why a history is judged as it is, in a few lines.
+ * Explains the verdict on a history in a few lines: the conflicting results, and the longest valid order that was
+ * found.
  *
- * @param where - says where an operation was recorded, such as a line of a file.
+ * @param where - describes where an operation was recorded, such as a line of a file.
  *
  * @example
  * ```ts
@@ -38,27 +39,27 @@ const lines = (
  *   { process: "a", _tag: "Ok", result: { _tag: "ReadOk", value: 7 } },
  * ])
  * explain(judge(register(0), operations))
- * // => `No order of the operations explains the answers.
- * // This answer cannot be right, whatever the others were:
+ * // => `No order of the operations explains the results.
+ * // This result is impossible, whatever the others were:
  * //   a  Read → 7
  * // None of these can be the first operation:
- * //   a  Read → 7, but it would have been 0`
+ * //   a  Read → 7, but expected 0`
  * ```
  */
 export const explain = <Operation, Result>(
   verdict: HistoryVerdict<Operation, Result>,
   where: (recorded: RecordedOperation<Operation, Result>) => string = () => "",
 ): string => {
-  if (verdict.verdict === "consistent") return "An order of the operations explains all answers."
+  if (verdict.verdict === "consistent") return "Some order of the operations explains all results."
   if (verdict.verdict === "unknown") {
     if (verdict.reached === "end") {
-      return "There is no verdict: no operation was invoked after the last change was answered."
+      return "No verdict: no operation was invoked after the last update completed."
     }
     const { explained = 0, reached } = verdict
-    return `There is no verdict: the limit of ${reached} was reached before an order was found, or all were tried.${
+    return `No verdict: the ${reached} limit was reached before the search finished.${
       explained === 0
         ? ""
-        : `\nThe first ${explained.toLocaleString("en-US")} operations that were answered are linearizable.`
+        : `\nThe first ${explained.toLocaleString("en-US")} completed operations are linearizable.`
     }`
   }
   const { core, held, isCoreMinimal = true, longest, part, process, slip, stuck } = verdict
@@ -67,43 +68,41 @@ export const explain = <Operation, Result>(
   const accused = (recorded: RecordedOperation): string => {
     if (held === undefined || recorded !== held.recorded) return told(recorded)
     const { by, milliseconds } = held
-    const long = milliseconds === undefined ? "" : `, for ${Number(milliseconds.toFixed(3))} ms at most`
-    return `${told(recorded)}, but ${by.process} had it${long}: ${told(by)}`
+    const long = milliseconds === undefined ? "" : `, for at most ${Number(milliseconds.toFixed(3))} ms`
+    return `${told(recorded)}, but ${by.process} held the lock${long}: ${told(by)}`
   }
   const last = longest.slice(-MOST)
   return [
     ...(slip === undefined ? [] : [
-      "What was recorded may be wrong, and not the system:",
+      "The recording may be at fault, rather than the system:",
       ...lines([slip.recorded], (recorded) => `${told(recorded)}: ${slip.reason}`),
     ]),
-    `No order of the operations${part === undefined ? "" : ` on ${part}`} explains the answers${
-      process === undefined ? "" : ` to ${process}`
+    `No order of the operations${part === undefined ? "" : ` on ${part}`} explains the results${
+      process === undefined ? "" : ` of ${process}`
     }.`,
     ...(isCoreMinimal
       ? [
         core.length === 1
-          ? "This answer cannot be right, whatever the others were:"
-          : "These answers cannot all be right, whatever the others were:",
+          ? "This result is impossible, whatever the others were:"
+          : "These results conflict, whatever the others were:",
         ...lines(core, accused),
       ]
       : [
-        "The answers that cannot all be right are among these; it would take long to say which:",
+        "The conflicting results are among these (shrinking hit its limit):",
         ...lines(core, told, MOST),
       ]),
     ...(stuck.length === 0 ? [] : [
       ...(last.length === 0 ? ["None of these can be the first operation:"] : [
         last.length === longest.length
-          ? "No order that was tried explains more answers than this one:"
-          : `No order that was tried explains more answers than one that ends so, after ${
-            longest.length - last.length
-          } others:`,
+          ? "The longest valid order found:"
+          : `The end of the longest valid order found, after ${longest.length - last.length} other operations:`,
         ...lines(last, told),
-        "Then none of these can come next:",
+        "None of these can come next:",
       ]),
       ...lines(stuck.map(({ recorded }) => recorded), (recorded, index) => {
         const expected = stuck[index]?.expected
         return told(recorded) +
-          (expected === undefined ? "" : `, but it would have been ${answerText(expected, recorded.operation)}`)
+          (expected === undefined ? "" : `, but expected ${answerText(expected, recorded.operation)}`)
       }, MOST),
     ]),
   ].join("\n")

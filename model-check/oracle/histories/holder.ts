@@ -1,5 +1,5 @@
 /**
- * Who had a lock when somebody else got it.
+ * Finds the holder of a lock at the time that another process acquired it.
  *
  * @module
  */
@@ -7,11 +7,14 @@ import { Transitions } from "../../../src/history/transitions.ts"
 import type { Criterion } from "./consistency.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 
-/** An operation that cannot have been answered so, since another process had the lock; and the one by which that had got it. */
+/**
+ * A violation of mutual exclusion: the operation `recorded` is impossible because another process held the lock, which
+ * it acquired with the operation `by`.
+ */
 export interface Held<Operation, Result> {
   readonly recorded: RecordedOperation<Operation, Result>
   readonly by: RecordedOperation<Operation, Result>
-  /** For how long it had had it, at most, where that matters. */
+  /** The longest that it can have held the lock, for timed objects. */
   readonly milliseconds?: number
 }
 
@@ -19,9 +22,9 @@ export interface Held<Operation, Result> {
 const ENOUGH = 20_000
 
 /**
- * Finds out who had the lock, if the object is one.
+ * Finds the holder, if the object is a lock.
  *
- * @param core - operations whose answers cannot all be right.
+ * @param core - the operations whose results conflict.
  */
 export const heldMeanwhile = <Operation, Result>(
   { isRealTime, object, search: searchFor, threadsOf }: Criterion,

@@ -1,5 +1,5 @@
 /**
- * Judging a recorded history: whether a sequential object explains it.
+ * Checks a recorded history against a sequential specification, for linearizability or a weaker consistency model.
  *
  * @module
  */
@@ -26,89 +26,91 @@ import { InvalidHistory, isAnswered, overAt, type RecordedOperation, validateHis
 import { timesOf } from "./recorded-times.ts"
 import { twoHolders } from "./two-holders.ts"
 
-/** How to judge a history. */
+/** The options of {@link judge}. */
 export interface JudgeOptions {
-  /** What is asked of it; linearizability unless given. */
+  /** The consistency model; `linearizable` by default. */
   readonly consistency?: Consistency
   /**
-   * How old an answer may be, if no more than linearizability with bounded staleness is promised: after Golab, Li and Shah, *Analyzing
-   * consistency properties for fun and profit* (2011).
+   * Relaxes linearizability to bounded staleness (Golab, Li and Shah, *Analyzing consistency properties for fun and
+   * profit*, 2011).
    */
   readonly staleness?: {
-    /** A question may be answered from any of so many last states, of its part of the object; 1 unless given: only from the newest. */
+    /** k-atomicity: a read may return any of this many latest states of its partition. 1 by default. */
     readonly versions?: number
-    /** A question may take effect so much earlier than it was asked, in the unit of the history's times; 0 unless given. */
+    /**
+     * Δ-atomicity: a read may take effect this long before its invocation, in the history's time unit. 0 by default.
+     */
     readonly time?: number
   }
-  /** How long it may take, in milliseconds; as long as it takes unless given. */
+  /** The time limit in milliseconds; none by default. */
   readonly milliseconds?: number
-  /** How many bytes what has been tried may take; 1 GiB unless given. */
+  /** The memory limit of the search in bytes; 1 GiB by default. */
   readonly bytes?: number
 }
 
-/** A history that the object explains. */
+/** The verdict on a history that meets the consistency model. */
 export interface ConsistentHistory<Operation, Result> {
   readonly verdict: "consistent"
-  /** For each part of the object an order in which the operations may have taken effect. Of those that are unknown, only some may be in it. */
+  /** A valid order of operations for each partition. Operations with an unknown outcome may be omitted. */
   readonly witnesses: ReadonlyArray<ReadonlyArray<RecordedOperation<Operation, Result>>>
 }
 
-/** An operation that cannot come next, and what the object would have answered it, where that is one thing. */
+/** An operation that cannot come next, and the result that the specification expected, if there is exactly one. */
 export interface StuckOperation<Operation, Result> {
   readonly recorded: RecordedOperation<Operation, Result>
   readonly expected: Result | undefined
 }
 
-/** A history that the object does not explain. */
+/** The verdict on a history that violates the consistency model, with the evidence. */
 export interface InconsistentHistory<Operation, Result> {
   readonly verdict: "inconsistent"
-  /** The part of the object that it is about, if the object has parts. */
+  /** The partition with the violation, if the object has partitions. */
   readonly part: string | undefined
-  /** The process whose answers are wrong, where each is judged by itself. */
+  /** The process whose results are wrong, if processes are checked separately. */
   readonly process: string | undefined
-  /** What was recorded of that part; all, if there are no parts. */
+  /** The operations on that partition; all operations if there are no partitions. */
   readonly operations?: ReadonlyArray<RecordedOperation<Operation, Result>>
-  /** Of all orders, one that explains the most answers; empty where the mistake was found without one order of all. */
+  /** The valid partial order that explains the most results. Empty if the violation was found without one. */
   readonly longest: ReadonlyArray<RecordedOperation<Operation, Result>>
-  /** Operations of which none can come after {@link longest}; empty where the mistake was found without one order of all. */
+  /** The operations that should follow {@link longest}, but cannot. Empty if the violation was found without it. */
   readonly stuck: ReadonlyArray<StuckOperation<Operation, Result>>
   /**
-   * Operations whose answers cannot all be right, even if of the others nothing were known but that they were invoked. Of a long history of a lock they may
-   * be the two by which two owners had it at once.
+   * The counterexample: operations whose results conflict even if all other results were unknown. In a long history of
+   * a lock, it may be just the two acquisitions that overlap.
    */
   readonly core: ReadonlyArray<RecordedOperation<Operation, Result>>
   /**
-   * An operation or an answer that the object does not understand, or that names somebody whom it does not know. Then the recording may be wrong, and
-   * not the system.
+   * A malformed operation or result, or one with an unknown name. The recording may then be at fault, rather than the
+   * system.
    */
   readonly slip?: { readonly recorded: RecordedOperation<Operation, Result>; readonly reason: string } | undefined
   /**
-   * Where the object is a lock: one of the {@link core} that cannot have been answered so, since another process had the lock, and the operation by which
-   * that had got it.
+   * For a lock: an operation of the {@link core} that is impossible because another process held the lock, and that
+   * process's acquisition.
    */
   readonly held?: Held<Operation, Result> | undefined
-  /** Whether none of the {@link core} can be left out. If not, it would have taken more than a million steps to find out which can. */
+  /** Whether no operation can be removed from the {@link core}. False if shrinking hit its limit of a million steps. */
   readonly isCoreMinimal?: boolean
 }
 
-/** Nobody knows: a limit was reached, or the history ended before anybody asked after the last change. */
+/** The verdict if a limit was reached, or if a convergence check found no query after the last update. */
 export interface UndecidedHistory {
   readonly verdict: "unknown"
   readonly reached: "time" | "memory" | "end"
-  /** So many operations, those that were answered first, are linearizable, whatever the others are; if that was found out. */
+  /** The length of the prefix of completed operations that is known to be linearizable, if any. */
   readonly explained?: number
 }
 
-/** What a history is judged to be. */
+/** The result of {@link judge}: `consistent`, `inconsistent` or `unknown`. */
 export type HistoryVerdict<Operation, Result> =
   | ConsistentHistory<Operation, Result>
   | InconsistentHistory<Operation, Result>
   | UndecidedHistory
 
-/** A limit for judging is none. */
+/** A limit of a check is not a positive number. */
 export class InvalidLimit extends Data.TaggedError("InvalidLimit")<{ readonly limit: string; readonly value: number }> {
   override get message(): string {
-    return `the limit ${this.limit} is ${this.value}; give a positive number`
+    return `the limit ${this.limit} is ${this.value}; expected a positive number`
   }
 }
 
@@ -176,15 +178,16 @@ const inTurn = <Part extends { readonly search: Search | undefined }>(
 }
 
 /**
- * Judges a recorded history: is there an order in which the operations may have taken effect, one after the other, such that the object
- * would have given these answers?
+ * Checks a recorded history for linearizability, as Knossos and Porcupine do, or for a weaker {@link Consistency}
+ * model. It searches for an order of the operations in which the sequential specification returns the recorded results.
  *
- * Where a limit is reached the verdict is `unknown`; it is never guessed. An object with parts, such as a key-value store with its keys, is
- * judged part by part where that is allowed: for linearizability, not for sequential consistency.
+ * If a limit is reached, the verdict is `unknown`, never a guess. An object with partitions, such as the keys of a
+ * store, is checked per partition where that is sound: for linearizability, but not for sequential consistency.
  *
- * @param object - what the operations do, one after the other.
- * @param operations - what was recorded, in any order.
- * @throws {@link InvalidHistory} when the history cannot have been; {@link InvalidLimit}; InvalidDefinition where an option does not exist.
+ * @param object - the sequential specification.
+ * @param operations - the recorded operations, in any order.
+ * @throws {@link InvalidHistory} if the history is malformed; {@link InvalidLimit}; InvalidDefinition for an unknown
+ *   option.
  *
  * @example
  * ```ts
@@ -206,7 +209,7 @@ export const judge = <Operation, Result>(
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
   options: JudgeOptions = {},
 ): HistoryVerdict<Operation, Result> & Evidence => {
-  withKnownKeys("how a history is judged", options, ["consistency", "staleness", "milliseconds", "bytes"])
+  withKnownKeys("the options of judge", options, ["consistency", "staleness", "milliseconds", "bytes"])
   const { bytes = 2 ** 30, consistency = "linearizable", milliseconds = Infinity, staleness = {} } = options
   oneOf("consistency", consistency, CONSISTENCIES)
   const { time = 0, versions = 1 } = withKnownKeys("staleness", staleness, ["versions", "time"])
@@ -215,7 +218,7 @@ export const judge = <Operation, Result>(
   }
   const timed = "step" in object ? object.timed : undefined
   if (timed !== undefined && (consistency !== "linearizable" || versions > 1 || time > 0)) {
-    const reason = "how long something takes is known only in real time: judge it as linearizable, without staleness"
+    const reason = "a timed object needs real-time order; check it as linearizable, without staleness"
     throw new InvalidDefinition({ reason })
   }
   validateHistory(operations)

@@ -1,16 +1,16 @@
 /**
- * What the replica of one process could explain if all changes of others were there from the beginning, and reached it whenever it likes. What is
- * impossible then is impossible.
+ * Prunes the causal search with a relaxation: one replica that can apply the other processes' updates at any time. A
+ * result that is impossible even then is impossible in every execution.
  *
  * @module
  */
 import { NONE, type Recorded, type Transitions } from "../../../src/history/transitions.ts"
 import type { Entry } from "../../../src/history/witness.ts"
 
-/** Where a replica is: how far its process is, which changes of others it may still take, and its state. */
+/** The position of a replica: its process's progress, the updates of others that it may still apply, and its state. */
 export interface Standing {
   readonly own: number
-  /** Of each process, the first entry that may still reach it. */
+  /** For each process, the first entry that the replica may still apply. */
   readonly from: ReadonlyArray<number>
   readonly state: number
 }
@@ -18,7 +18,7 @@ export interface Standing {
 /** Of so many operations it looks whether it is too late for their answers. */
 const NEXT = 16
 
-/** The replica of one process, by itself. */
+/** The replica of one process, in isolation. */
 export class LoneReplica {
   readonly #transitions: Transitions
   readonly #process: number
@@ -37,9 +37,9 @@ export class LoneReplica {
   }
 
   /**
-   * Whether all answers from here on can be explained. Who asks may stop after any step.
+   * Whether all remaining results can be explained. The caller may stop after any step.
    *
-   * @returns after each step, how many bytes it has taken to remember more.
+   * @returns after each step, the bytes that it added to the memo table.
    */
   *canGoOn(from: Standing): Generator<number, boolean> {
     const path: Array<{ readonly key: string; readonly next: Iterator<Standing> }> = []

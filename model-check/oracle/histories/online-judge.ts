@@ -1,10 +1,11 @@
 /**
- * Judging a history while it happens.
+ * Online linearizability checking: checks a history event by event, while it is recorded.
  *
- * After each answer all ways are kept in which the operations may have taken effect until then: the state of the object, and which
- * operations that nobody has been told of have taken effect already. An operation takes effect as late as can be, when it or another one is
- * answered: after Lowe, *Testing for linearizability* (Concurrency and Computation: Practice and Experience 29(4), 2017), who calls it
- * just-in-time linearization. What was answered is forgotten, so the memory depends on what can still be reordered.
+ * After each response, the checker keeps every possible configuration (*way*): the object's state, and the pending
+ * operations that have already taken effect. An operation takes effect as late as possible, when it or another one
+ * returns. This is the just-in-time linearization of Lowe, *Testing for linearizability* (Concurrency and Computation:
+ * Practice and Experience 29(4), 2017). Completed operations are dropped, so memory depends only on what can still be
+ * reordered.
  *
  * @module
  */
@@ -17,21 +18,27 @@ import { show } from "../../../src/model/show.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { type HistoryEvent, InvalidHistory, OpenOperations } from "./recorded-operation.ts"
 
-/** What an operation leads to depends on its answer, and so much has happened before that came that not all of it was kept. */
+/**
+ * An operation's effect depends on its result, which arrived after the {@link OnlineJudge} had dropped the events
+ * needed to check it.
+ */
 export class AnswerTooLate extends Data.TaggedError("AnswerTooLate")<{ readonly operation: unknown }> {
   override get message(): string {
-    return `what ${
+    return `the effect of ${
       show(this.operation)
-    } leads to depends on its answer, which came after too much else had happened; keep more \`ways\`, or judge the whole history`
+    } depends on its result, which arrived too many events later; raise \`ways\`, or check the whole history with judge`
   }
 }
 
-/** What is known of a history so far: once it is inconsistent or unknown, it stays so. */
+/** The verdict of an {@link OnlineJudge} so far. `inconsistent` and `unknown` are final. */
 export type OnlineVerdict<Operation, Result> =
   | { readonly verdict: "consistent" }
   | {
     readonly verdict: "inconsistent"
-    /** The operation whose answer cannot be right; without a result it cannot have failed, since others have seen it. */
+    /**
+     * The process of the offending operation. If `result` is undefined, it was reported as failed although others
+     * observed it.
+     */
     readonly process: string
     readonly operation: Operation
     readonly result: Result | undefined
@@ -303,10 +310,10 @@ class Frontier {
 }
 
 /**
- * Judges whether a history is linearizable while it happens: event by event. The verdict comes with the answer that cannot be right.
+ * Checks linearizability online, event by event, and reports a violation at the response that causes it.
  *
- * Memory does not grow with the history, but with what happens at once, and with the operations of which it will never be known whether
- * they took effect.
+ * Memory does not grow with the length of the history, but with its concurrency and the number of operations whose
+ * outcome stays unknown.
  *
  * @example
  * ```ts
@@ -326,12 +333,13 @@ export class OnlineJudge<Operation, Result> {
   #verdict: OnlineVerdict<Operation, Result> = { verdict: "consistent" }
 
   /**
-   * @param options - `ways`: how many ways in which the operations may have taken effect are kept at most; 100,000 unless given.
-   * @throws InvalidDefinition where the object asks when an operation took effect, as a lease does.
+   * @param options - `ways`: the maximum number of candidate linearizations to keep; 100,000 by default.
+   *
+   * @throws InvalidDefinition for a timed object, such as a lease.
    */
   constructor(object: JudgedObject<Operation, Result>, { ways = 100_000 }: { readonly ways?: number } = {}) {
     if ("step" in object && object.timed !== undefined) {
-      const reason = "how long something takes cannot be judged while it happens; record the history, and `judge` it"
+      const reason = "a timed object cannot be checked online; record the history, and pass it to `judge`"
       throw new InvalidDefinition({ reason })
     }
     this.#object = object
@@ -339,11 +347,12 @@ export class OnlineJudge<Operation, Result> {
   }
 
   /**
-   * Takes an event, in the order in which they happen.
+   * Adds the next event, in real-time order.
    *
-   * @returns what is known of the history so far.
-   * @throws {@link InvalidHistory} as {@link HistoryRecorder}; {@link AnswerTooLate} where an answer that decides what the operation led to, as the
-   *   token of a `fencedLock`, comes after more than `ways` ways had to be kept for it.
+   * @returns the verdict so far.
+   * @throws {@link InvalidHistory} as {@link HistoryRecorder} does.
+   * @throws {@link AnswerTooLate} if a result that determines an operation's effect, such as the token of a
+   *   `fencedLock`, arrives after more than `ways` candidates had to be kept for it.
    */
   record(event: HistoryEvent<Operation, Result>): OnlineVerdict<Operation, Result> {
     const { process } = event

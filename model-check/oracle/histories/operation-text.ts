@@ -1,5 +1,5 @@
 /**
- * Recorded operations in words: `Write 1 → ok`, `Get x → "a"`.
+ * Formats recorded operations: `Write 1 → ok`, `Get x → "a"`.
  *
  * @module
  */
@@ -13,11 +13,11 @@ const isTagged = (value: unknown): value is { readonly _tag: string } =>
 const fieldsOf = (value: object): string =>
   Object.entries(value).filter(([name]) => name !== "_tag").map(([, field]) => show(field)).join(" ")
 
-/** An operation in words. */
+/** Formats an operation. */
 export const operationText = (operation: unknown): string =>
   isTagged(operation) ? `${operation._tag} ${fieldsOf(operation)}`.trimEnd() : show(operation)
 
-/** An answer to an operation in words. What only says that it was one is `ok`; a tag is told where it is not the one that is expected. */
+/** Formats a result. A bare acknowledgement is `ok`, and the tag is shown only if it is unexpected. */
 export const answerText = (result: unknown, operation: unknown): string => {
   if (!isTagged(result)) return show(result)
   const fields = fieldsOf(result)
@@ -26,7 +26,7 @@ export const answerText = (result: unknown, operation: unknown): string => {
   return fields !== "" ? fields : result._tag.endsWith("Ok") ? "ok" : result._tag
 }
 
-/** An operation with what came of it, in words. */
+/** Formats an operation with its outcome. */
 export const recordedText = ({ operation, outcome }: RecordedOperation): string => {
   const came = outcome._tag === "Ok"
     ? answerText(outcome.result, operation)

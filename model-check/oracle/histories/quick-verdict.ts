@@ -1,5 +1,5 @@
 /**
- * What can be known of a history without a search.
+ * Fast paths that decide a history without the general search.
  *
  * @module
  */
@@ -43,7 +43,7 @@ const followingIn = (threads: Threads["threads"]): ReadonlySet<number> => {
   return following
 }
 
-/** An order, or operations that are wrong, as numbers; `undefined` where there is no quick way to know. */
+/** A valid order or the conflicting operations, as indices; `undefined` if no fast path applies. */
 export const quickVerdict = (
   criterion: Criterion,
   transitions: Transitions,

@@ -1,5 +1,5 @@
 /**
- * The objects of which a history can be in a file, by name.
+ * The built-in specifications that history files can be checked against, by name.
  *
  * @module
  */
@@ -46,19 +46,19 @@ import {
 /** Schemas by the `_tag` of what they describe. */
 type Cases = { readonly [tag: string]: Schema.Codec<unknown, unknown> }
 
-/** A setting that an object has not, or a value that it cannot have. */
+/** A setting of a built-in specification is unknown, or has an invalid value. */
 export class InvalidSetting extends Data.TaggedError("InvalidSetting")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
   }
 }
 
-/** An object whose histories can be read from a file. */
+/** A specification whose histories can be read from a file. */
 export interface RecordableObject {
   readonly operations: Cases
   readonly results: Cases
   /**
-   * Makes it, by what is set.
+   * Creates the specification from its settings.
    *
    * @throws {@link InvalidSetting}
    */
@@ -81,7 +81,9 @@ const recordable = <Settings>(
     make: (given) => {
       const unknown = Object.keys(given).find((name) => !known.includes(name))
       if (unknown !== undefined) {
-        throw new InvalidSetting({ reason: `there is no setting ${unknown}; there is ${known.join(", ") || "none"}` })
+        throw new InvalidSetting({
+          reason: `unknown setting ${unknown}; expected one of: ${known.join(", ") || "none"}`,
+        })
       }
       try {
         return make(decode(given))
@@ -99,7 +101,7 @@ const reentrance = { reentrant: Schema.optionalKey(Schema.Boolean) }
 const firstToken = { token: Schema.optionalKey(Schema.Int) }
 const lease = { milliseconds: Schema.Number, unit: Schema.optionalKey(Schema.Literals(TIME_UNITS)) }
 
-/** The objects that can be named. */
+/** The built-in specifications, by the names that `touchstone judge --as` and {@link HistoryReader} accept. */
 export const recordableObjects = {
   register: recordable(
     { Read, Write },
@@ -189,5 +191,5 @@ export const recordableObjects = {
   ),
 } satisfies { readonly [name: string]: RecordableObject }
 
-/** The name of an object whose histories can be read from a file. */
+/** The name of a built-in specification: a key of {@link recordableObjects}. */
 export type RecordableName = keyof typeof recordableObjects

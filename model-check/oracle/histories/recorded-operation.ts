@@ -1,17 +1,17 @@
 /**
- * What was recorded of a real system: operations, when they were invoked, and what came of them.
+ * Recorded histories of real systems: operations, their invocation times and their outcomes.
  *
  * @module
  */
 import { Data, Effect } from "effect"
 
 /**
- * What came of an operation:
+ * The outcome of an operation (Jepsen's `:ok`, `:fail` and `:info`):
  *
- * - `Ok`: it was answered at this time, and took effect before;
+ * - `Ok`: it returned at this time, and took effect before;
  * - `Failed`: it did not take effect, and never will;
- * - `Unknown`: that is not known. The answer was lost, the time was over, the connection broke: it may have taken effect, may do so at any
- *   later time, or never.
+ * - `Unknown`: it is indeterminate, for example after a timeout or a broken connection. It may have taken effect, may
+ *   do so at any later time, or never.
  */
 export type OperationOutcome<Result> =
   | { readonly _tag: "Ok"; readonly result: Result; readonly at: number }
@@ -19,8 +19,8 @@ export type OperationOutcome<Result> =
   | { readonly _tag: "Unknown" }
 
 /**
- * An operation of a process, which does one after the other. Times are numbers of any unit, from one clock; an operation that was answered
- * at the same time at which another was invoked may come after it.
+ * One operation of a history. A process runs its operations sequentially. Times are numbers in any unit, from one
+ * clock; an operation that returns at the very time that another is invoked counts as concurrent with it.
  */
 export interface RecordedOperation<Operation = unknown, Result = unknown> {
   readonly process: string
@@ -28,20 +28,20 @@ export interface RecordedOperation<Operation = unknown, Result = unknown> {
   readonly invoked: number
   readonly outcome: OperationOutcome<Result>
   /**
-   * Whether the process did it right after the operation that is before it in the list, both between the same two times: so does a process
-   * that empties a queue, and hears only in the end what was in it.
+   * Whether the operation directly follows the previous one in the list, within the same time interval. An example is
+   * draining a queue, where all dequeued values are reported at the end.
    */
   readonly isContinued?: boolean
   /**
-   * When it was invoked, and when it was over, by a clock, in milliseconds. Only an object for which durations matter asks for it, such as a
-   * {@link leased} lock: the other times may be of any unit, or say only what came first.
+   * The invocation and completion times in milliseconds. Only timed objects, such as a {@link leased} lock, need them;
+   * the other times may be in any unit, or merely logical.
    */
   readonly milliseconds?: { readonly invoked: number; readonly at?: number }
 }
 
 /**
- * Something that was recorded: a process invoked an operation, or heard what has come of the one that it had invoked. The `milliseconds` say when
- * that was, by one clock for all, where durations matter.
+ * An event of a history: the invocation of an operation, or the outcome of the process's pending one. `milliseconds` is
+ * its time on a clock that all processes share, for timed objects.
  */
 export type HistoryEvent<Operation = unknown, Result = unknown> =
   & { readonly process: string; readonly milliseconds?: number }
@@ -52,11 +52,14 @@ export type HistoryEvent<Operation = unknown, Result = unknown> =
     | { readonly _tag: "Unknown" }
   )
 
-/** A history that cannot have been: an answer without an operation, two operations of one process at once, times that go backwards. */
+/**
+ * A history is malformed: for example, a response without an invocation, overlapping operations of one process, or
+ * times that go backwards.
+ */
 export class InvalidHistory extends Data.TaggedError("InvalidHistory")<{
-  /** What is wrong: an event, or an operation. */
+  /** Whether `index` counts events or operations. */
   readonly what: "event" | "operation"
-  /** The number of it, the first being 0. */
+  /** The 0-based index of the offending item. */
   readonly index: number
   readonly reason: string
 }> {
@@ -65,7 +68,7 @@ export class InvalidHistory extends Data.TaggedError("InvalidHistory")<{
   }
 }
 
-/** What each process waits for, as events are recorded in the order in which they happen. */
+/** Tracks the pending operation of each process while events are recorded. */
 export class OpenOperations<Open> {
   readonly #open = new Map<string, Open>()
   #at = 0
@@ -82,7 +85,7 @@ export class OpenOperations<Open> {
   /** @throws {@link InvalidHistory} when the process still waits for another operation. */
   invoked(process: string, operation: Open): void {
     if (this.#open.has(process)) {
-      this.#refuse(`${process} invokes an operation and still waits for another; give each its own process`)
+      this.#refuse(`${process} invokes an operation while another is pending; use a separate process for each`)
     }
     this.#open.set(process, operation)
     this.#at++
@@ -93,7 +96,7 @@ export class OpenOperations<Open> {
    * @throws {@link InvalidHistory} when there is none.
    */
   told(process: string, told: string): Open {
-    if (!this.#open.has(process)) this.#refuse(`${process} gets the answer ${told} and waits for none`)
+    if (!this.#open.has(process)) this.#refuse(`${process} gets the outcome ${told}, but has no pending operation`)
     const operation = this.#open.get(process) as Open
     this.#open.delete(process)
     this.#at++
@@ -108,12 +111,12 @@ export class OpenOperations<Open> {
 /** Operations whose times only count events. */
 const counted = new WeakSet<RecordedOperation>()
 
-/** Whether the times of an operation say only what came first: they are the numbers of events, and not those of a clock. */
+/** Whether the times of an operation are logical (event numbers), rather than clock readings. */
 export const isCounted = (recorded: RecordedOperation): boolean => counted.has(recorded)
 
 /**
- * Records what happens, in the order in which it happens. What was never answered is `Unknown`. After an operation with an unknown outcome,
- * its process may invoke another one.
+ * Records the history of a real system, for linearizability checking. An operation without a response is `Unknown`, and
+ * after an `Unknown` outcome its process may invoke another.
  *
  * @example
  * ```ts
@@ -137,6 +140,9 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
   readonly #open = new OpenOperations<number>()
 
   /**
+   * @param options - `clock`: returns the time in milliseconds, like `() => performance.now()`, for timed objects.
+   * Without it, only the order of events is recorded.
+   *
    * @param options - `clock`: tells the time in milliseconds, as `() => performance.now()` does, where durations matter. Without it, only the order
    *   of events is recorded.
    */
@@ -144,7 +150,7 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
     this.#clock = clock
   }
 
-  /** What was recorded, in the order of invocation. */
+  /** The recorded operations, in invocation order. */
   get operations(): ReadonlyArray<RecordedOperation<Operation, Result>> {
     return this.#operations
   }
@@ -152,8 +158,8 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
   /**
    * Records an event.
    *
-   * @returns the place of its operation among {@link operations}.
-   * @throws {@link InvalidHistory} when a process gets an answer although it waits for none, or invokes an operation although it waits.
+   * @returns the index of its operation in {@link operations}.
+   * @throws {@link InvalidHistory} for an outcome without a pending operation, or an invocation while one is pending.
    */
   record(event: HistoryEvent<Operation, Result>): number {
     const { process } = event
@@ -195,11 +201,11 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
   }
 
   /**
-   * Does an operation on the real system, and records when it was invoked and what it was answered. Where it throws, its outcome is
-   * `Unknown`: it is not known whether it took effect.
+   * Runs an operation on the real system, and records its invocation and its result. If it throws, its outcome is
+   * `Unknown`, because it may still have taken effect.
    *
-   * @param perform - does it, and gives the answer in the words of the object by which the history will be judged:
-   *   directly, as a promise, or as an Effect, which is run.
+   * @param perform - performs the operation, and returns the result in the specification's format: directly, as a
+   *   promise, or as an Effect, which is run.
    * @throws whatever `perform` throws or fails with.
    */
   async run<Answered extends Result>(
@@ -223,9 +229,9 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
 }
 
 /**
- * The operations of events that were recorded in the order in which they happened, as by a {@link HistoryRecorder}.
+ * Pairs invocation and completion events, given in real-time order, into the operations of a history.
  *
- * @throws {@link InvalidHistory} when a process gets an answer although it waits for none, or invokes an operation although it waits.
+ * @throws {@link InvalidHistory} for an outcome without a pending operation, or an invocation while one is pending.
  *
  * @example
  * ```ts
@@ -246,13 +252,13 @@ export const operationsOf = <const Operation, const Result>(
   return recorder.operations
 }
 
-/** When an operation was over for its process: never, if that is not known. */
+/** The completion time of an operation; `Infinity` if its outcome is unknown. */
 export const overAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
 
-/** Whether somebody was told what came of an operation, besides that it failed. */
+/** Whether an operation completed successfully. */
 export const isAnswered = ({ outcome }: RecordedOperation): boolean => outcome._tag === "Ok"
 
-/** @throws {@link InvalidHistory} when what was recorded cannot have been. */
+/** @throws {@link InvalidHistory} if the history is malformed. */
 export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): void => {
   const refuse = (index: number, reason: string): never => {
     throw new InvalidHistory({ what: "operation", index, reason })
@@ -260,9 +266,9 @@ export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): v
   operations.forEach((operation, index) => {
     const { invoked, process } = operation
     const over = overAt(operation)
-    if (Number.isNaN(invoked) || Number.isNaN(over)) refuse(index, `a time of ${process} is no number`)
+    if (Number.isNaN(invoked) || Number.isNaN(over)) refuse(index, `a timestamp of ${process} is not a number`)
     if (over < invoked) {
-      refuse(index, `${process} invoked it at ${invoked}, and it was over at ${over}, which is earlier`)
+      refuse(index, `${process} invoked it at ${invoked}, but it completed earlier, at ${over}`)
     }
   })
   const last = new Map<string, RecordedOperation>()
@@ -278,8 +284,8 @@ export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): v
     ) {
       refuse(
         index,
-        `${operation.process} invoked it at ${operation.invoked}, when another one was not yet over ` +
-          `(it was at ${overAt(before)}); give each its own process`,
+        `${operation.process} invoked it at ${operation.invoked}, while its previous operation was pending ` +
+          `(until ${overAt(before)}); use a separate process for each`,
       )
     }
     last.set(operation.process, operation)

@@ -1,5 +1,6 @@
 /**
- * A system whose operations are recorded, as data: so a test can draw them at random, and judge what came of them.
+ * Wraps a real system so that operations are plain data. A test can then generate them at random, and check the
+ * history.
  *
  * @module
  */
@@ -7,32 +8,32 @@ import type { Effect } from "effect"
 import type { JudgedObject } from "./consistency.ts"
 import { HistoryRecorder, type RecordedOperation } from "./recorded-operation.ts"
 
-/** What a system does for each kind of operation, by its tag. It answers directly, by a promise, or by an Effect. */
+/** The implementation of each operation, by tag. It returns the result directly, as a promise, or as an Effect. */
 export type Serving<Operation extends { readonly _tag: string }, Result> = {
   readonly [Tag in Operation["_tag"]]?: (
     operation: Extract<Operation, { readonly _tag: Tag }>,
   ) => Result | PromiseLike<Result> | Effect.Effect<Result, unknown>
 }
 
-/** A system that answers operations, each of which is recorded. */
+/** A real system whose calls are recorded. Created by {@link recorded}. */
 export interface RecordedSystem<Operation, Result, Judge = unknown> {
-  /** The object by which the history is to be judged. */
+  /** The specification to check the history against. */
   readonly object: Judge
-  /** What was recorded until now, in the order of invocation. */
+  /** The operations recorded so far, in invocation order. */
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
   /**
-   * Lets the system do an operation for a process, which does one after the other.
+   * Runs an operation on behalf of a process, which must not have another one pending.
    *
-   * @returns the answer; rejected with what the system throws. Then it is not known whether the operation took effect.
+   * @returns the result. If the system throws, the promise rejects and the outcome is recorded as unknown.
    */
   readonly call: <O extends Operation>(process: string, operation: O) => Promise<Result>
 }
 
 /**
- * Records what a system is asked, and what it answers.
+ * Wraps a real system so that every call is recorded in a history, ready for {@link judge}.
  *
- * @param object - by which the history will be judged. It says what can be asked, and in which words the answers are given.
- * @param system - what the system does, for those operations of the object that it has.
+ * @param object - the sequential specification, which defines the operations and the format of their results.
+ * @param system - the implementation of the operations that the system supports.
  *
  * @example
  * ```ts
@@ -42,7 +43,7 @@ export interface RecordedSystem<Operation, Result, Judge = unknown> {
  * const counter = recorded(sharedCounter(), {
  *   Add: async ({ amount }) => {
  *     const before = count
- *     await Promise.resolve() // Meanwhile somebody else adds, too.
+ *     await Promise.resolve() // Another Add runs here, and one update is lost.
  *     count = before + amount
  *     return { _tag: "AddOk" }
  *   },

@@ -1,5 +1,5 @@
 /**
- * When operations took effect by a clock, for objects to which it matters how long something takes.
+ * Computes the clock intervals of operations, for timed objects.
  *
  * @module
  */
@@ -23,10 +23,10 @@ const shown = (recorded: RecordedOperation, unit: TimeUnit | undefined): During 
 }
 
 /**
- * Between which times each operation took effect, in milliseconds. A process looks at the clock, and may then be held up before it writes that
- * down. So an answer may be as late as the invocation of all that was written down before it.
+ * The interval in which each operation took effect, in milliseconds. A process may be delayed between reading the clock
+ * and logging the reading, so a response is extended to the latest invocation that was logged before it.
  *
- * @throws {@link InvalidHistory} where an operation does not say when it was.
+ * @throws {@link InvalidHistory} if an operation has no clock time.
  */
 export const timesOf = (
   operations: ReadonlyArray<RecordedOperation>,
@@ -35,10 +35,10 @@ export const timesOf = (
   const times = operations.map((recorded, index) => {
     const during = shown(recorded, unit)
     if (during !== undefined) return { recorded, during }
-    const reason = `it matters how long something takes, and ${recorded.process} does not say when this was; ` +
+    const reason = `the object is timed, but this operation of ${recorded.process} has no clock time; ` +
       (isCounted(recorded)
-        ? "note the `milliseconds` of each event, as a number"
-        : "say in which `unit` the times of the history are")
+        ? "record the `milliseconds` of each event, as a number"
+        : "set the `unit` of the history's times")
     throw new InvalidHistory({ what: "operation", index, reason })
   })
   const byStart = times.toSorted((one, other) => one.recorded.invoked - other.recorded.invoked)

@@ -1,5 +1,5 @@
 /**
- * A recorded history as a picture: one lane for each process, from left to right in the order in which things happened.
+ * Draws a history as a timeline, with one lane per process.
  *
  * @module
  */
@@ -68,13 +68,13 @@ const STYLE = withColours(`
   .cross { stroke: var(--bad); stroke-width: 2.5; stroke-linecap: round }`)
 
 /**
- * A history as an SVG picture: one lane for each process, each operation from its invocation to its answer. Times are stretched to
- * make room for words; what comes first is on the left. Operations whose answers cannot all be right are red, those of which one would have
- * to come next are crossed, and a small number says when an operation took effect in the order that was found.
+ * Draws a history as an SVG timeline, with one lane per process and one bar per operation, from invocation to response.
  *
- * Of a long history it shows what happened around the mistake.
+ * Time runs left to right, stretched to fit the labels. Operations with conflicting results are red, those that cannot
+ * come next are crossed, and a small number gives each operation's position in the order that was found. For a long
+ * history, only the part around the violation is drawn.
  *
- * @param operations - what was judged.
+ * @param operations - the history that was checked.
  *
  * @example
  * ```ts
@@ -132,10 +132,10 @@ export const timeLine = <Operation, Result>(
     const place = marks.order.get(one)
     const told = [
       `${process}: ${recordedText(one)}`,
-      `invoked at ${invoked}, ${outcome._tag === "Unknown" ? "never answered" : `answered at ${overAt(one)}`}`,
-      ...(place === undefined ? [] : [`number ${place} in the order that was found`]),
-      ...(isCore ? ["cannot be right together with the other red ones"] : []),
-      ...(isStuck ? ["would have to come next, and cannot"] : []),
+      `invoked at ${invoked}, ${outcome._tag === "Unknown" ? "no response" : `completed at ${overAt(one)}`}`,
+      ...(place === undefined ? [] : [`position ${place} in the order that was found`]),
+      ...(isCore ? ["conflicts with the other red operations"] : []),
+      ...(isStuck ? ["should come next, but cannot"] : []),
     ].join("\n")
     return [
       `<g class="${kind}"><title>${escaped(told)}</title>`,
@@ -165,10 +165,10 @@ export const timeLine = <Operation, Result>(
 }
 
 /**
- * A history and its verdict as a page of HTML that needs nothing else: a browser opens it from disk.
+ * Renders a history and its verdict as a self-contained HTML page, with the {@link timeLine} and the explanation.
  *
- * @param title - what the history is of.
- * @param reason - what is said of the verdict; what `explain` says, unless given.
+ * @param title - the title of the page.
+ * @param reason - the explanation; by default, that of {@link explain}.
  *
  * @example
  * ```ts
@@ -215,9 +215,9 @@ export const timeLinePage = <Operation, Result>(
 <div class="picture" role="region" aria-label="The history" tabindex="0">
 ${picture}
 </div>
-<p class="legend">One lane for each process; time goes to the right.${
-    isWrong ? " Red: these answers cannot all be right. ✕: one of these would have to come next, and none can." : ""
-  } Small numbers: the order that was found. Dashed and grey: it is not known whether it took effect. Struck out: it failed.${
+<p class="legend">One lane per process; time runs left to right.${
+    isWrong ? " Red: these results conflict. ✕: one of these should come next, but none can." : ""
+  } Small numbers: the order that was found. Dashed and grey: unknown outcome. Struck out: failed.${
     left === 0 ? "" : ` ${left.toLocaleString("en-US")} other operations are not shown.`
   }</p>
 <pre>${escaped(reason)}</pre>

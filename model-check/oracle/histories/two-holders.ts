@@ -1,8 +1,8 @@
 /**
- * Two owners that had one lock at once, in a long history.
+ * Finds two overlapping holders of a lock in a long history.
  *
- * Neighbours are looked for that cannot both have got the lock, given when everything was. That is quick, and few answers say it. Without the times, a great many
- * others may have released the lock in between.
+ * It looks for consecutive acquisitions that cannot both have succeeded, given the times of all operations. That is
+ * fast, and yields a small core. Without the times, many other operations might have released the lock in between.
  *
  * @module
  */
@@ -22,11 +22,11 @@ const NEIGHBOURS = 6
 const ENOUGH = 500
 
 /**
- * The operations by which two had the lock at once, the last of them being the second one.
+ * The operations that show two overlapping holders. The last is the second holder's acquisition.
  *
- * @param operations - those that did not fail.
- * @param hasTime - whether to go on.
- * @returns `undefined` where the object is no lock, that is not what is wrong, or there is no time left.
+ * @param operations - the operations that did not fail.
+ * @param hasTime - whether to continue.
+ * @returns `undefined` if the object is not a lock, the violation is of another kind, or time runs out.
  */
 export const twoHolders = (
   { isRealTime, object, search, threadsOf }: Criterion,

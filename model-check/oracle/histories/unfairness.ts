@@ -1,32 +1,32 @@
 /**
- * How far a balancer is from giving each backend its share.
+ * Measures how unevenly a load balancer spreads requests.
  *
  * @module
  */
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 
-/** The window of requests in which a backend was farthest from its share. */
+/** The window of requests in which a backend deviated most from its fair share. */
 export interface Unfairness {
   readonly backend: string
-  /** How many requests it got beyond its share; less than 0 if it got too few. */
+  /** The number of requests that it got beyond its share; negative if it got too few. */
   readonly excess: number
-  /** The first request of the window, and the one after the last. */
+  /** The index of the window's first request. `to` is exclusive. */
   readonly from: number
   readonly to: number
 }
 
 /**
- * The window in which a backend got the most requests beyond its share, or the most too few. Of `k` requests, the share of a backend with
- * the weight `w` is `k·w/W`, where `W` is the sum of all weights.
+ * Measures the worst load imbalance in a balancer's log: the window in which a backend deviated most from its fair
+ * share. Of `k` requests, the share of a backend with the weight `w` is `k·w/W`, where `W` is the sum of all weights.
  *
- * In every window, the excess of round robin among equals is less than 1, and that of nginx's smooth weighted round robin among `n` backends
- * less than `1 + 1/2 + … + 1/n`, either way. A random choice has no bound.
+ * In every window, the deviation is below 1 for round robin with equal weights, and below `1 + 1/2 + … + 1/n` for
+ * nginx's smooth weighted round robin with `n` backends. Random choice has no bound.
  *
- * @param choices - who got the requests, in the order in which they were chosen, while the same backends were healthy.
- * @param weights - the weights of these backends.
- * @returns the window; its excess is 0 where there were no requests.
- * @throws InvalidDefinition where a weight is none.
+ * @param choices - the chosen backends in order, during a period in which the same backends were healthy.
+ * @param weights - the weights of those backends.
+ * @returns the window. Its excess is 0 if there were no requests.
+ * @throws InvalidDefinition if a weight is negative or not finite.
  *
  * @example
  * ```ts
@@ -42,7 +42,9 @@ export const unfairness = (
 ): Unfairness => {
   for (const [backend, weight] of Object.entries(weights)) {
     if (Number.isFinite(weight) && weight >= 0) continue
-    throw new InvalidDefinition({ reason: `the weight of ${backend} is ${show(weight)}; give a number, 0 or greater` })
+    throw new InvalidDefinition({
+      reason: `the weight of ${backend} is ${show(weight)}; expected a non-negative number`,
+    })
   }
   const sum = Object.values(weights).reduce((sum, weight) => sum + weight, 0)
   // All is multiplied by the sum, so that nothing is rounded.

@@ -1,5 +1,5 @@
 /**
- * Agreement: whether a value of a model is what was logged. A log is written in JSON, and seldom says everything.
+ * Matches logged values against a model's values. A log is JSON, and is usually partial.
  *
  * @module
  */
@@ -9,8 +9,8 @@ import { asJson } from "../../report/json.ts"
 import { isAnybody, isOneOf } from "./anybody.ts"
 
 /**
- * A value of a sum type, as other tools write it: its tag, and what belongs to it, if anything does. In a model it is `{ _tag: "Prepared", rm: "rm1" }`, or
- * the tag alone.
+ * A value of a sum type as other tools write it: a tag and an optional payload. In a model it is
+ * `{ _tag: "Prepared", rm: "rm1" }`, or the bare tag.
  */
 export class Variant {
   readonly _tag: string
@@ -38,7 +38,7 @@ const isVariant = (whole: unknown, logged: Variant): boolean => {
   return !("value" in logged) || agrees(whole["value"], value) || (isPlain(value) && agrees(whole, value))
 }
 
-/** Whether a value is as it was logged: objects may have more fields than the log knows of. */
+/** Whether a value matches the logged one. Objects may have fields that the log omits. */
 export const agrees = (value: unknown, logged: unknown): boolean =>
   logged instanceof Variant
     ? isVariant(value, logged)
@@ -52,7 +52,7 @@ export const agrees = (value: unknown, logged: unknown): boolean =>
     ? value.length === logged.length && logged.every((part, index) => agrees(value[index], part))
     : isSame(value, logged)
 
-/** Whether something has members. A text has none. */
+/** Whether a value is an iterable other than a string. */
 export const hasMembers = (value: unknown): value is Iterable<unknown> =>
   typeof value !== "string" && Symbol.iterator in Object(value)
 
@@ -61,7 +61,7 @@ const hasVariants = (value: unknown): boolean =>
   (typeof value === "object" && value !== null &&
     (hasMembers(value) ? Array.from(value) : Object.values(value)).some(hasVariants))
 
-/** Whether these are the members of a set or a bag, in whatever order; of a set, however often one is named. */
+/** Whether the logged members match a set or a bag, in any order. For a set, repetitions are ignored. */
 export const areMembers = (members: unknown, logged: unknown, of: "set" | "bag"): boolean => {
   if (!hasMembers(members) || !hasMembers(logged)) return false
   if (hasVariants(logged)) {

@@ -1,8 +1,8 @@
 /**
- * Alike names: whom a judge of traces may take for one another, since the model declares it, or seems to treat them so.
+ * The symmetric names that trace validation may use: those that the model declares, and those that are inferred.
  *
- * Neither is trusted: the model is compiled so that each of its answers is proved. Where that fails, these names are told apart from then on, and the search begins
- * anew.
+ * Neither kind is trusted: the model is compiled so that symmetry is verified for every result. If that fails, the
+ * names are treated as distinct from then on, and the search restarts.
  *
  * @module
  */
@@ -17,7 +17,7 @@ const ALL = { most: 10_000, isExhaustive: true }
 
 type Lists = ReadonlyArray<ReadonlyArray<string>>
 
-/** What several traces have taught of that. */
+/** What is known about symmetric names, accumulated across traces. */
 export class AlikeNames {
   readonly #compiled: CompiledModel
   readonly #declared: Lists
@@ -26,7 +26,7 @@ export class AlikeNames {
   readonly #different = new Set<string>()
   #proving: SymmetricModel | undefined
   #guessing: SymmetricModel | undefined
-  /** Names that are told apart though they are declared to be alike, or may well be; and why. */
+  /** The names that had to be treated as distinct although they are declared or appear symmetric, and why. */
   refusal: string | undefined
 
   constructor(compiled: CompiledModel) {
@@ -40,7 +40,7 @@ export class AlikeNames {
       .filter(({ length }) => length > 1)
   }
 
-  /** Looks by a few states for others than those that are declared. */
+  /** Infers undeclared symmetries from a few states. */
   look(states: ReadonlyArray<CompiledState>): void {
     if (this.#guessed.length > 0) return
     this.#guessed = inferSymmetry(this.#compiled, states, this.#different.union(new Set(this.#declared.flat())))
@@ -48,9 +48,10 @@ export class AlikeNames {
   }
 
   /**
-   * The model that treats them alike, or refuses to answer; nothing where there are none.
+   * The model compiled for symmetry, which throws on an asymmetry; undefined if no names are symmetric.
    *
-   * @param isProof - whether each answer must be proved. Where that takes too long, the model can still guide a search.
+   * @param isProof - whether symmetry must be verified for every result. If that is too slow, the model can still guide
+   *   a search.
    */
   model(isProof: boolean): SymmetricModel | undefined {
     const lists = this.#lists
@@ -72,7 +73,7 @@ export class AlikeNames {
     return made
   }
 
-  /** A log has other values than the few that the model tries. */
+  /** Adds logged arguments that are not among the model's samples. */
   admit(action: string, parameters: CompiledStep["parameters"]): void {
     this.#compiled.admit(action, parameters)
     try {
@@ -83,14 +84,14 @@ export class AlikeNames {
     }
   }
 
-  /** Notes why names cannot be taken for one another. */
+  /** Records why symmetry cannot be used. */
   doubt(error: Error): void {
     this.refusal ??= error instanceof NotSymmetric
       ? `${error.names.join(", ")} (${error.asked.kind} ${error.asked.name}: ${error.reason})`
       : error.message
   }
 
-  /** The model has not treated them alike; false if there were none. */
+  /** Stops using the names that broke symmetry. Returns false if no names were in use. */
   refuse(error: Error): boolean {
     const names = this.#lists.flat()
     const different = error instanceof NotSymmetric ? error.names : names

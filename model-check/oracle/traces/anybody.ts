@@ -1,8 +1,8 @@
 /**
- * Anybody: events that say less than what was logged, since it is left open who it was.
+ * Weakens events by replacing process names with wildcards.
  *
- * If no behaviour explains them, none explains what was logged. And where participants are alike, that is found out sooner than for a log that
- * tells them apart.
+ * If no behaviour explains the weakened events, none explains the original ones. With symmetric processes, that is
+ * faster to establish.
  *
  * @module
  */
@@ -20,10 +20,10 @@ const meant = new WeakMap<object, ReadonlySet<unknown>>()
 export const isAnybody = (logged: unknown): logged is Anybody =>
   typeof logged === "object" && logged !== null && meant.has(logged)
 
-/** Whether a value is one of the names that are meant. */
+/** Whether a value matches a wildcard. */
 export const isOneOf = (value: unknown, anybody: Anybody): boolean => meant.get(anybody)?.has(value) === true
 
-/** Whether an event leaves open who it was. */
+/** Whether a logged value contains a wildcard. */
 export const leavesOpen = (logged: unknown): boolean =>
   isAnybody(logged) || (typeof logged === "object" && logged !== null && Object.values(logged).some(leavesOpen))
 
@@ -35,10 +35,10 @@ interface Open {
 }
 
 /**
- * An event that says the same of anybody whom it names. What it says of the state by their names is left out.
+ * Replaces the symmetric names in an event with wildcards, and drops the logged state that mentions them.
  *
- * @param told - those of whom it goes on to say what it says.
- * @returns nothing if it names none of the others.
+ * @param told - the names to keep.
+ * @returns undefined if the event mentions no other name.
  */
 export const ofAnybody = (event: TraceEvent, names: SymmetricNames, told: ReadonlySet<number>): Open | undefined => {
   const openLike = (name: number) => (names.group[name] as ReadonlyArray<number>).filter((other) => !told.has(other))

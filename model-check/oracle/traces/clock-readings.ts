@@ -1,13 +1,14 @@
 /**
- * Clock readings: whether what the clocks of several processes have shown can be, by how these may run and how long messages take.
+ * Checks that the logged clock readings of several processes are consistent with the bounds on drift, skew and message
+ * delay.
  *
- * Each event has a time, which nobody knows. What is known is how much later one is than another, at least and at most: by the order of a log, by messages, and by
- * what a clock has shown in between. These are difference constraints, which contradict each other exactly if some of them make an event later
- * than itself. One after the other is added, and the least times that they allow are kept (Cotton and Maler, *Fast and Flexible Difference Constraint Propagation
- * for DPLL(T)*, SAT 2006).
+ * Each event has an unknown real time. Log order, messages and clock readings bound the differences between these
+ * times. Such difference constraints are unsatisfiable exactly if they make some event later than itself. They are
+ * added incrementally, maintaining the least solution (Cotton and Maler, *Fast and Flexible Difference Constraint
+ * Propagation for DPLL(T)*, SAT 2006).
  *
- * Each process reacts only to what it is sent and to its own clock. So the model may judge the events in any order in which causes come before effects,
- * whatever their times are.
+ * A process reacts only to messages and to its own clock. So the model may validate the events in any causal order,
+ * whatever their real times.
  *
  * @module
  */
@@ -76,7 +77,7 @@ const both = (one: Starts, other: Starts): Starts => {
   return more.length === 0 ? one : { ...one, ...Object.fromEntries(more) }
 }
 
-/** What the clocks have shown in one trace, event by event: each after all that it comes from. */
+/** The clock readings of one trace, added in causal order. */
 export class ClockReadings {
   readonly #clocks: LoggedClocks
   readonly #times = new Times()
@@ -100,9 +101,9 @@ export class ClockReadings {
   }
 
   /**
-   * Takes the next event. What cannot be is noted there, and nothing after it is looked at.
+   * Adds the next event. The first contradiction is recorded on its event, and later events are ignored.
    *
-   * @throws {@link InvalidOrder} when it happens to a process that has not begun.
+   * @throws {@link InvalidOrder} if its process has not started.
    */
   add(log: number, expected: Expected): void {
     if (this.#isRefuted) return
@@ -124,15 +125,15 @@ export class ClockReadings {
     this.#last.set(log, known)
     for (const message of sends) this.#sent.set(message, known)
     if (process !== undefined && !this.#started.has(process)) {
-      const reason = `nothing says when ${process} has begun; log that first: ${BEGIN(process)}`
+      const reason = `the start of ${process} is not logged; log it first: ${BEGIN(process)}`
       throw new InvalidOrder({ log, event: known.event, reason })
     }
     if (reading !== undefined && !this.#mayShow(reading.process, reading.ticks, known.time)) {
-      return `the clock of ${reading.process} cannot show ${reading.ticks} there, after what clocks have shown before: ${this.#rules}`
+      return `the clock of ${reading.process} cannot read ${reading.ticks} here, given the earlier readings: ${this.#rules}`
     }
     return process === undefined || waited || senders.every((sender) => this.#isInTime(process, sender, known))
       ? undefined
-      : `a message to ${process} has taken longer than it may: ${this.#rules}`
+      : `a message to ${process} exceeded the maximum delay: ${this.#rules}`
   }
 
   /** What is known where an event comes after the one before in its log, and after what it receives was sent. */
@@ -192,10 +193,10 @@ export class ClockReadings {
   get #rules(): string {
     const { delay, rate, skew } = this.#clocks
     const clocks = !this.#isSet
-      ? `a clock goes on by ${rate.min} to ${rate.max} ticks while a tick of time passes`
+      ? `a clock advances by ${rate.min} to ${rate.max} ticks per tick of real time`
       : skew === 0
-      ? "all clocks show the same"
-      : `a clock is ahead or behind by ${skew} at most`
+      ? "all clocks are equal"
+      : `the clock skew is at most ${skew}`
     return delay === undefined ? clocks : `${clocks}, and a message takes ${delay.min} to ${delay.max} ticks`
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Events as they are looked for in the behaviours of a model. An event that no behaviour could have is refused, with what was meant.
+ * Validates logged events, and prepares them for matching against a model. An event that no behaviour could contain is
+ * rejected with a suggestion.
  *
  * @module
  */
@@ -23,9 +24,9 @@ type Values = { readonly [name: string]: unknown }
 
 const FIELDS = ["action", "parameters", "state", "sends", "receives", "clock", "time", "ticks", "waited"] as const
 
-/** An event says something that no behaviour of the model could, whatever happened: a name that does not exist, or a value that can never be there. */
+/** A logged event is malformed: it has a name that the model does not declare, or a value outside its domain. */
 export class InvalidEvent extends Data.TaggedError("InvalidEvent")<{
-  /** Where in the event: `["state", "rmState", "rm9"]`. */
+  /** The path within the event, such as `["state", "rmState", "rm9"]`. */
   readonly path: ReadonlyArray<string>
   readonly reason: string
 }> {
@@ -34,15 +35,15 @@ export class InvalidEvent extends Data.TaggedError("InvalidEvent")<{
   }
 }
 
-/** A part of the state that is not as it was logged. */
+/** A part of the model's state that differs from the logged state. */
 export interface Difference {
-  /** The variable, with the keys that lead to the part: `rmState.rm1`. */
+  /** The path of the variable, such as `rmState.rm1`. */
   readonly variable: string
-  /** What it is in the model. */
+  /** Its value in the model. */
   readonly value: unknown
 }
 
-/** What was logged of one part of the state. */
+/** The logged value of one part of the state, as a predicate. */
 export interface Part {
   readonly path: ReadonlyArray<string>
   readonly isSo: (value: unknown) => boolean
@@ -53,10 +54,13 @@ const refuse = (
   what: string,
   name: string,
   known: ReadonlyArray<string>,
+  of = "",
 ): InvalidEvent => {
   const slips = meant(name, known)
-  const instead = slips.length > 0 ? `did you mean ${slips.join(" or ")}?` : `there are: ${known.join(", ") || "none"}`
-  return new InvalidEvent({ path, reason: `there is no ${what} ${name}; ${instead}` })
+  const instead = slips.length > 0
+    ? `did you mean ${slips.join(" or ")}?`
+    : `expected one of: ${known.join(", ") || "none"}`
+  return new InvalidEvent({ path, reason: `unknown ${what} ${name}${of}; ${instead}` })
 }
 
 /**
@@ -72,12 +76,12 @@ const refuseImpossible = (
 ): void => {
   const instead = impossible(domain, logged)
   if (instead === undefined) return
-  throw new InvalidEvent({ path, reason: `${showValue(logged)} is no ${isNo}; ${instead}${remedy}` })
+  throw new InvalidEvent({ path, reason: `${showValue(logged)} is not ${isNo}; ${instead}${remedy}` })
 }
 
 /** What to do where a system has other values than the few that a model tries. */
 const valuesOfTrace = (parameter: string): string =>
-  ` (if it is no slip, make the model with the values of the trace, or let ${parameter} be sampled(…) from all that it can be)`
+  ` (if the value is intended, build the model with the values of the trace, or declare ${parameter} with sampled(…))`
 
 const partsOf = (
   { variables }: Model<any>,
@@ -101,18 +105,18 @@ const partsOf = (
       case "set":
       case "bag":
         if (!hasMembers(logged)) {
-          const reason = `${path.join(".")} is a ${kind}; give a list of its members, not ${show(logged)}`
+          const reason = `${path.join(".")} is a ${kind}; expected an array of its members, not ${show(logged)}`
           throw new InvalidEvent({ path: place, reason })
         }
-        for (const member of logged) refuseImpossible(of.elements, member, place, `member that ${called} can have`)
+        for (const member of logged) refuseImpossible(of.elements, member, place, `a possible member of ${called}`)
         return [{ path, isSo: (value) => areMembers(value, logged, kind) }]
       case "list":
         if (Array.isArray(logged)) {
-          logged.forEach((item) => refuseImpossible(of.items, item, place, `item that ${called} can have`))
+          logged.forEach((item) => refuseImpossible(of.items, item, place, `a possible item of ${called}`))
         }
         return [{ path, isSo: (value) => agrees(value, logged) }]
       default:
-        refuseImpossible(of, logged, place, `value that ${called} can have`)
+        refuseImpossible(of, logged, place, `a possible value of ${called}`)
         return [{ path, isSo: (value) => agrees(value, logged) }]
     }
   }
@@ -124,7 +128,7 @@ const partsOf = (
     called: string,
   ): ReadonlyArray<Part> => {
     if (!isPlain(logged)) {
-      const reason = `${path.join(".") || "the state"} is logged as ${show(logged)}; give an object with some of ${
+      const reason = `${path.join(".") || "the state"} is logged as ${show(logged)}; expected an object with some of ${
         [...known.keys()].join(", ")
       }`
       throw new InvalidEvent({ path: ["state", ...path], reason })
@@ -133,7 +137,7 @@ const partsOf = (
       const variable = known.get(name)
       if (variable === undefined) {
         const of = path.length === 0 ? "" : ` of ${path.join(".")}`
-        throw refuse(["state", ...path, name], `${what}${of}`, name, [...known.keys()])
+        throw refuse(["state", ...path, name], what, name, [...known.keys()], of)
       }
       const below = what === "key" ? called : path.length === 0 ? name : `${called}.${name}`
       return look(variable, part, [...path, name], below)
@@ -157,9 +161,7 @@ const sampledArgument = (
   if (Schema.is(schema)(logged)) return Option.some(logged)
   const read = Schema.decodeUnknownOption(Schema.toCodecJson(schema as Schema.Codec<unknown>))(logged)
   if (Option.isSome(read) || samples.some((sample) => agrees(sample, logged))) return read
-  const reason = `${
-    showValue(logged)
-  } is no part of a sample, so it does not say which value it was; log the whole value`
+  const reason = `${showValue(logged)} is incomplete, and matches no sample; log the whole value`
   throw new InvalidEvent({ path, reason })
 }
 
@@ -183,39 +185,42 @@ const isClock = (value: unknown): boolean =>
 /** Refuses what is no event. A field that is misspelt would be as if it were not there. */
 const refuseUnlikeEvent = (event: unknown): void => {
   if (!isPlain(event)) {
-    throw new InvalidEvent({ path: [], reason: `an event is ${show(event)}; give an object with its action or state` })
+    throw new InvalidEvent({
+      path: [],
+      reason: `an event is ${show(event)}; expected an object with an action or a state`,
+    })
   }
   const unknown = Object.keys(event).find((name) => !FIELDS.some((field) => field === name))
-  if (unknown !== undefined) throw refuse([unknown], "field of an event", unknown, FIELDS)
+  if (unknown !== undefined) throw refuse([unknown], "field", unknown, FIELDS, " of an event")
   const refuseUnless = (name: typeof FIELDS[number], isRight: (value: unknown) => boolean, what: string): void => {
     const value = event[name]
     if (value === undefined || isRight(value)) return
-    throw new InvalidEvent({ path: [name], reason: `${name} of an event is ${show(value)}; give ${what}` })
+    throw new InvalidEvent({ path: [name], reason: `${name} of an event is ${show(value)}; expected ${what}` })
   }
   refuseUnless("action", (action) => action === null || typeof action === "string", "the name of an action")
   refuseUnless("parameters", isPlain, "an object with some of the arguments")
   refuseUnless("sends", isListOfTexts, "a list of identifiers")
   refuseUnless("receives", isListOfTexts, "a list of identifiers")
   refuseUnless("ticks", Number.isSafeInteger, "a whole number")
-  refuseUnless("clock", isClock, "a number, or how many events of each process are known")
+  refuseUnless("clock", isClock, "a number or a vector clock")
 }
 
-/** What the clock of a process showed. */
+/** A logged reading of a process's clock. */
 export interface Reading {
   readonly process: string
   readonly ticks: number
-  /** Where a state has it. */
+  /** The path of that clock in the state. */
   readonly path: ReadonlyArray<string>
 }
 
-/** The model that judges traces in which clocks are told, if there is one. */
+/** The variant of a model that validates traces with clock readings, if it has one. */
 export const clockedModel = (model: Model<any>): Model<any> | undefined => model.withLoggedClocks?.(model.actions)
 
-/** The model that has words for an event. */
+/** The model against which an event is validated. */
 export const modelOf = (model: Model<any>, event: TraceEvent | undefined): Model<any> =>
   event?.ticks === undefined ? model : clockedModel(model) ?? model
 
-/** An event of which it is left open when it was. That a process begins is no step then. */
+/** Drops an event's clock reading. The start of a process then is not a step. */
 export const atAnyTime = ({ actions }: Model<any>, { ticks, ...event }: TraceEvent): TraceEvent =>
   ticks !== undefined && event.action === "begin" && !Object.hasOwn(actions, "begin")
     ? { state: {}, ...event.sends && { sends: event.sends } }
@@ -228,27 +233,28 @@ const readingOf = (model: Model<any>, { action, parameters = {}, ticks }: TraceE
   const process = clocks?.processOf(action ?? "", parameters)
   if (clocks !== undefined && process !== undefined) return { process, ticks, path: [clocks.variable, process] }
   const reason = clocks !== undefined
-    ? "nothing says whose clock showed these ticks; give the action, and the parameters that say to which process it happened"
-    : "the events before had no ticks; give them from the beginning of each process on, or leave them out"
+    ? "ticks are logged, but not whose clock they are from; log the action, and the parameters that identify the process"
+    : "the earlier events have no ticks; log them from the start of each process, or not at all"
   throw new InvalidEvent({ path: ["ticks"], reason })
 }
 
-/** An event, ready to be compared with what a model does. */
+/** A validated event, ready to be matched against a model's steps. */
 export class Expected {
   readonly event: TraceEvent
-  /** What a clock showed then, if that was logged. */
+  /** The logged clock reading, if any. */
   readonly reading: Reading | undefined
-  /** Those of its arguments of which the model has only samples. */
+  /** The arguments whose domains are `sampled`. */
   readonly sampled: Values
-  /** Why it cannot be, whatever the state is. */
+  /** Why the event is impossible in every state, if it is. */
   refusal: string | undefined
   /** The actions that it may be about, where the event leaves that open. */
   readonly #actions: ReadonlySet<string> | undefined
-  /** What was logged of the state, part by part. */
+  /** The logged parts of the state. */
   readonly parts: ReadonlyArray<Part>
 
   /**
-   * @param actions - those that it may be about; the one that it names, unless given.
+   * @param actions - the actions that the event may stand for; by default, the one that it names.
+   *
    * @throws {@link InvalidEvent}
    */
   constructor(model: Model<any>, event: TraceEvent, actions?: ReadonlySet<string>) {
@@ -259,12 +265,12 @@ export class Expected {
       if (!Object.hasOwn(model.actions, action)) throw refuse(["action"], "action", action, Object.keys(model.actions))
       const known = Object.keys(model.actions[action]?.parameters ?? {})
       const unknown = Object.keys(parameters).find((name) => !known.includes(name))
-      if (unknown !== undefined) throw refuse(["parameters", unknown], `parameter of ${action}`, unknown, known)
+      if (unknown !== undefined) throw refuse(["parameters", unknown], "parameter", unknown, known, ` of ${action}`)
       for (const [name, argument] of Object.entries(parameters)) {
         const domain = argumentDomain(model, model.actions[action]?.parameters[name])
         if (domain === undefined) continue
         const schema = standingFor(domain)
-        const isNo = `value that ${name} of ${action} can have`
+        const isNo = `a possible value of the parameter ${name} of ${action}`
         const isList = Array.isArray(domain) && schema === undefined
         refuseImpossible(schema ?? domain, argument, ["parameters", name], isNo, isList ? valuesOfTrace(name) : "")
         if (schema === undefined) continue
@@ -272,9 +278,9 @@ export class Expected {
         if (Option.isSome(value)) sampled[name] = value.value
       }
     } else if (Object.keys(parameters).length > 0) {
-      throw new InvalidEvent({ path: ["parameters"], reason: "there are parameters, and no action that they are of" })
+      throw new InvalidEvent({ path: ["parameters"], reason: "the event has parameters, but no action" })
     } else if ([event.state, event.sends, event.receives].every((said) => said === undefined)) {
-      const reason = "an event says nothing, so anything would explain it; give its action, or something of the state"
+      const reason = "the event is empty, so anything would match it; log its action, or part of the state"
       throw new InvalidEvent({ path: [], reason })
     }
     this.event = event
@@ -284,23 +290,23 @@ export class Expected {
     this.parts = partsOf(model, state)
   }
 
-  /** Whether it is about a step, and not only about the state. */
+  /** Whether the event is a step, rather than only an observation of the state. */
   get isStep(): boolean {
     return typeof this.event.action === "string"
   }
 
-  /** Whether it leaves open which action it is about. */
+  /** Whether the event may stand for several actions. */
   get leavesActionOpen(): boolean {
     return this.#actions !== undefined
   }
 
-  /** Whether the action may have been this one. */
+  /** Whether a step matches the logged action and arguments. */
   isAction(action: string, parameters: Values): boolean {
     return (this.#actions?.has(action) ?? action === this.event.action) &&
       agrees(parameters, this.event.parameters ?? {})
   }
 
-  /** What of a state is not as it was logged. */
+  /** The parts of a state that differ from the logged ones. */
   differences(stateOf: () => PlainState): ReadonlyArray<Difference> {
     if (this.parts.length === 0) return []
     const state = stateOf()

@@ -1,5 +1,5 @@
 /**
- * Explanations: behaviours of a model that may be what was logged, each as a step that goes on from another one.
+ * Explanations: behaviours of a model that match a prefix of a trace, stored as linked steps.
  *
  * @module
  */
@@ -7,17 +7,17 @@ import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/st
 import type { Expected, Reading } from "./expected-event.ts"
 import { isAsLogged, whereRead } from "./logged-state.ts"
 
-/** A step of which the log may say what a clock showed before it was taken. */
+/** A step, with the clock reading that was logged before it. */
 export type ExplainedStep = CompiledStep & { readonly reading?: Reading | undefined }
 
-/** A way to explain some events. */
+/** A behaviour that matches a prefix of each log. */
 export interface Explanation {
   readonly state: CompiledState
   /** Per log, how many events are explained. */
   readonly done: ReadonlyArray<number>
   /** How many unlogged steps may still come before the next event. */
   readonly left: number
-  /** The initial state with which it begins, or the step by which it goes on; nothing where an event was about the state alone. */
+  /** Its initial state, or its last step; undefined if the last event only observed the state. */
   readonly by: number | ExplainedStep | undefined
   before: Explanation | undefined
 }
@@ -27,10 +27,10 @@ export const isEqual = (one: CompiledState, other: CompiledState): boolean =>
   other.every((number, field) => number === (one[field] ?? 0))
 
 /**
- * The steps out of a state that are what was logged, the likeliest first.
+ * The steps from a state that match an event, most likely first.
  *
- * @param before - the state, in which the clock may still have to go on to what was logged.
- * @param enabled - those among which they are, where no clock does.
+ * @param before - the state, before its clock is advanced to the logged reading.
+ * @param enabled - the candidate steps, if no clock is advanced.
  */
 export const stepsOf = (
   compiled: CompiledModel,
@@ -54,14 +54,14 @@ export const stepsOf = (
     )
 }
 
-/** How an explanation goes on from another one, or from its beginning. */
+/** The steps of an explanation after `from`, or from its start. */
 export const wayOf = (to: Explanation | undefined, from?: Explanation): ReadonlyArray<number | ExplainedStep> => {
   const way: Array<number | ExplainedStep> = []
   for (let at = to; at !== undefined && at !== from; at = at.before) if (at.by !== undefined) way.push(at.by)
   return way.toReversed()
 }
 
-/** An explanation as another compilation of the same model has its states. */
+/** Translates an explanation to another compilation of the same model. */
 export const inModel = (
   to: CompiledModel,
   from: CompiledModel,

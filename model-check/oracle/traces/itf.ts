@@ -1,6 +1,6 @@
 /**
- * Apalache's *Informal Trace Format* (its ADR 015): a behaviour as JSON, state by state. Quint writes it too, and with its flag `--mbt` also
- * which action was taken, and what was chosen for it.
+ * Reads Apalache's *Informal Trace Format* (ITF, its ADR 015): a behaviour as JSON, state by state. Quint writes it
+ * too, and with `--mbt` adds each step's action and nondeterministic choices.
  *
  * @module
  */
@@ -41,18 +41,18 @@ const reading = (json: JsonText) => {
   const items = (value: unknown, path: JsonPath): ReadonlyArray<unknown> =>
     Array.isArray(value)
       ? value.map((item, index) => plain(item, [...path, index]))
-      : json.refuse(path, `${path.at(-1)} is a list`)
+      : json.refuse(path, `${path.at(-1)} must be an array`)
   const plain = (value: unknown, path: JsonPath): unknown => {
     if (typeof value !== "object" || value === null) return value
     if (Array.isArray(value)) return items(value, path)
     const { "#bigint": integer, "#map": map, "#set": set, "#tup": tuple, "#unserializable": unwritten } =
       value as Values
     if (unwritten !== undefined) {
-      json.refuse(path, `this value is not in the file: it stands for ${String(unwritten)}, which has no end`)
+      json.refuse(path, `this value is not in the file: it stands for ${String(unwritten)}, which is infinite`)
     }
     if (integer !== undefined) {
       if (!/^-?\d+$/.test(String(integer))) {
-        json.refuse([...path, "#bigint"], "#bigint is the digits of an integer, as a text")
+        json.refuse([...path, "#bigint"], "#bigint must be the digits of an integer, as a string")
       }
       return Number.isSafeInteger(Number(integer)) ? Number(integer) : BigInt(String(integer))
     }
@@ -62,7 +62,7 @@ const reading = (json: JsonText) => {
       const entries = items(map, [...path, "#map"]).map((entry, index) =>
         Array.isArray(entry) && entry.length === 2
           ? entry as unknown as readonly [unknown, unknown]
-          : json.refuse([...path, "#map", index], "#map is a list of pairs")
+          : json.refuse([...path, "#map", index], "#map must be an array of pairs")
       )
       return entries.every(([key]) => typeof key !== "object") ? Object.fromEntries(entries) : new Map(entries)
     }
@@ -84,8 +84,8 @@ const chosenFor = (parameters: object, chosen: unknown, plain: (value: unknown, 
   )
 
 /**
- * The events of a trace: its states, each with the action that led to it where that is known. A lasso has one more,
- * which returns to the state at which its `loop` starts.
+ * The events of an ITF trace: its states, each with its action if known. A lasso has an extra event, which returns to
+ * the state at `loop`.
  *
  * @throws UnreadableHistory
  */
@@ -98,7 +98,7 @@ export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<Trac
     readonly states: ReadonlyArray<Values>
   }
   if (loop !== undefined && !(loop >= 0 && loop < states.length)) {
-    json.refuse(["loop"], `loop is the index of a state, and there is no state ${loop}`)
+    json.refuse(["loop"], `loop must be the index of a state, but there is no state ${loop}`)
   }
   // Apalache puts constants into the first state.
   const isConstant = (name: string) => params.includes(name) && !Object.hasOwn(model.variables, name)
@@ -110,7 +110,7 @@ export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<Trac
       const path = ["states", index, whole]
       // Quint names the modules in which a variable is.
       const name = whole.split("::").at(-1) as string
-      if (variables.has(name)) json.refuse(path, `there are two variables ${name}, of different modules; rename one`)
+      if (variables.has(name)) json.refuse(path, `two modules have a variable ${name}; rename one`)
       variables.set(name, plain(value, path))
     }
     // The first state is an initial one, whatever Quint calls the way to it.

@@ -1,10 +1,10 @@
 /**
- * Interleaving the logs of several machines: looking for an order of their events that is a behaviour of a model.
+ * Merges the logs of several machines: searches for an interleaving of their events that is a behaviour of the model.
  *
- * Most steps of different machines have nothing to do with each other, so most orders are as good as one another. Therefore only one log goes on
- * from a state, and others do in its place only if it has turned out, in what came after it, that the order may matter: after Flanagan and Godefroid,
- * *Dynamic Partial-Order Reduction for Model Checking Software* (POPL 2005). Where an event leaves open what happened, another possibility is only
- * tried if what came after the first one has looked at the difference.
+ * Most steps of different machines commute. So only one log advances from each state, and another is tried there only
+ * if a later step reveals a dependency (Flanagan and Godefroid, *Dynamic Partial-Order Reduction for Model Checking
+ * Software*, POPL 2005). Likewise, if an event matches several steps, an alternative is tried only if a later step read
+ * the difference.
  *
  * @module
  */
@@ -59,7 +59,7 @@ const add = (to: Footprint, { reads, takes, until, writes }: Footprint): void =>
   takes.forEach((field) => to.takes.add(field))
 }
 
-/** Looks for an order of the events of several logs in which a model can behave so. Every step was logged. */
+/** Searches for an interleaving of several logs that the model allows. Every step must be logged. */
 export class LogInterleaving {
   readonly #compiled: CompiledModel
   readonly #events: LoggedEvents
@@ -72,7 +72,7 @@ export class LogInterleaving {
   readonly #starts: Array<Explanation>
   readonly #remember: (explanation: Explanation) => void
 
-  /** @param remember - is told of each explanation, of however many events. */
+  /** @param remember - called with every explanation, complete or not. */
   constructor(
     compiled: CompiledModel,
     events: LoggedEvents,
@@ -85,12 +85,12 @@ export class LogInterleaving {
     this.#remember = remember
   }
 
-  /** From how many states nothing has explained all events. */
+  /** The number of states that were exhausted without explaining all events. */
   get left(): number {
     return this.#left.size
   }
 
-  /** Goes on by a step: gives an explanation of all events, `none` if there is none, or nothing so far. */
+  /** Takes one search step. Returns a complete explanation, `none` if there is none, or undefined to continue. */
   next(): Explanation | "none" | undefined {
     const node = this.#path.at(-1)
     if (node === undefined) {

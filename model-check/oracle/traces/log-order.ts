@@ -1,10 +1,10 @@
 /**
- * What is known of the order of events in different logs: a message is sent before it is received, and a vector clock says of which events it
- * knows (Mattern, *Virtual Time and Global States of Distributed Systems*, 1989).
+ * The happens-before order between logs: a message is sent before it is received, and a vector clock orders the events
+ * that it covers (Mattern, *Virtual Time and Global States of Distributed Systems*, 1989).
  *
- * Lamport's clocks do not say what came first (*Time, Clocks, and the Ordering of Events in a Distributed System*, CACM 21(7), 1978): a cause has a
- * smaller number than its effect, and so may have what happened long after it on a machine that has done less. So they are only compared with the
- * messages. What the clocks on the wall said is no knowledge at all.
+ * Lamport clocks (*Time, Clocks, and the Ordering of Events in a Distributed System*, CACM 21(7), 1978) do not imply an
+ * order: a smaller number may belong to a much later event on a less busy machine. So they are only checked against the
+ * messages. Wall-clock times are ignored.
  *
  * @module
  */
@@ -12,9 +12,9 @@ import { Data } from "effect"
 import { show } from "../../../src/model/show.ts"
 import type { LogicalClock, TraceEvent } from "./trace-event.ts"
 
-/** Logs that cannot all be right: there is no order of their events. */
+/** The logs of a trace contradict each other: no order of their events is possible. */
 export class InvalidOrder extends Data.TaggedError("InvalidOrder")<{
-  /** The log and the event with which it shows, the first being 0. */
+  /** The 0-based indices of the log and the event at which the contradiction shows. */
   readonly log: number
   readonly event: number
   readonly reason: string
@@ -56,13 +56,13 @@ const clockOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<Prefi
       if (kinds.add(typeof clock === "object").size > 1) {
         const reason = `its clock is ${
           show(clock)
-        }, and others are of the other kind; give all a number, or all a vector`
+        }, but other events use the other kind; use Lamport clocks or vector clocks throughout`
         throw new InvalidOrder({ log, event, reason })
       }
       if (last !== undefined && !isWithin(last, clock)) {
-        const reason = `its clock is ${show(clock)}, and was ${
+        const reason = `its clock is ${show(clock)}, but was ${
           show(last)
-        } before in the same log; such a clock only grows`
+        } earlier in the same log; a logical clock never decreases`
         throw new InvalidOrder({ log, event, reason })
       }
       last = clock
@@ -118,7 +118,7 @@ const lamportOrder = (logs: Logs) => {
 }
 
 /**
- * Per log and event, what of the other logs comes before it.
+ * For each event of each log, the prefixes of the other logs that precede it.
  *
  * @throws {@link InvalidOrder}
  */
@@ -128,7 +128,7 @@ export const logOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<
     events.forEach(({ sends = [] }, event) => {
       for (const message of sends) {
         if (sent.has(message)) {
-          const reason = `${message} is sent for the second time; give each message an identifier of its own`
+          const reason = `${message} is sent twice; message identifiers must be unique`
           throw new InvalidOrder({ log, event, reason })
         }
         sent.set(message, { log, count: event + 1 })
@@ -145,9 +145,9 @@ export const logOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<
         if (from === undefined) return []
         const then = logs[from.log]?.[from.count - 1]?.clock
         if (clock !== undefined && then !== undefined && !isBefore(then, clock)) {
-          const reason = `${message} is received when the clock is ${show(clock)}, which is not after ${
+          const reason = `${message} is received at the clock ${show(clock)}, which is not after its send at ${
             show(then)
-          }, when it was sent`
+          }`
           throw new InvalidOrder({ log, event, reason })
         }
         return [from]

@@ -1,5 +1,5 @@
 /**
- * What a log may say of a value: what no behaviour could ever have is a slip in the log, and no fault of the system.
+ * Checks logged values against their domains. An impossible value is malformed input, not a fault of the system.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { showValue } from "../../report/value.ts"
 import { agrees, hasMembers, Variant } from "./agreement.ts"
 import { isAnybody } from "./anybody.ts"
 
-/** What the values of a variable, the members of a set or the arguments of an action are: a Schema, or all of them. */
+/** The domain of a variable, of a set's members or of an argument: a Schema, or an array of values. */
 export type Domain = Schema.Top | ReadonlyArray<unknown>
 
 /** So many values are told. */
@@ -92,9 +92,9 @@ const textsIn = (logged: unknown): ReadonlyArray<string> =>
     : []
 
 /**
- * What should have been logged in place of a value that a domain does not have, in words.
+ * Suggests what to log instead of a value that is outside a domain.
  *
- * @returns nothing if it may be one, or a part of one.
+ * @returns undefined if the value may be a member of the domain, or a part of one.
  */
 export const impossible = (domain: Domain, logged: unknown): string | undefined => {
   const known = knownOf(domain)
@@ -113,5 +113,5 @@ export const impossible = (domain: Domain, logged: unknown): string | undefined 
     ? textsIn(logged).filter((text) => !texts.includes(text)).flatMap((text) => meant(text, texts))
     : meant(showValue(logged), all)
   if (slips.length > 0) return `did you mean ${[...new Set(slips)].join(" or ")}?`
-  return all !== undefined && all.length <= FEW ? `there are: ${all.join(", ")}` : "it is of another kind"
+  return all !== undefined && all.length <= FEW ? `expected one of: ${all.join(", ")}` : "it is outside the domain"
 }

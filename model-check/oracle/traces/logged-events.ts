@@ -1,5 +1,5 @@
 /**
- * Logged events: those that are still to be explained, of one log or of several.
+ * The events of one or more logs that remain to be explained.
  *
  * @module
  */
@@ -12,20 +12,20 @@ import type { logOrder } from "./log-order.ts"
 /** Per log, how many of its events are explained. */
 export type Done = ReadonlyArray<number>
 
-/** An event, and where it stands. */
+/** An event, and the index of its log. */
 export interface NextEvent {
   readonly log: number
   readonly expected: Expected
 }
 
-/** The events of all logs, from `first` on: those before have but one explanation, and are dropped some time. */
+/** The events of all logs from `first` on. Earlier ones have a unique explanation, and are eventually dropped. */
 export class LoggedEvents {
   /** Per log, how many events have been dropped. */
   first: Done
   readonly #logs: Array<Array<Expected>>
   readonly #order: ReturnType<typeof logOrder>
 
-  /** @param order - per log and event, what of the other logs comes before it. */
+  /** @param order - for each event of each log, the prefixes of the other logs that precede it. */
   constructor(logs: ReadonlyArray<ReadonlyArray<Expected>>, order: ReturnType<typeof logOrder> = []) {
     this.#logs = logs.map(() => [])
     this.#order = order
@@ -38,7 +38,7 @@ export class LoggedEvents {
     this.#logs[log]?.push(event)
   }
 
-  /** The same events of anybody whom they name among these, apart from those who are `told`; nothing if they name none of the others. */
+  /** The same events with wildcards for all symmetric names except `told`; undefined if that changes nothing. */
   ofAnybody(model: Model<any>, names: SymmetricNames, told: ReadonlySet<number>): LoggedEvents | undefined {
     let isOther = false
     const open = this.#logs.map((events) =>
@@ -55,17 +55,17 @@ export class LoggedEvents {
     return other
   }
 
-  /** Whether there is but one log, to which events may still be added. */
+  /** Whether there is a single log, which may still grow. */
   get isSingle(): boolean {
     return this.#logs.length === 1
   }
 
-  /** The events that are kept, per log. */
+  /** The retained events of each log. */
   get kept(): ReadonlyArray<ReadonlyArray<Expected>> {
     return this.#logs
   }
 
-  /** Per log, how many of the events that are kept are explained. */
+  /** Per log, how many of the retained events are explained. */
   since(done: Done): Done {
     return done.map((count, log) => count - (this.first[log] as number))
   }
@@ -75,7 +75,7 @@ export class LoggedEvents {
     return this.since(done).every((count, log) => count === this.#logs[log]?.length)
   }
 
-  /** The event of a log that comes after so many. */
+  /** The event of a log at this index. */
   after(log: number, count: number): Expected | undefined {
     return this.#logs[log]?.[count - (this.first[log] as number)]
   }
@@ -89,7 +89,7 @@ export class LoggedEvents {
     })
   }
 
-  /** All events, each after those that come before it; of several that may be next, the one whose clock shows least. */
+  /** All events in a causal order, with ties broken by the lowest clock reading. */
   *inOrder(): Generator<NextEvent> {
     let done = this.first
     for (;;) {
@@ -102,7 +102,7 @@ export class LoggedEvents {
     }
   }
 
-  /** Of a single log: the events about steps after so many, up to the one after `last`. */
+  /** For a single log: the step events from the first index to `last`, inclusive. */
   steps([from = 0]: Done, [last = 0]: Done): ReadonlyArray<Expected> {
     const [first = 0] = this.first
     return (this.#logs[0] ?? []).slice(from - first, last - first + 1).filter(({ isStep }) => isStep)
@@ -114,7 +114,7 @@ export class LoggedEvents {
     this.first = done
   }
 
-  /** Of a single log: takes away the events after so many that are kept, and gives them. */
+  /** For a single log: removes and returns the retained events after the first `count`. */
   putOff(count: number): ReadonlyArray<Expected> {
     return this.#logs[0]?.splice(count) ?? []
   }

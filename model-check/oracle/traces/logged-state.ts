@@ -1,8 +1,8 @@
 /**
- * Logged states: whether a state of a model is as an event says, by the numbers of its fields.
+ * Matches compiled states against logged states, by the numbers in their fields.
  *
- * A log of states says hundreds of things on each line, and thousands of steps may lead there. So each value is compared once, and what was wrong
- * with the last state is looked at first in the next one.
+ * A line of a state log has hundreds of values, and thousands of steps may be candidates. So each value is compared
+ * once, and the last mismatch is tested first.
  *
  * @module
  */
@@ -28,11 +28,11 @@ const slotsByPath = (layout: Layout): ReadonlyMap<string, number> => {
   return known
 }
 
-/** The field that has what a clock shows. */
+/** The field that holds a clock's reading. */
 export const readField = ({ layout }: CompiledModel, { path }: Reading): number =>
   layout.valueField[slotsByPath(layout).get(JSON.stringify(path)) as number] as number
 
-/** A state in which a clock shows what was logged. */
+/** The state with its clock set to the logged reading. */
 export const whereRead = (
   compiled: CompiledModel,
   reading: Reading | undefined,
@@ -62,7 +62,7 @@ const partTest = ({ layout }: CompiledModel, slot: number, isSo: (value: unknown
   }
 }
 
-/** Whether a state is as an event says. */
+/** Whether a state matches the logged state of an event. */
 export const isAsLogged = (compiled: CompiledModel, expected: Expected, state: CompiledState): boolean => {
   const known = tests.get(expected)
   if (known?.of === compiled) return known.test(state)

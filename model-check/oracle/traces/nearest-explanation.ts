@@ -1,5 +1,5 @@
 /**
- * What is told of explanations that explain as many events as any, where none explains them all.
+ * Reports the longest partial explanations of a trace that the model rejects.
  *
  * @module
  */
@@ -16,9 +16,9 @@ import { whereRead } from "./logged-state.ts"
 import { type NearestExplanation, STEPS } from "./trace-verdict.ts"
 
 /**
- * The last steps of an explanation, and what could have come next in place of the events that did.
+ * The last steps of an explanation, and the steps that the model allows instead of the next events.
  *
- * @param from - the compilation of the same model that has its states.
+ * @param from - the compilation of the model to which the explanation's states belong.
  */
 export const nearestExplanation = (
   compiled: CompiledModel,
@@ -75,7 +75,7 @@ const reasonsOf = (compiled: CompiledModel, state: CompiledState, expected: Expe
   }
   const isOne = new Set(since.map(([, read]) => read)).size === 1
   return (isOne ? since.slice(0, 1) : since).flatMap(([step, read]) =>
-    read === "" ? [] : [`${isOne ? showAction(String(action), logged) : step} is not possible, since ${read}`]
+    read === "" ? [] : [`${isOne ? showAction(String(action), logged) : step} is not enabled, because ${read}`]
   )
 }
 

@@ -1,12 +1,13 @@
 /**
- * Judging traces: whether what a real system has logged is a behaviour of a model.
+ * Trace validation: checks that the log of a real system is a behaviour of a model.
  *
- * A log leaves much open: which participant it was, what was in the message, what happened between two lines. The oracle looks for one
- * behaviour of the model that explains all events: see `trace-search.ts`. Going through all explanations at the same time, event by event, takes
- * far longer (Cirstea, Kuppe, Loillier and Merz, *Validating Traces of Distributed Programs Against TLA⁺ Specifications*, SEFM 2024).
+ * A log is partial: it may omit the participant, the contents of a message, or whole steps. The oracle searches
+ * depth-first for one behaviour that explains all events: see `trace-search.ts`. Tracking all explanations at once,
+ * event by event, is far slower (Cirstea, Kuppe, Loillier and Merz, *Validating Traces of Distributed Programs Against
+ * TLA⁺ Specifications*, SEFM 2024).
  *
- * Names that nothing tells apart are symmetric. Several logs are merged by the same search: each has its order, and between
- * them only what is sent comes before it is received.
+ * Names that no event distinguishes are treated as symmetric. The same search merges several logs: each keeps its own
+ * order, and a message is sent before it is received.
  *
  * @module
  */
@@ -30,11 +31,12 @@ const tellsClock = (event: TraceEvent | undefined): boolean => event?.ticks !== 
 const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks && new ClockReadings(clocks)
 
 /**
- * Judges whether what a real system has logged is a behaviour of a model: event by event while it happens, or whole traces.
+ * Trace validation: checks that the events logged by a real system are a behaviour of a model, either online or as
+ * whole traces.
  *
- * What it learns of the model on one trace makes it faster on the next.
+ * Reuse an oracle across traces: it caches the model's transitions.
  *
- * @example Event by event, in a test.
+ * @example Online, in a test.
  * ```ts
  * import { Oracle } from "touchstone/testing"
  * import { TwoPhase } from "touchstone/spec/tla"
@@ -43,7 +45,7 @@ const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks
  * oracle.record({ action: "rmPrepare", parameters: { rm: "rm1" } }).verdict // => "consistent"
  * oracle.record({ action: "tmRcvPrepared" }).verdict // => "consistent"
  *
- * // The other one has not even voted.
+ * // rm2 has not voted yet.
  * oracle.record({ action: "tmCommit" }).verdict // => "inconsistent"
  * ```
  *
@@ -72,7 +74,9 @@ export class Oracle {
   /** Whether that is the trace that is being judged; not known before its first event. */
   #isClocked: boolean | undefined
 
-  /** @throws a ModelError, also for an option that does not exist; InvalidEvent when an action that is said to be unlogged does not exist. */
+  /**
+   * @throws a ModelError, including for an unknown option; InvalidEvent if `unloggedActions` names an unknown action.
+   */
   constructor(model: Model<any>, options: OracleOptions = {}) {
     validate(options)
     options.unloggedActions?.forEach((action) => new Expected(model, { action }))
@@ -85,7 +89,7 @@ export class Oracle {
     this.#readings = readingsOf(model)
   }
 
-  /** Begins another trace. */
+  /** Starts a new trace. */
   begin(): void {
     this.#isClocked = undefined
     this.#clocked?.begin()
@@ -93,11 +97,11 @@ export class Oracle {
   }
 
   /**
-   * Takes an event, or several, in the order in which they happen.
+   * Adds events to the current trace, in order.
    *
-   * @returns what is known of the trace so far: once it is inconsistent or unknown, it stays so.
-   * @throws InvalidEvent when the model has no such action or variable; InvalidOrder when a process has not begun that takes a step, in a trace that tells what
-   *   clocks have shown; a ModelError.
+   * @returns the verdict so far. `inconsistent` and `unknown` are final.
+   * @throws InvalidEvent for an unknown action or variable; InvalidOrder if, in a trace with clock readings, a process
+   *   takes a step before it has started; a ModelError.
    */
   record(...events: ReadonlyArray<TraceEvent>): TraceVerdict {
     if (events.length > 0) this.#isClocked ??= tellsClock(events[0])
@@ -113,15 +117,16 @@ export class Oracle {
   }
 
   /**
-   * Judges a whole trace.
+   * Validates a whole trace.
    *
-   * @param logs - one, or those of several machines of one run: each has its own order, and what is sent comes before it is received.
-   * @throws InvalidEvent; InvalidOrder when the logs contradict each other; a ModelError.
+   * @param logs - one log, or one per machine of the same run. Each keeps its own order, and a message is sent before
+   *   it is received.
+   * @throws InvalidEvent; InvalidOrder if the logs contradict each other; a ModelError.
    */
   judge(...logs: ReadonlyArray<ReadonlyArray<TraceEvent>>): TraceVerdict {
     if (logs.length === 0 || !logs.every(Array.isArray)) {
       throw new InvalidDefinition({
-        reason: `the logs to judge are ${show(logs)}; give one list of events, or several`,
+        reason: `the logs to judge are ${show(logs)}; expected one or more arrays of events`,
       })
     }
     this.#isClocked = logs.some((log) => log.some(tellsClock))
@@ -159,7 +164,10 @@ export class Oracle {
     return this.#clocked ??= new Oracle(model, known === undefined ? options : { ...options, unloggedActions: known })
   }
 
-  /** What none of the traces has shown, as they were explained; an inconsistent one shows nothing beyond what has but one explanation. */
+  /**
+   * The actions and milestones that no trace has covered so far. An inconsistent trace counts only as far as its
+   * explanation is unique.
+   */
   get unseen(): Unseen {
     const { state } = this.#coverage
     this.#coverage.go(this.#search.way)

@@ -1,14 +1,13 @@
 /**
- * Parikh bounds, which count events and leave their order aside: whether the events that are left can still happen, or there are too many of them, or too few.
+ * Prunes trace validation by counting: can the remaining events still occur, in any order?
  *
- * A coordinator has decided to abort, and sixteen participants hear of it. Whichever message comes first, in the end each of them has received
- * what there was for him, and if the log has one event more than that, all orders must be refuted. But once what each does concerns nobody else,
- * it is enough to add up: how often can each still take which action? If no sum is what the log asks for, the state is given up at once.
- * Petri nets are treated so by their marking equation, and the counts of a run are known as its Parikh vector (Parikh, *On Context-Free
- * Languages*, JACM 13(4), 1966).
+ * Suppose that a coordinator aborts, and sixteen participants receive its decision. If the log has one delivery too
+ * many, a plain search must refute every order. But once the participants are independent, it is enough to count how
+ * often each can still take each action. If no sum matches the log, the state is pruned. This is the marking equation
+ * of Petri nets, and the counts of a run are its Parikh vector (Parikh, *On Context-Free Languages*, JACM 13(4), 1966).
  *
- * Nothing is assumed of the model. What its functions read and write is recorded as they are asked, so it is known of each state whether names
- * have anything to do with each other in what may still happen.
+ * Nothing is assumed about the model. The recorded reads and writes of its functions show, for each state, whether the
+ * participants are independent.
  *
  * @module
  */
@@ -68,7 +67,7 @@ class Digits {
   }
 }
 
-/** Says whether names can still do what events need. */
+/** Decides whether the participants can still take the steps that the events require. */
 export class ParikhBounds {
   readonly #compiled: CompiledModel
   readonly #facts: SymmetricModel["facts"]
@@ -84,7 +83,7 @@ export class ParikhBounds {
     this.#kinds = new StepKinds(compiled, names)
   }
 
-  /** Whether steps may be taken that explain these events, in whatever order and by whomever. */
+  /** Whether these events may still occur, in any order and by any participant. */
   allow(state: CompiledState, needed: ReadonlyArray<Expected>): boolean {
     const common = new Map<number, number>()
     const own = new Map<number, Map<number, number>>()

@@ -1,8 +1,8 @@
 /**
- * When the judge of traces does more than try one state after the other. Tests make it do so at once.
+ * The threshold for symmetry inference in trace validation. Tests lower it.
  *
  * @module
  */
 
-/** So many states are tried before names are looked for that may stand for one another. */
+/** The number of states to try before inferring symmetric names. */
 export const STATES = 1_000

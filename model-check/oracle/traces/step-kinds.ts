@@ -1,8 +1,8 @@
 /**
- * Kinds of steps: what events ask for, told apart as far as no step could be meant by two of them.
+ * Partitions the steps that events refer to into disjoint kinds, for counting.
  *
- * An event `deliver` to `p1` and one to `coordinator` are never about the same step, so each kind is counted by itself. If there is an event `deliver`
- * besides, that says nothing more, all three may be about the same steps, and are of one kind.
+ * A `deliver` to `p1` and a `deliver` to `coordinator` never match the same step, so they are counted separately. If
+ * the log also has a bare `deliver`, all three may match the same steps, and form one kind.
  *
  * @module
  */
@@ -17,10 +17,10 @@ import type { Expected } from "./expected-event.ts"
 /** No name. */
 const NOBODY = -1
 
-/** A kind of steps. Those that are said of a name, and otherwise are the same, have one number for all names. */
+/** A kind of step. Kinds that differ only in a symmetric name share a number. */
 export interface StepKind {
   readonly kind: number
-  /** The name of which they are said. */
+  /** That name, if there is one. */
   readonly owner: number | undefined
 }
 
@@ -30,7 +30,7 @@ interface Pattern {
   readonly kind: StepKind
 }
 
-/** The kinds of the steps that some events have asked for. */
+/** The kinds of the steps that a set of events refers to. */
 export class StepKinds {
   readonly #compiled: CompiledModel
   readonly #names: SymmetricNames
@@ -47,7 +47,7 @@ export class StepKinds {
     this.#names = names
   }
 
-  /** Takes up what an event says; whether that has changed the kinds that were known. */
+  /** Adds an event. Returns whether the known kinds have changed. */
   add(expected: Expected): boolean {
     const { action, parameters = {} } = expected.event
     const patterns = this.#patterns.get(String(action)) ?? new Map<string, Pattern>()
@@ -73,9 +73,9 @@ export class StepKinds {
   }
 
   /**
-   * The kind of a step; nothing if no event has asked for it.
+   * The kind of an action instance, or undefined if no event refers to it.
    *
-   * @returns `changed` if two events may be about it that seemed to be of different kinds: then all kinds must be asked for again.
+   * @returns `changed` if it merges two kinds; all kinds must then be looked up again.
    */
   ofInstance(number: number): StepKind | "changed" | undefined {
     const known = this.#known[number]

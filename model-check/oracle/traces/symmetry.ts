@@ -1,9 +1,10 @@
 /**
- * Symmetry of names in a trace: participants whom the model treats alike, and whom no event to come tells apart.
+ * Symmetry reduction for trace validation: participants that the model treats symmetrically, and that no remaining
+ * event distinguishes.
  *
- * Sixteen participants vote, and the log says `vote` sixteen times: any of 16! orders may have been the real one, and if the trace is
- * wrong, all of them must be refuted. But where no later event says who it is, what can follow a state in which the first has voted is what can follow one in
- * which the second has, once they are exchanged. So one of them is followed for both.
+ * If sixteen participants vote and the log says only `vote`, any of 16! orders may be the real one, and rejecting the
+ * trace means refuting them all. But if no later event names a participant, states that differ by a permutation have
+ * the same continuations. So only one of them is explored.
  *
  * @module
  */
@@ -30,11 +31,11 @@ const said = ({ event: { action, parameters, state }, leavesActionOpen }: Expect
   state,
 ]
 
-/** The names that an event tells from the others. */
+/** The symmetric names that an event mentions. */
 export const toldIn = (names: SymmetricNames, expected: Expected): ReadonlyArray<number> =>
   names.occurringIn(said(expected), logged)
 
-/** Which names can be exchanged after some of the events. */
+/** Tracks which names are interchangeable after each prefix of the events. */
 export class Symmetry {
   readonly #model: SymmetricModel
   /** Per name, the first that it can be exchanged for where no event tells them apart. */
@@ -89,7 +90,7 @@ export class Symmetry {
     )
   }
 
-  /** A text that is the same for states that are as good as one another, when so many events of each log have been explained. */
+  /** A key that is equal for equivalent states, given the number of explained events in each log. */
   key(state: CompiledState, done: Done): string {
     const { length } = this.#first
     const apart = Int32Array.from(

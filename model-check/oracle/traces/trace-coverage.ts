@@ -1,5 +1,5 @@
 /**
- * What traces have covered of a model.
+ * Measures which parts of a model the validated traces cover.
  *
  * @module
  */
@@ -8,18 +8,21 @@ import { CompiledModel, type CompiledState } from "../../engine/step/compiled-mo
 import type { ExplainedStep } from "./explanation.ts"
 import { whereRead } from "./logged-state.ts"
 
-/** What no trace has shown so far, by name: what the tests that were traced do not test. */
+/** The coverage gaps of the validated traces: the parts of the model that the traced tests do not exercise. */
 export interface Unseen {
   readonly actions: ReadonlyArray<string>
-  /** What some behaviour should do, such as that a process receives each of its messages: see {@link touchstone!Model.milestones}. */
+  /**
+   * The coverage goals that were not reached, such as a process receiving a message: see
+   * {@link touchstone!Model.milestones}.
+   */
   readonly milestones: ReadonlyArray<string>
 }
 
-/** Goes the ways that explain traces, and no others: so what the model's functions come to here is what the traces show. */
+/** Replays the accepted explanations in a separate compilation, so that its coverage is exactly that of the traces. */
 export class TraceCoverage {
   readonly #compiled: CompiledModel
   readonly #actions = new Set<string>()
-  /** The state that the trace has come to. */
+  /** The current state of the replay. */
   state: CompiledState
 
   constructor(model: Model<any>) {
@@ -27,7 +30,7 @@ export class TraceCoverage {
     this.state = this.#compiled.initial()
   }
 
-  /** Goes on, by an initial state or a step each. */
+  /** Replays initial states and steps. */
   go(way: ReadonlyArray<number | Omit<ExplainedStep, "state">>): void {
     for (const by of way) {
       if (typeof by === "number") this.state = this.#compiled.initial(by)

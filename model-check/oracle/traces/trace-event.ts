@@ -1,40 +1,36 @@
 /**
- * Events of traces: what a real system has logged of a step, or of its state.
- *
- * A log seldom says everything. What an event does not mention may have been anything.
+ * Trace events: what a real system logged about a step or a state. Anything that an event omits is unconstrained.
  *
  * @module
  */
 
 type Values = { readonly [name: string]: unknown }
 
-/**
- * A logical clock: a number that grows with every event, and is greater than that which came with any message (Lamport); or, for each process, how
- * many of its events are known (a vector clock).
- */
+/** A logical clock: a Lamport timestamp, or a vector clock with the number of known events of each process. */
 export type LogicalClock = number | bigint | { readonly [process: string]: number }
 
-/** Something that a system has logged. */
+/** One event of a logged trace. All fields are optional, and anything omitted is unconstrained. */
 export interface TraceEvent {
-  /** The action that was taken. Without one, or with `null`, the event only says what the state was at that time. */
+  /** The action that was taken. If it is absent or `null`, the event only observes the state. */
   readonly action?: string | null
-  /** Those of its arguments that are known, and of objects in them those fields that are known. */
+  /** The known arguments of the action. Objects may be partial. */
   readonly parameters?: Values
-  /** What is known of the state after it: some of the variables, some of the keys of a record, some of the fields of a value. */
+  /** The known part of the state after the step: any of the variables, keys of a record, or fields of a value. */
   readonly state?: Values
-  /** Identifiers of what was sent in this step. Among several logs, it comes before whatever receives that. */
+  /** The IDs of the messages sent in this step. Across logs, the step precedes their receipt. */
   readonly sends?: ReadonlyArray<string>
-  /** Identifiers of what was received in this step. */
+  /** The IDs of the messages received in this step. */
   readonly receives?: ReadonlyArray<string>
-  /** What the logical clock of the machine was, if it has one. Among several logs, vector clocks say what came first. */
+  /** The machine's logical clock, if it has one. Vector clocks order events across logs. */
   readonly clock?: LogicalClock
-  /** When it was, by the clock on the wall: for those who read the log. It says nothing of the order. */
+  /** The wall-clock time, for human readers. It is not used for ordering. */
   readonly time?: unknown
   /**
-   * What the clock of the process showed that took the step, in ticks of the model. A trace that tells it tells it of all steps but crashes, and when each
-   * process begins: `{ action: "begin", parameters: { process: "s1" }, ticks: 170 }`.
+   * The reading of the process's local clock, in ticks of the model. A trace that uses it must log it for every step
+   * except crashes, and must log the start of each process: `{ action: "begin", parameters: { process: "s1" }, ticks:
+   * 170 }`.
    */
   readonly ticks?: number
-  /** Whether a message that is received had come earlier, and had to wait for the process. */
+  /** Whether the received message had arrived earlier, and was queued until the process could handle it. */
   readonly waited?: boolean
 }

@@ -1,5 +1,5 @@
 /**
- * What is told of the verdict on a trace, in words.
+ * Explains the verdict on a trace in words.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { type Instead, STEPS, type TraceVerdict } from "./trace-verdict.ts"
 /** More than this is not read. */
 const MOST = 8
 
-/** An event, in words. */
+/** Formats an event. */
 export const eventText = ({ action = null, parameters = {}, state = {} }: TraceEvent): string =>
   [
     ...(action === null ? [] : [showAction(action, parameters)]),
@@ -31,9 +31,11 @@ const bounded = (unlogged: number): string =>
     : `if at most ${unlogged} ${unlogged === 1 ? "step was" : "steps were"} not logged before each event`
 
 /**
- * Why a trace is judged as it is, in a few lines.
+ * Explains the verdict on a trace in a few lines: the rejected event, the steps before it, and what the model allows
+ * instead.
  *
- * @param where - says where an event was logged, such as a line of a file, given its log and its place there.
+ * @param where - describes where an event was logged, such as a line of a file, given the indices of its log and of the
+ *   event.
  *
  * @example
  * ```ts
@@ -44,12 +46,12 @@ const bounded = (unlogged: number): string =>
  * explainTrace(model, new Oracle(model).judge([{ action: "rmPrepare" }, { action: "tmCommit" }]))
  * // => `No behaviour explains this event, if every step was logged:
  * //   tmCommit
- * // This explains those before:
+ * // The earlier events are explained by:
  * //   1 rmPrepare(rm: rm1)
  * //       rmState.rm1: working → prepared
  * //       messages: + Prepared{rm: rm1}
- * // tmCommit is not possible, since tmState = init, tmPrepared is empty.
- * // Then there could have been:
+ * // tmCommit is not enabled, because tmState = init, tmPrepared is empty.
+ * // The model allows instead:
  * //   tmRcvPrepared(rm: rm1)
  * //   tmAbort`
  * ```
@@ -64,12 +66,12 @@ export const explainTrace = (
   if (verdict.verdict === "unknown") {
     const { alike = [], symmetric = [] } = model
     return [
-      `There is no verdict: the limit of ${verdict.reached} was reached before an explanation was found, or all were tried.`,
-      "Raise it, or log more: who it was, and what came of it.",
+      `No verdict: the ${verdict.reached} limit was reached before the search finished.`,
+      "Raise it, or log more: which process acted, and with what result.",
       ...(verdict.notAlike !== undefined
-        ? [`These had to be told apart, which takes longer: ${verdict.notAlike}.`]
+        ? [`Symmetry reduction is off for these names, which slows the search: ${verdict.notAlike}.`]
         : alike.length + symmetric.length === 0
-        ? ["If the model treats some names alike, declare it, by `symmetric` in a model and `alike` in a system."]
+        ? ["If some names are interchangeable, declare them with `symmetric` in a model, or with `alike` in a system."]
         : []),
     ].join("\n")
   }
@@ -82,18 +84,18 @@ export const explainTrace = (
     ...next.map(({ event, index, log }) => `  ${eventText(event)}${where(log, index)}`),
     ...(explained === 0 ? [] : [
       steps.length === STEPS
-        ? `This explains those before; its last ${STEPS} steps are:`
-        : "This explains those before:",
+        ? `The earlier events are explained by a behaviour whose last ${STEPS} steps are:`
+        : "The earlier events are explained by:",
       ...steps.flat().map((line) => `  ${line}`),
     ]),
     ...next.flatMap(({ reasons = [] }) => reasons).map((reason) => `${reason}.`),
-    ...(instead.length === 0 ? ["Then nothing can happen."] : [
-      explained === 0 ? "There could have been:" : "Then there could have been:",
+    ...(instead.length === 0 ? ["The model allows no further step."] : [
+      "The model allows instead:",
       ...instead.slice(0, MOST).map((text) => `  ${text}`),
       ...(instead.length > MOST ? [`  and ${instead.length - MOST} others`] : []),
     ]),
     ...interchangeable.map((names) =>
-      `The model treats these alike, so it does not matter who of them it was: ${names.join(", ")}.`
+      `These names are symmetric, so it does not matter which of them acted: ${names.join(", ")}.`
     ),
   ].join("\n")
 }

@@ -1,5 +1,5 @@
 /**
- * Reading traces from files.
+ * Parses trace files.
  *
  * @module
  */
@@ -15,10 +15,10 @@ import { itfEvents } from "./itf.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
 /**
- * How a trace is written:
+ * The format of a trace file:
  *
- * - `json-lines`: our own, an event on each line;
- * - `itf`: Apalache's *Informal Trace Format*, which Quint writes too: the states, one after the other.
+ * - `json-lines`: Touchstone's format, with one event per line;
+ * - `itf`: Apalache's *Informal Trace Format*, which Quint also writes: a sequence of states.
  */
 export type TraceFormat = "json-lines" | "itf"
 
@@ -29,31 +29,29 @@ const Digits = Schema.String.check(Schema.isPattern(/^\d+$/))
 /** A line of a trace as JSON Lines. */
 const TraceLine = Schema.Struct({
   action: Schema.optionalKey(Schema.NullOr(Schema.String)).annotate({
-    description:
-      "the action that was taken, by its name in the model; without one, the line only says what the state was",
+    description: "the action that was taken, by its name in the model; without it, the line only observes the state",
   }),
-  parameters: Schema.optionalKey(ValuesByName).annotate({ description: "those of its arguments that are known" }),
+  parameters: Schema.optionalKey(ValuesByName).annotate({ description: "the known arguments of the action" }),
   state: Schema.optionalKey(ValuesByName).annotate({
-    description: "what is known of the state after it: some variables, some keys of a record; a set is an array",
+    description:
+      "the known part of the state after the step: any variables, or any keys of a record; a set is an array",
   }),
   sends: Schema.optionalKey(Messages).annotate({
-    description: "identifiers of the messages that were sent; among several logs, this comes before they are received",
+    description: "the IDs of the messages that were sent; across logs, this event precedes their receipt",
   }),
-  receives: Schema.optionalKey(Messages).annotate({ description: "identifiers of the messages that were received" }),
+  receives: Schema.optionalKey(Messages).annotate({ description: "the IDs of the messages that were received" }),
   clock: Schema.optionalKey(Schema.Union([Schema.Int, Digits, Schema.Record(Schema.String, Schema.Int)])).annotate({
     description:
-      "a logical clock: a Lamport clock, which may be a text of digits, or a vector clock; among several logs, vector clocks say what came first",
+      "a logical clock: a Lamport clock, which may be a string of digits, or a vector clock; vector clocks order events across logs",
   }),
   ticks: Schema.optionalKey(Schema.Int).annotate({
-    description:
-      "what the clock of the process showed that took the step, in ticks of the model; passed over where that has no clocks",
+    description: "the reading of the acting process's clock, in ticks of the model; ignored if the model has no clocks",
   }),
   waited: Schema.optionalKey(Schema.Boolean).annotate({
-    description:
-      "whether a message that is received had come earlier, and had to wait for the process; only with ticks",
+    description: "whether the received message had arrived earlier and was queued; only with ticks",
   }),
   time: Schema.optionalKey(Schema.Unknown).annotate({
-    description: "when it was, by the clock on the wall: for those who read the log; it says nothing of the order",
+    description: "the wall-clock time, for human readers; it is not used for ordering",
   }),
 }).annotate({
   title: "touchstone judge, a line of a trace",
@@ -61,7 +59,7 @@ const TraceLine = Schema.Struct({
 })
 
 /**
- * The JSON Schema (draft 2020-12) of a line of a trace, which is published with the documentation.
+ * Returns the JSON Schema (draft 2020-12) of one line of a trace file. It is also published with the documentation.
  *
  * @example
  * ```ts
@@ -93,7 +91,8 @@ const exactClock = (clock: unknown): unknown =>
 const LONGEST_ITF = 2 ** 28
 
 /**
- * Reads a trace line by line, so that its text need not fit into memory; unless it is written as `itf`, which is one value.
+ * A streaming parser for trace files, in JSON Lines or in the ITF format of Apalache and Quint. A JSON Lines file need
+ * not fit into memory; an ITF file is one value, and must.
  *
  * @example
  * ```ts
@@ -113,7 +112,7 @@ export class TraceReader {
   readonly #lines: Array<number> = []
   readonly #values: TextValues
 
-  /** @param model - whose words the trace uses. */
+  /** @param model - the model whose actions and variables the trace refers to. */
   constructor(model: Model<any>, format: TraceFormat = "json-lines") {
     this.#model = model
     this.#format = format
@@ -122,15 +121,15 @@ export class TraceReader {
     this.#values = format === "itf" ? new TextValues("json", LONGEST_ITF) : new TextValues("json")
   }
 
-  /** For each event, the line on which it is. */
+  /** The line of each event. */
   get lines(): ReadonlyArray<number> {
     return this.#lines
   }
 
   /**
-   * Reads the next line. An empty one is none.
+   * Reads the next line. Blank lines are ignored.
    *
-   * @returns the events that are known by now.
+   * @returns the events that it completes.
    * @throws UnreadableHistory, with the line and the column.
    */
   read(line: string): ReadonlyArray<TraceEvent> {
@@ -138,9 +137,9 @@ export class TraceReader {
   }
 
   /**
-   * Reads the next piece of a text, which may be cut anywhere. Whether each event is on a line of its own is all the same.
+   * Reads the next chunk of text, which may be split anywhere. Events need not be on separate lines.
    *
-   * @returns the events that are known by now.
+   * @returns the events that it completes.
    * @throws UnreadableHistory, with the line and the column.
    */
   readText(piece: string): ReadonlyArray<TraceEvent> {
@@ -148,15 +147,15 @@ export class TraceReader {
   }
 
   /**
-   * Nothing more is to be read.
+   * Ends the input.
    *
-   * @returns the events that were not known before.
-   * @throws UnreadableHistory, also where there was no event at all.
+   * @returns the remaining events.
+   * @throws UnreadableHistory, including if the input had no events.
    */
   end(): ReadonlyArray<TraceEvent> {
     const events = this.#values.end().flatMap((written) => this.#events(written))
     if (this.#lines.length === 0) {
-      const reason = "up to here there is no event; is it another format?"
+      const reason = "no events found; is the file in another format?"
       throw new UnreadableHistory({ line: this.#values.line, column: 1, reason })
     }
     return events
@@ -198,7 +197,7 @@ export class TraceReader {
       if (Object.hasOwn(parameters, name)) json.refuse([name], `${name} is an argument: put it into "parameters"`)
       if (Object.hasOwn(this.#model.variables, name)) json.refuse([name], `${name} is a variable: put it into "state"`)
       if (typeof value === "object" && value !== null) {
-        json.refuse([name], `there is no field ${name} of an event; there are: ${this.#fields.join(", ")}`)
+        json.refuse([name], `unknown field ${name} of an event; expected one of: ${this.#fields.join(", ")}`)
       }
     }
   }

@@ -18,19 +18,19 @@ const Names = Schema.Array(Schema.String)
 
 /** The verdict on a trace, as `touchstone judge --json` prints it. */
 const TraceResult = Schema.Struct({
-  files: Names.annotate({ description: "the file of the trace, or those of the logs of several machines" }),
-  as: Schema.String.annotate({ description: "the model whose behaviour it should be" }),
+  files: Names.annotate({ description: "the trace file, or the log files of several machines" }),
+  as: Schema.String.annotate({ description: "the model that the trace is validated against" }),
   verdict: Schema.Literals(["consistent", "inconsistent", "unknown"]),
-  unlogged: Count.annotate({ description: "how many steps were allowed before each event that were not logged" }),
+  unlogged: Count.annotate({ description: "the maximum number of unlogged steps allowed before each event" }),
   events: Count,
   seconds: Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)),
   reached: Schema.optionalKey(Schema.Literals(["time", "memory"])).annotate({
-    description: "the limit for which the verdict is unknown",
+    description: "the limit that made the verdict unknown",
   }),
   explained: Schema.optionalKey(Count).annotate({ description: "how many events can be explained" }),
   nearest: Schema.optionalKey(
     Schema.Array(Schema.Struct({
-      trace: TraceJson.annotate({ description: "the last steps of a behaviour that explains as many events as any" }),
+      trace: TraceJson.annotate({ description: "the last steps of a behaviour that explains the most events" }),
       next: Schema.Array(Schema.Struct({
         file: Schema.String,
         line: Schema.Int,
@@ -39,24 +39,26 @@ const TraceResult = Schema.Struct({
           action: Schema.NullOr(Schema.String),
           parameters: Values,
           differences: Schema.Array(Schema.Struct({ variable: Schema.String, value: Schema.Unknown })),
-        })).annotate({ description: "what could have happened, and what would have been different in the state then" }),
+        })).annotate({
+          description: "the steps that the model allows, and how their states differ from the logged one",
+        }),
         reasons: Schema.optionalKey(Names).annotate({
-          description: "why the action of the event was not possible: what it has read of the state",
+          description: "why the event's action was not enabled: the values that it read",
         }),
       })),
     })),
   ),
   interchangeable: Schema.optionalKey(Schema.Array(Names)).annotate({
-    description: "names of which the events leave open who it was, since the model treats them alike, which is proved",
+    description: "names that the events do not distinguish, and that were verified to be symmetric",
   }),
   sampled: Schema.optionalKey(Schema.Literal(true)).annotate({
-    description: "only in results of version 0.2: a part of the ways to exchange these names was looked at",
+    description: "only in results of version 0.2: only some permutations of these names were checked",
   }),
   notAlike: Schema.optionalKey(Schema.String).annotate({
-    description: "names that had to be told apart, which takes longer, though they may be alike; and why",
+    description: "names that may be symmetric but had to be treated as distinct, which slows the search; and why",
   }),
   unseen: Schema.Struct({ actions: Names, milestones: Names }).annotate({
-    description: "what neither this trace nor those before it have shown of the model",
+    description: "the parts of the model that neither this trace nor the earlier ones cover",
   }),
 }).annotate({ title: "touchstone judge --json, for a trace", description: "whether a trace is a behaviour of a model" })
 

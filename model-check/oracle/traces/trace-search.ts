@@ -1,9 +1,9 @@
 /**
- * The search for a behaviour of a model that explains the events of a trace, depth first.
+ * The depth-first search for a behaviour of a model that explains a trace.
  *
- * It follows one explanation as long as it can, and goes back to where there was another one. A state that was tried once with as many events
- * explained is not tried again. Where that takes long, names that the model treats alike are taken for one another, and hard events are judged
- * with less than was logged first.
+ * It extends one explanation as far as possible, and then backtracks. A state is tried only once per number of
+ * explained events. If the search is slow, it adds symmetry reduction, and first tries to refute a hard event with
+ * wildcards for names.
  *
  * @module
  */
@@ -41,16 +41,16 @@ const MOST_TOLD_APART = 16
 
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((sum, number) => sum + number, 0)
 
-/** What several traces have in common. */
+/** The state that is shared across traces. */
 export interface Judging {
   readonly compiled: CompiledModel
   readonly alike: AlikeNames
   readonly options: OracleOptions
-  /** Goes the ways that have turned out to be the only ones. */
+  /** Replays the steps that have turned out to be the only explanation. */
   readonly coverage: TraceCoverage
 }
 
-/** Looks for an explanation of one trace. */
+/** Searches for an explanation of one trace. */
 export class TraceSearch {
   /** The model, and as it is asked now: that may be the one in which names are alike. */
   readonly #model: CompiledModel
@@ -119,19 +119,19 @@ export class TraceSearch {
     memory.limit = bytes
   }
 
-  /** How the explanation that is being followed goes on from what the coverage has seen. */
+  /** The steps of the current explanation that the coverage has not seen yet. */
   get way(): ReturnType<typeof wayOf> {
     return wayOf(this.#current, this.#base)
   }
 
-  /** Takes further events of a single log. */
+  /** Adds events to a single log, and continues the search. */
   record(expected: ReadonlyArray<Expected>): TraceVerdict {
     if (this.#verdict !== undefined) return this.#verdict
     this.#take(expected)
     return this.#search()
   }
 
-  /** Judges the events that are there. */
+  /** Validates the events given so far. */
   judge(): TraceVerdict {
     return (!this.#events.isSingle && this.#unlogged === 0 ? this.#merge() : undefined) ?? this.#search()
   }

@@ -1,5 +1,5 @@
 /**
- * What is asked of the judge of traces, and what he says.
+ * The options and verdicts of trace validation.
  *
  * @module
  */
@@ -10,83 +10,85 @@ import type { Trace } from "../../../src/model/trace.ts"
 import type { Difference } from "./expected-event.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
-/** How traces are judged. */
+/** The options of trace validation. */
 export interface OracleOptions {
-  /** The most steps that may have been taken before each event and were not logged; none unless given, and any number for `Infinity`. */
+  /** The maximum number of unlogged steps before each event; 0 by default. It may be `Infinity`. */
   readonly unlogged?: number
-  /** The actions that are not always logged; all unless given. The fewer there are, the more a verdict says. */
+  /** The actions that may go unlogged; all by default. The fewer there are, the stronger the verdict. */
   readonly unloggedActions?: ReadonlyArray<string>
-  /** How long the search for an explanation may take, in all events of a trace. */
+  /** The time limit for one whole trace, in milliseconds. */
   readonly milliseconds?: number
-  /** The bytes that the search may hold; 1 GiB unless given. */
+  /** The memory limit of the search in bytes; 1 GiB by default. */
   readonly bytes?: number
 }
 
-/** Refuses what would be ignored, or has no end: less than no steps, say. */
+/** Rejects unknown options and invalid limits. */
 export const validate = (options: OracleOptions): void => {
-  withKnownKeys("how traces are judged", options, ["unlogged", "unloggedActions", "milliseconds", "bytes"])
+  withKnownKeys("the options of an Oracle", options, ["unlogged", "unloggedActions", "milliseconds", "bytes"])
   const { bytes = 1, milliseconds = 1, unlogged = 0 } = options
   const refuse = (name: string, value: unknown, what: string): never => {
-    throw new InvalidDefinition({ reason: `${name} is ${show(value)}; give ${what}` })
+    throw new InvalidDefinition({ reason: `${name} is ${show(value)}; expected ${what}` })
   }
   if (!(unlogged === Infinity || (Number.isInteger(unlogged) && unlogged >= 0))) {
-    refuse("unlogged", unlogged, "a whole number from 0")
+    refuse("unlogged", unlogged, "a non-negative integer")
   }
   for (const [name, value] of Object.entries({ bytes, milliseconds })) {
     if (!(value > 0)) refuse(name, value, "a positive number")
   }
 }
 
-/** So many of the last steps of an explanation are told. */
+/** The number of final steps of an explanation that are reported. */
 export const STEPS = 12
 
-/** What would have happened in place of an event. */
+/** A step that the model allows instead of a rejected event. */
 export interface Instead {
-  /** The step that the model can take; `null` where the event is about the state alone. */
+  /** The action; `null` if the event only observes the state. */
   readonly action: string | null
   readonly parameters: { readonly [name: string]: unknown }
-  /** Where the step was the one that was logged: what the state would have been then, and was not. */
+  /** If the step matches the logged action: how its state differs from the logged state. */
   readonly differences: ReadonlyArray<Difference>
 }
 
-/** A behaviour that explains as many events as any, and what the model expects then. */
+/** A behaviour that explains the most events of a rejected trace, and what the model allows next. */
 export interface NearestExplanation {
   /** Its last steps. */
   readonly trace: Trace
-  /** The events that are next, one for each log that is not at its end, and what could have been in place of each. */
+  /** The next event of each unfinished log, with the steps that the model allows instead. */
   readonly next: ReadonlyArray<{
     readonly event: TraceEvent
-    /** Its log, and its place there, the first being 0. */
+    /** The 0-based indices of its log and of the event. */
     readonly log: number
     readonly index: number
     readonly instead: ReadonlyArray<Instead>
-    /** Where its action is not possible then: what that has read of the state, for a few ways in which the event could have been. */
+    /** If its action is disabled: the values that the action read, for a few matching arguments. */
     readonly reasons?: ReadonlyArray<string>
   }>
 }
 
-/** Whether a trace is a behaviour of a model. */
+/** The result of trace validation: `consistent`, `inconsistent` or `unknown`. */
 export type TraceVerdict =
   | {
     readonly verdict: "consistent"
-    /** The most unlogged steps that were allowed before each event. */
+    /** The maximum number of unlogged steps that were allowed before each event. */
     readonly unlogged: number
   }
   | {
     readonly verdict: "inconsistent"
     readonly unlogged: number
-    /** How many events can be explained. Of a single log, this is the index of the first that cannot. */
+    /** The number of events that can be explained. For a single log, it is the index of the first rejected event. */
     readonly explained: number
     readonly nearest: ReadonlyArray<NearestExplanation>
-    /** Names of which the events leave open who it was, since the model treats them alike, which is proved; mostly there are none. */
+    /** Names that the events do not distinguish, and that were verified to be symmetric. Usually empty. */
     readonly interchangeable: ReadonlyArray<ReadonlyArray<string>>
-    /** @deprecated It is never set: that the model treats these names alike is proved. */
+    /** @deprecated Never set: the symmetry of these names is always verified. */
     readonly sampled?: true
   }
   | {
     readonly verdict: "unknown"
     readonly unlogged: number
     readonly reached: "time" | "memory"
-    /** Names that had to be told apart, which takes longer, though they are declared to be alike, or may well be; and why. */
+    /**
+     * Names that are declared or appear symmetric but had to be treated as distinct, which slows the search; and why.
+     */
     readonly notAlike?: string
   }

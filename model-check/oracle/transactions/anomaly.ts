@@ -1,14 +1,14 @@
 /**
- * Anomalies: what an isolation level excludes, each by the name that it has in the literature.
+ * Transaction anomalies, under their names in the literature.
  *
  * @module
  */
 import type { RecordedTransaction } from "./recorded-transaction.ts"
 
 /**
- * The phenomena of Adya (1999), of Adya, Liskov and O'Neil (2000), and `G-nonadjacent` of Kingsbury and Alvaro, *Elle: Inferring Isolation
- * Anomalies from Experimental Observations* (VLDB 2020), whose checker tells them apart. Those with `-realtime` need to be told which
- * transactions were over when others began.
+ * An isolation phenomenon as named by Adya (1999) and by Adya, Liskov and O'Neil (2000): G0, G1a, G1b, G1c, G-single or
+ * G2. `G-nonadjacent` is from Kingsbury and Alvaro, *Elle: Inferring Isolation Anomalies from Experimental
+ * Observations* (VLDB 2020). A `-realtime` cycle includes a real-time dependency.
  */
 export type Phenomenon =
   | "G1a"
@@ -16,10 +16,10 @@ export type Phenomenon =
   | CyclePhenomenon
   | `${CyclePhenomenon}-realtime`
 
-/** Phenomena that are cycles of dependencies. */
+/** The phenomena that are cycles in the dependency graph. */
 export type CyclePhenomenon = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2"
 
-/** What an anomaly is commonly called. */
+/** The common name of a transaction anomaly, such as `lost update` or `write skew`. */
 export type AnomalyName =
   | "garbage read"
   | "duplicate write"
@@ -39,13 +39,13 @@ export type AnomalyName =
   | "stale read"
   | "real-time violation"
 
-/** Something that no database does that keeps its promise. */
+/** A violation of an isolation level, with the transactions that show it. */
 export interface Anomaly {
   readonly name: AnomalyName
-  /** What Adya calls it, if it is one of his. */
+  /** Its name in Adya's or Elle's classification, if it has one. */
   readonly phenomenon: Phenomenon | undefined
-  /** Those that are involved; in a cycle each depends on the one before it, and the first one on the last. */
+  /** The transactions involved. In a cycle, each depends on the previous one, and the first on the last. */
   readonly transactions: ReadonlyArray<RecordedTransaction>
-  /** What has happened, in words. `T0` is the first transaction of the history. */
+  /** A description of the anomaly. `T0` is the first transaction of the history. */
   readonly explanation: string
 }

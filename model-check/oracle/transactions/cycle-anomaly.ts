@@ -1,5 +1,5 @@
 /**
- * Cycles of dependencies as anomalies: how they are called, and how to say in words what has happened.
+ * Classifies dependency cycles as anomalies, and explains them.
  *
  * @module
  */
@@ -44,9 +44,7 @@ const inWords = ({ after, before, from, kind, succession, to }: Dependency, isRe
   const otherwise = isReason ? [] : succession?.otherwise ?? []
   const because = otherwise.length === 0
     ? ""
-    : ` (${value} was there before ${next}; otherwise: ${
-      direct(otherwise).map((reason) => inWords(reason, true)).join("; ")
-    })`
+    : ` (${value} preceded ${next}; otherwise: ${direct(otherwise).map((reason) => inWords(reason, true)).join("; ")})`
   switch (kind) {
     case "write-write":
       return `T${from} ${did} ${value} to ${name} before T${to} ${did} ${next}${because}`
@@ -61,7 +59,7 @@ const inWords = ({ after, before, from, kind, succession, to }: Dependency, isRe
       return `${missed}, so T${from} precedes T${to}${because}`
     }
     default:
-      return `T${from} was over before T${to} began`
+      return `T${from} completed before T${to} started`
   }
 }
 
@@ -76,7 +74,7 @@ const direct = (cycle: ReadonlyArray<Dependency>): ReadonlyArray<Dependency> => 
   return merged
 }
 
-/** Tells what a cycle means; it begins at a transaction. */
+/** Classifies and explains a cycle that starts at a transaction. */
 export const cycleAnomaly = (
   transactions: ReadonlyArray<RecordedTransaction>,
   dependencies: ReadonlyArray<Dependency>,

@@ -1,10 +1,10 @@
 /**
- * Cycles in directed graphs of any size: whether there are any, and a shortest one.
+ * Cycle detection and shortest cycles in large directed graphs.
  *
  * @module
  */
 
-/** A directed graph. The arcs that leave a node stand side by side. */
+/** A directed graph in compressed sparse row form. */
 export interface Digraph {
   /** For each node its first arc, and at the end the number of arcs. */
   readonly first: Int32Array
@@ -14,7 +14,7 @@ export interface Digraph {
   readonly label: Int32Array
 }
 
-/** Makes a graph of its arcs: triples of a node, the node that it leads to, and a label. */
+/** Builds a graph from its arcs, given as flat triples of source, target and label. */
 export const digraph = (nodes: number, arcs: ReadonlyArray<number>): Digraph => {
   const first = new Int32Array(nodes + 1)
   for (let arc = 0; arc < arcs.length; arc += 3) (first[(arcs[arc] as number) + 1] as number)++
@@ -30,7 +30,7 @@ export const digraph = (nodes: number, arcs: ReadonlyArray<number>): Digraph => 
   return { first, head, label }
 }
 
-/** The strongly connected components of a graph: sets of nodes that all lead to each other. */
+/** The strongly connected components of a graph. */
 export interface Components {
   readonly count: number
   /** For each node its component. Arcs lead to the same component, or to one with a smaller number. */
@@ -38,10 +38,10 @@ export interface Components {
 }
 
 /**
- * Finds them by the algorithm of Tarjan, *Depth-First Search and Linear Graph Algorithms* (SIAM J. Comput. 1(2), 1972), with a stack of its
- * own.
+ * Computes them with an iterative version of Tarjan's algorithm (*Depth-First Search and Linear Graph Algorithms*, SIAM
+ * J. Comput. 1(2), 1972).
  *
- * @param roots - all nodes. Where the arcs leave it open, those that come first here are in components with smaller numbers.
+ * @param roots - all nodes. Where the arcs allow it, earlier roots get smaller component numbers.
  */
 export const components = (
   { first, head }: Digraph,
@@ -96,8 +96,8 @@ export const components = (
 const PATIENCE = 20_000_000
 
 /**
- * Short cycles, as the labels of their arcs: a shortest one of all, then a shortest one of those that share no node with it, and so on. Arcs
- * that leave a junction have no length. In a very large component there may be shorter ones.
+ * Short node-disjoint cycles as arc labels, chosen greedily, shortest first. Arcs from a junction have length 0. In a
+ * very large component, shorter cycles may be missed.
  */
 export const shortCycles = (
   graph: Digraph,

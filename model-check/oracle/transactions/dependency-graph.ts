@@ -1,5 +1,5 @@
 /**
- * The direct serialization graph of Adya (1999): which transaction depends on which.
+ * Adya's direct serialization graph (1999): the dependencies between transactions.
  *
  * @module
  */
@@ -7,17 +7,17 @@ import type { VersionOrder } from "./version-order.ts"
 import { NOBODY, type Version } from "./version.ts"
 
 /**
- * Why one transaction comes before another one:
+ * The reason that one transaction precedes another:
  *
- * - `write-write`: the other one wrote the next version of a key;
- * - `write-read`: the other one read its version;
- * - `read-write`: the other one wrote the version after the one that it read; this is an *anti-dependency*;
- * - `real-time`: it was over when the other one began;
- * - `junction`: what comes before a junction comes before all that is behind it.
+ * - `write-write`: the other wrote the next version of a key;
+ * - `write-read`: the other read its version;
+ * - `read-write`: the other overwrote the version that it read (an *anti-dependency*);
+ * - `real-time`: it completed before the other started;
+ * - `junction`: all predecessors of a junction precede all its successors.
  */
 export type DependencyKind = "write-write" | "write-read" | "read-write" | "real-time" | "junction"
 
-/** That one node of the graph comes before another one, and why. */
+/** An edge of the graph, and its reason. */
 export interface Dependency {
   readonly kind: DependencyKind
   readonly from: number
@@ -25,23 +25,23 @@ export interface Dependency {
   /** The version that was written or read by the first one, and the one that was written by the second. */
   readonly before: Version | undefined
   readonly after: Version | undefined
-  /** If nobody has seen that the one version came before the other. */
+  /** Present if the order of the two versions was not observed. */
   readonly succession?: Succession
 }
 
-/** That some versions of a key come before some others, although nobody has seen it. */
+/** An unobserved ordering of one chain of a key's versions before another. */
 export interface Succession {
-  /** The last one of the former. */
+  /** The last version of the earlier chain. */
   readonly last: Version
-  /** The first one of the latter. */
+  /** The first version of the later chain. */
   readonly first: Version
-  /** The cycle that there would be if it were the other way round. It is only supposed if there is none. */
+  /** The cycle that the opposite order would create. If undefined, the ordering is only a hypothesis. */
   readonly otherwise: ReadonlyArray<Dependency> | undefined
 }
 
 /**
- * Transactions are numbered as in the history. What comes after them are *junctions*: if each of many transactions comes before each of
- * many others, it takes as many dependencies as there are transactions to say so, and not as many as there are pairs.
+ * Transactions are numbered as in the history. The nodes after them are *junctions*, which connect many transactions to
+ * many others with a linear instead of a quadratic number of edges.
  */
 export interface DependencyGraph {
   readonly transactions: number
@@ -62,13 +62,13 @@ function* overwriting(
   for (const from of readers) if (from !== to) yield { kind: "read-write", from, to, before, after, ...because }
 }
 
-/** What depends on whom if some versions come before some others. */
+/** The dependencies that an ordering of versions implies. */
 export const succeeding = (succession: Succession): ReadonlyArray<Dependency> => {
   const { first, last } = succession
   return [...overwriting(last, first.writer, first, succession)]
 }
 
-/** Which transactions depend on which by what they wrote and read. */
+/** Builds the graph of the dependencies that reads and writes imply. */
 export const dependencyGraph = (transactions: number, orders: ReadonlyArray<VersionOrder>): DependencyGraph => {
   const dependencies: Array<Dependency> = []
   let nodes = transactions

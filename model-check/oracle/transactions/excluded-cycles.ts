@@ -1,5 +1,5 @@
 /**
- * The cycles of dependencies that an isolation level excludes.
+ * The dependency cycles that each isolation level prohibits.
  *
  * @module
  */
@@ -21,7 +21,7 @@ const kinds: { readonly [level in IsolationLevel]: ReadonlySet<DependencyKind> }
 export const hasAdjacentAntiDependencies = (cycle: ReadonlyArray<Dependency>): boolean =>
   cycle.some(({ kind }, at) => kind === "read-write" && cycle.at(at - 1)?.kind === "read-write")
 
-/** Whether a level excludes a cycle of the dependencies that it knows. */
+/** Whether a level prohibits a cycle made of the kinds of dependencies that it considers. */
 export const isExcluded = (level: IsolationLevel, cycle: ReadonlyArray<Dependency>): boolean =>
   level !== "snapshot-isolation" || !hasAdjacentAntiDependencies(cycle)
 
@@ -46,7 +46,7 @@ const excludedGraph = (level: IsolationLevel, { dependencies, nodes }: Dependenc
   return digraph(copies(level) * nodes, arcs)
 }
 
-/** Short cycles that a level excludes, the shortest first. No two share a transaction. */
+/** Short prohibited cycles, shortest first. No two share a transaction. */
 export const excludedCycles = (
   level: IsolationLevel,
   graph: DependencyGraph,
@@ -55,10 +55,9 @@ export const excludedCycles = (
     .map((labels) => labels.map((label) => graph.dependencies[label] as Dependency))
 
 /**
- * Puts the transactions into an order that agrees with their dependencies: the one with the smaller number comes first. There is none if there
- * is an excluded cycle.
+ * A topological order of the transactions, as a rank for each; undefined if there is a prohibited cycle.
  *
- * @param latestFirst - all transactions in the opposite of the order that they shall have where their dependencies leave it open.
+ * @param latestFirst - all transactions, in the reverse of the order that breaks ties.
  */
 export const placesOf = (
   level: IsolationLevel,

@@ -1,10 +1,10 @@
 /**
- * Judging a recorded history of transactions: whether a database that keeps its promise could have answered so.
+ * Checks a recorded history of transactions against an isolation level.
  *
- * The method is that of Kingsbury and Alvaro, *Elle: Inferring Isolation Anomalies from Experimental Observations* (VLDB 2020). From what was
- * read follows in which order versions were written, and from that which transaction depends on which. What an isolation level excludes are
- * cycles of such dependencies (Adya 1999); for snapshot isolation, those in which no two anti-dependencies follow each other (Cerone and
- * Gotsman, *Analysing Snapshot Isolation*, PODC 2016).
+ * The method is that of Kingsbury and Alvaro, *Elle: Inferring Isolation Anomalies from Experimental Observations*
+ * (VLDB 2020). Reads reveal the version order, and the version order gives the dependencies between transactions. An
+ * isolation level prohibits certain dependency cycles (Adya 1999); for snapshot isolation, those without two adjacent
+ * anti-dependencies (Cerone and Gotsman, *Analysing Snapshot Isolation*, PODC 2016).
  *
  * @module
  */
@@ -29,19 +29,19 @@ const latestFirst = (transactions: ReadonlyArray<RecordedTransaction>): Readonly
   return Array.from(ends.keys()).toSorted((one, other) => (ends[other] as number) - (ends[one] as number))
 }
 
-/** How to judge transactions. */
+/** The options of {@link judgeTransactions}. */
 export interface JudgeTransactionsOptions {
-  /** How long it may take, in milliseconds; as long as it takes unless given. */
+  /** The time limit in milliseconds; none by default. */
   readonly milliseconds?: number
 }
 
-/** What a history of transactions is judged to be. */
+/** The result of {@link judgeTransactions}: `consistent`, `inconsistent` or `unknown`. */
 export type IsolationVerdict =
-  /** A database that keeps its promise could have answered so. */
+  /** The history satisfies the isolation level. */
   | { readonly verdict: "consistent" }
-  /** None could, for each of these reasons; there is at most one of each name. */
+  /** The history violates it. At most one anomaly of each name is reported. */
   | { readonly verdict: "inconsistent"; readonly anomalies: ReadonlyArray<Anomaly> }
-  /** Nobody knows: the time was over. */
+  /** The time limit was reached. */
   | { readonly verdict: "unknown"; readonly reached: "time" }
 
 /**
@@ -102,16 +102,16 @@ const verdictOn = (
 }
 
 /**
- * Judges a recorded history of transactions: could a database that promises this isolation level have answered so?
+ * Checks a history of transactions for serializability, snapshot isolation or another isolation level, as Elle does. It
+ * reports each {@link Anomaly} by name: G0, G1a, G1b, G1c, G-single, G2, lost update, write skew and others.
  *
- * Each value may be written to a key once, so that it is known whose it is. What counts as an anomaly, and how it is explained, is in
- * {@link Anomaly}. For snapshot isolation and above, histories in which registers are overwritten by transactions that have not read them
- * may take long.
+ * Each value may be written to a key only once, so that a read identifies its writer. At snapshot isolation and above,
+ * histories with blind writes to registers can be slow to check.
  *
- * @param level - what the database promises.
- * @param transactions - what was recorded, in any order.
- * @throws {@link InvalidHistory} when the history cannot have been, or writes a value twice; {@link InvalidLimit}; InvalidDefinition where there
- * is no such level.
+ * @param level - the isolation level that the database claims.
+ * @param transactions - the recorded transactions, in any order.
+ * @throws {@link InvalidHistory} if the history is malformed or writes a value twice; {@link InvalidLimit};
+ *   InvalidDefinition for an unknown level.
  *
  * @example
  * ```ts

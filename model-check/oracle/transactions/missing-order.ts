@@ -1,13 +1,14 @@
 /**
- * The order of versions that nobody has seen.
+ * Searches for the parts of the version order that no read reveals.
  *
- * Where writes are blind, that is, where a transaction has not read what it replaces, the order of some versions does not follow from what
- * was read. To find out whether any order explains the history is as hard as any problem in NP (Papadimitriou, *The Serializability of
- * Concurrent Database Updates*, JACM 26(4), 1979). In practice it is not: the order in which the transactions ended mostly is the right one.
+ * With blind writes, where a transaction has not read the value that it replaces, reads do not determine the version
+ * order. Deciding whether some order explains the history is NP-complete (Papadimitriou, *The Serializability of
+ * Concurrent Database Updates*, JACM 26(4), 1979). In practice, the order in which transactions completed is usually
+ * right.
  *
- * So that order is supposed, as far as dependencies allow. If there is no cycle then, the history is explained. If there is one that rests on
- * a single supposition, its opposite is true, and becomes a dependency. If all rest on several, one of these is taken for true until that
- * leads to a cycle.
+ * So that order is the hypothesis, as far as the dependencies allow. If it gives no cycle, the history is consistent.
+ * If a cycle rests on a single hypothesis, the opposite is true and becomes a dependency. If all cycles rest on
+ * several, one hypothesis is assumed until it leads to a cycle.
  *
  * @module
  */
@@ -59,12 +60,12 @@ const refutation = (level: IsolationLevel, cycle: Cycle): ReadonlyArray<Successi
 }
 
 /**
- * Searches for an order of the versions of some keys with which there is no cycle, by dynamic backtracking (Ginsberg, JAIR 1, 1993): what
- * turns out to be wrong is given up with all that was concluded from it, and nothing else is.
+ * Searches for an acyclic version order of some keys, by dynamic backtracking (Ginsberg, JAIR 1, 1993): a refuted
+ * assumption is retracted with its consequences, and nothing else.
  *
- * @param latestFirst - the transactions, those that ended last first.
- * @param isOver - whether there is no time left.
- * @returns a cycle that there is in any order, or an empty one if there is an order without; or nothing if there was no time.
+ * @param latestFirst - the transactions, in reverse order of completion.
+ * @param isOver - whether time has run out.
+ * @returns an unavoidable cycle; an empty one if an acyclic order exists; undefined if time ran out.
  */
 export const cycleInAnyOrder = (
   level: IsolationLevel,

@@ -1,9 +1,9 @@
 /**
- * Anomalies that can be seen by looking at one key: what was read there cannot be, or should not have been seen.
+ * Anomalies that are visible on a single key, without a dependency cycle.
  *
- * Adya's G1a and G1b are among them, and for lists the dirty update, the incompatible orders and the internal inconsistency of Kingsbury and
- * Alvaro, *Elle* (VLDB 2020), sections 4.1.5, 4.3.1 and 6. The lost update is P4 of Berenson et al., *A Critique of ANSI SQL Isolation
- * Levels* (SIGMOD 1995), the non-repeatable read its P2.
+ * They include Adya's G1a and G1b and, for lists, the dirty update, incompatible orders and internal inconsistency of
+ * Kingsbury and Alvaro, *Elle* (VLDB 2020), sections 4.1.5, 4.3.1 and 6. The lost update is P4 of Berenson et al., *A
+ * Critique of ANSI SQL Isolation Levels* (SIGMOD 1995), and the non-repeatable read is its P2.
  *
  * @module
  */
@@ -13,11 +13,11 @@ import { type IsolationLevel, promises } from "./isolation-level.ts"
 import type { RecordedTransaction, TransactionValue } from "./recorded-transaction.ts"
 import { NOBODY, type Version, type VersionedKey, type VersionRead } from "./version.ts"
 
-/** What can be seen by looking at one key after the other. */
+/** The findings of examining each key separately. */
 export interface Observed {
-  /** One of each name. */
+  /** At most one anomaly of each name. */
   readonly anomalies: ReadonlyArray<Anomaly>
-  /** Which transactions were committed: those that are known to be, and those of which somebody has seen something. */
+  /** The committed transactions: those reported as committed, and those whose writes were read. */
   readonly committed: Uint8Array
 }
 
@@ -42,7 +42,7 @@ const seen = ({ values, version: { key } }: VersionRead): string =>
 
 const wrote = ({ key }: Version): string => key.isList ? "appended" : "wrote"
 
-/** Looks at each key, finds out which version each read has seen, and where in its list each version is. */
+/** Examines each key, and resolves the version that each read saw and each version's position in its list. */
 export const observe = (
   transactions: ReadonlyArray<RecordedTransaction>,
   keys: ReadonlyArray<VersionedKey>,
@@ -71,7 +71,7 @@ export const observe = (
       tell(
         "garbage read",
         [reader],
-        `T${reader} read ${show(value)} from ${key.name}, and no transaction has ever written it`,
+        `T${reader} read ${show(value)} from ${key.name}, which no transaction wrote`,
       )
     } else if (isClean) {
       const { writer } = version
@@ -139,7 +139,7 @@ export const observe = (
         "incompatible orders",
         [read.reader, longest.reader],
         `T${read.reader} read ${excerpt(read.values, place)} from ${key.name}, and T${longest.reader} read ` +
-          `${excerpt(longest.values, place)}: neither is the beginning of the other`,
+          `${excerpt(longest.values, place)}: neither is a prefix of the other`,
       )
     }
   }
@@ -155,7 +155,7 @@ export const observe = (
       version.revision ??= read.revision
       if (version.revision !== read.revision) {
         const reason =
-          `${show(value)} was read from ${key.name} with the revision ${read.revision}, and its revision is ` +
+          `${show(value)} was read from ${key.name} with the revision ${read.revision}, but its revision is ` +
           `${version.revision}`
         throw new InvalidHistory({ what: "operation", index: read.reader, reason })
       }
@@ -215,7 +215,7 @@ export const observe = (
         `T${other.writer} and T${writer} both read ${seen(read)} from ${key.name}; then T${other.writer} ${
           wrote(other)
         } ` +
-          `${show(other.value)} to it and T${writer} ${show(value)}, neither knowing of the other`,
+          `${show(other.value)} to it and T${writer} ${show(value)}, neither seeing the other's write`,
       )
     }
   }

@@ -1,8 +1,8 @@
 /**
- * The order of real time: which transaction was over before which other one began.
+ * The real-time order of transactions: which completed before which started.
  *
- * There may be as many such pairs as there are pairs at all. So there is a chain of junctions, one for each time at which something was
- * over: a transaction leads to the junction of its end, and is reached from the last junction before its beginning.
+ * The relation can be quadratic, so it is encoded as a chain of junctions, one per completion time. A transaction has
+ * an edge to the junction of its completion, and one from the last junction before its start.
  *
  * @module
  */
@@ -53,9 +53,9 @@ const addRealTime = (
 }
 
 /**
- * A graph with the order of real time, among the transactions that were committed.
+ * Adds the real-time order of the committed transactions to a graph.
  *
- * @param perKey - whether it is only that of transactions that used the same key.
+ * @param perKey - whether to order only transactions that share a key.
  */
 export const withRealTime = (
   graph: DependencyGraph,

@@ -1,35 +1,38 @@
 /**
- * What was recorded of a database: transactions, what each of them wrote and read, and what came of it.
+ * Recorded histories of databases: transactions, their reads and writes, and their outcomes.
  *
  * @module
  */
 import { InvalidHistory, validateHistory } from "../histories/recorded-operation.ts"
 
-/** A value that is written. */
+/** A value that a transaction writes. */
 export type TransactionValue = string | number
 
 /**
- * What a transaction does to a key. A key is either a list, to which values are appended, or a register, in which a value replaces the one
- * before. A list tells more: a read of it shows in which order its values were written. Of a register the database may tell a `revision`
- * with what was written and read: a number that is greater for later versions, as etcd's `mod_revision`. If all are known, so is the order.
+ * One read or write of a transaction (a *micro-operation* in Elle).
+ *
+ * A key is either a list, to which values are appended, or a register, which is overwritten. Lists reveal more, because
+ * a read shows the order of the writes. For a register, the database may report a `revision` that increases with each
+ * version, like etcd's `mod_revision`; if all revisions are known, so is the version order.
  */
 export type TransactionStep =
   | { readonly _tag: "Append"; readonly key: string; readonly value: TransactionValue }
   | { readonly _tag: "ReadList"; readonly key: string; readonly values: ReadonlyArray<TransactionValue> }
   | { readonly _tag: "Write"; readonly key: string; readonly value: TransactionValue; readonly revision?: number }
-  /** It read `null` if nothing had been written. */
+  /** The value is `null` if the key had never been written. */
   | { readonly _tag: "Read"; readonly key: string; readonly value: TransactionValue | null; readonly revision?: number }
 
 /**
- * A transaction of a process, which runs one after the other. Times are numbers of any unit, from one clock.
+ * One transaction of a history. A process runs its transactions sequentially. Times are numbers in any unit, from one
+ * clock.
  *
- * What came of it:
+ * The outcome is one of:
  *
- * - `Ok`: it was committed, and known to be at this time;
- * - `Failed`: it was aborted, and nothing of it will ever be seen;
- * - `Unknown`: that is not known. It may have been committed, may be at any later time, or never.
+ * - `Ok`: it committed, and the commit was acknowledged at this time;
+ * - `Failed`: it aborted, and none of its writes will ever be visible;
+ * - `Unknown`: it may have committed, may commit at any later time, or never.
  *
- * Only of those that were committed does it count what they read; of the others reads may be left out.
+ * Only the reads of `Ok` transactions are checked; the others may omit theirs.
  */
 export interface RecordedTransaction {
   readonly process: string
@@ -48,19 +51,19 @@ const reasonAgainst = (step: TransactionStep): string | undefined => {
   switch (step._tag) {
     case "Append":
     case "Write":
-      return isValue(step.value) ? undefined : "a value that is neither a string nor a number is written"
+      return isValue(step.value) ? undefined : "a written value must be a string or a number"
     case "Read":
-      return step.value === null || isValue(step.value) ? undefined : "what was read is no string, number or null"
+      return step.value === null || isValue(step.value) ? undefined : "a read must return a string, a number or null"
     case "ReadList":
       return Array.isArray(step.values) && step.values.every(isValue)
         ? undefined
-        : "what was read is no list of strings and numbers"
+        : "a list read must return an array of strings and numbers"
     default:
-      return `${JSON.stringify((step as { readonly _tag: unknown })._tag)} is no step of a transaction`
+      return `${JSON.stringify((step as { readonly _tag: unknown })._tag)} is not a kind of transaction step`
   }
 }
 
-/** @throws {@link InvalidHistory} when what was recorded cannot have been, or cannot be judged. */
+/** @throws {@link InvalidHistory} if the history is malformed, or cannot be checked. */
 export const validateTransactions = (transactions: ReadonlyArray<RecordedTransaction>): void => {
   validateHistory(transactions.map(({ invoked, outcome, process }) => ({
     process,
@@ -78,7 +81,7 @@ export const validateTransactions = (transactions: ReadonlyArray<RecordedTransac
       }
       const isList = step._tag === "Append" || step._tag === "ReadList"
       if ((lists.get(step.key) ?? isList) !== isList) {
-        const reason = `${step.key} is used as a list and as a register; give each its own key`
+        const reason = `${step.key} is used both as a list and as a register; use separate keys`
         throw new InvalidHistory({ what: "operation", index, reason })
       }
       lists.set(step.key, isList)

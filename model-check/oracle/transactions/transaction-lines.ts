@@ -1,5 +1,5 @@
 /**
- * Histories of transactions as JSON: one transaction with its times on each line.
+ * The JSON Lines format for transaction histories: each line is a transaction with its times.
  *
  * @module
  */
@@ -11,9 +11,11 @@ import type { WrittenValue } from "../formats/text-values.ts"
 import type { TimedOperation } from "../formats/written-time.ts"
 
 const Key = Schema.String
-const Value = Schema.Union([Schema.String, Schema.Finite]).annotate({ description: "each is written to a key once" })
+const Value = Schema.Union([Schema.String, Schema.Finite]).annotate({
+  description: "each value is written to a key only once",
+})
 const revision = Schema.optionalKey(Schema.Int).annotate({
-  description: "the number that the database gives to this version: greater ones were written later",
+  description: "the database's number for this version; later versions have higher numbers",
 })
 
 const steps = {
@@ -21,30 +23,31 @@ const steps = {
   ReadList: Schema.TaggedStruct("ReadList", { key: Key, values: Schema.NullOr(Schema.Array(Value)) }),
   Write: Schema.TaggedStruct("Write", { key: Key, value: Value, revision }).annotate({ description: "to a register" }),
   Read: Schema.TaggedStruct("Read", { key: Key, value: Schema.NullOr(Value), revision }).annotate({
-    description: "null, if nothing had been written",
+    description: "null if the key had never been written",
   }),
 }
 
 const Transaction = Schema.Struct({
   process: Process,
   steps: Schema.Array(Schema.Union(Object.values(steps))).annotate({
-    description: "what the transaction did, in this order",
+    description: "the reads and writes of the transaction, in order",
   }),
   invoked: Time,
   outcome: Schema.Union([
     Schema.TaggedStruct("Ok", { at: Time }).annotate({ description: "it was committed" }),
-    Schema.TaggedStruct("Failed", { at: Time }).annotate({ description: "it was aborted, for certain" }),
+    Schema.TaggedStruct("Failed", { at: Time }).annotate({ description: "it definitely aborted" }),
     Schema.TaggedStruct("Unknown", {}).annotate({
-      description: "it is not known whether it took effect: the time was over, say",
+      description: "the outcome is indeterminate, for example after a timeout",
     }),
   ]),
 }).annotate({
   title: "touchstone judge --as transactions",
-  description: "a transaction; the lines of a file are in any order",
+  description: "a transaction; the lines of a file may be in any order",
 })
 
 /**
- * The JSON Schema (draft 2020-12) of a line of a history of transactions, which is published with the documentation.
+ * Returns the JSON Schema (draft 2020-12) of one line of a transaction history file. It is also published with the
+ * documentation.
  *
  * @example
  * ```ts
@@ -67,7 +70,7 @@ const shape = validator(
 const step = byTag("a step", steps)
 
 /**
- * Reads a transaction; what is asked are its steps. Fields that are not known are left out.
+ * Parses a transaction as an operation whose payload is its steps. Unknown fields are ignored.
  *
  * @throws UnreadableHistory
  */

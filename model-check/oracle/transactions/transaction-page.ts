@@ -1,5 +1,5 @@
 /**
- * A recorded history of transactions as a picture.
+ * Draws transaction histories.
  *
  * @module
  */
@@ -25,7 +25,7 @@ const stepText = (step: TransactionStep): string => {
 }
 
 /**
- * What a transaction did, in words.
+ * Formats the reads and writes of a transaction on one line.
  *
  * @example
  * ```ts
@@ -38,11 +38,11 @@ const stepText = (step: TransactionStep): string => {
 export const transactionText = ({ steps }: RecordedTransaction): string => steps.map(stepText).join(", ")
 
 /**
- * A history of transactions and its verdict as a page of HTML that needs nothing else: one lane for each process, and those red that take part in
- * an anomaly.
+ * Renders a transaction history and its verdict as a self-contained HTML page, with one lane per process. The
+ * transactions in an anomaly are red.
  *
- * @param title - what the history is of.
- * @param reason - what is to be said of the verdict.
+ * @param title - the title of the page.
+ * @param reason - the explanation to show.
  *
  * @example
  * ```ts

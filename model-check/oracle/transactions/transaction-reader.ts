@@ -1,5 +1,5 @@
 /**
- * Reading a recorded history of transactions from a text: our own lines of JSON, or the histories that Elle judges.
+ * Parses transaction history files, in Touchstone's JSON Lines format or in Elle's.
  *
  * @module
  */
@@ -106,14 +106,14 @@ class ElleSteps {
   }
 
   #steps({ refuse, value }: JepsenOperation): ReadonlyArray<ElleStep> {
-    if (!Array.isArray(value)) refuse("value", "a transaction is a list of steps, like [[:append x 1] [:r y nil]]")
+    if (!Array.isArray(value)) refuse("value", "a transaction must be a list of steps, like [[:append x 1] [:r y nil]]")
     return (value as ReadonlyArray<unknown>).map((step): ElleStep => {
       const [name, key, value] = Array.isArray(step) && step.length === 3 ? step : []
       const what = does[String(name).replace(/^:/, "")]
       if (what === undefined) {
         return refuse(
           "value",
-          `${show(step)} is no step of a transaction; these are [:append x 1], [:r x nil] and [:w x 1]`,
+          `${show(step)} is not a transaction step; expected [:append x 1], [:r x nil] or [:w x 1]`,
         )
       }
       const known = { does: what, key: this.#nameOf(key), value }
@@ -137,7 +137,8 @@ class ElleSteps {
 }
 
 /**
- * Reads a history of transactions, piece by piece, so that its text need not fit into memory.
+ * A streaming parser for transaction histories in JSON Lines or in Elle's format (list-append and read/write register).
+ * The text need not fit into memory.
  *
  * @example
  * ```ts
@@ -153,7 +154,10 @@ export class TransactionReader {
   readonly #recording: RecordingReader
   readonly #elle: ElleSteps | undefined
 
-  /** @param format - `json-lines`: a transaction as JSON, with its times; `jepsen`, `jepsen-log`: as Elle reads them. */
+  /**
+   * @param format - `json-lines`: one JSON transaction per line, with its times; `jepsen` or `jepsen-log`: Elle's
+   * input.
+   */
   constructor(format: HistoryFormat = "json-lines") {
     if (format === "json-lines") this.#recording = new RecordingReader(valuesOf(format), transactionLine)
     else {
@@ -166,7 +170,7 @@ export class TransactionReader {
     }
   }
 
-  /** For each transaction, in the order of {@link end}, the line on which it was invoked. */
+  /** The line of each transaction's invocation, in the order of {@link end}. */
   get lines(): ReadonlyArray<number> {
     return this.#recording.lines
   }
@@ -180,7 +184,7 @@ export class TransactionReader {
   }
 
   /**
-   * Reads the next line. An empty one is none.
+   * Reads the next line. Blank lines are ignored.
    *
    * @throws UnreadableHistory
    */
@@ -189,7 +193,7 @@ export class TransactionReader {
   }
 
   /**
-   * Reads the next piece of a text, which may be cut anywhere.
+   * Reads the next chunk of text, which may be split anywhere.
    *
    * @throws UnreadableHistory
    */
@@ -198,10 +202,10 @@ export class TransactionReader {
   }
 
   /**
-   * All that was read.
+   * Ends the input, and returns the transactions.
    *
-   * @param options - `allowEmpty`: whether there may be nothing.
-   * @throws UnreadableHistory when there was nothing, or it cannot have been so.
+   * @param options - `allowEmpty`: accepts an input without transactions.
+   * @throws UnreadableHistory if the history is empty or malformed.
    */
   end(options: { readonly allowEmpty?: boolean } = {}): ReadonlyArray<RecordedTransaction> {
     return this.#recording.end(options).map(({ invoked, operation, outcome, process }: RecordedOperation<any, any>) => {

@@ -1,21 +1,21 @@
 /**
- * The order in which the versions of each key were committed, as far as it follows from what was read.
+ * Infers the version order of each key, as far as the reads determine it.
  *
- * What is known of a key are chains of versions, each of which directly follows the one before it. One of them begins with the initial
- * version, and comes before the others. In which order these are, nobody has seen.
+ * The result is a set of chains, in which each version directly follows the previous one. The chain that starts with
+ * the initial version comes first; the order of the others was not observed.
  *
  * @module
  */
 import { type IsolationLevel, promises } from "./isolation-level.ts"
 import type { Version, VersionedKey } from "./version.ts"
 
-/** The versions of a key that were committed. */
+/** The committed versions of a key. */
 export interface VersionOrder {
-  /** All of them, the initial one too. */
+  /** All of them, including the initial one. */
   readonly versions: ReadonlyArray<Version>
-  /** The last one of the chain that begins with the initial one. */
+  /** The end of the chain that starts with the initial version. */
   readonly last: Version
-  /** The first ones of the other chains. */
+  /** The heads of the other chains. */
   readonly others: ReadonlyArray<Version>
 }
 
@@ -40,7 +40,7 @@ const follow = (before: Version, after: Version): void => {
   after.before = before
 }
 
-/** Finds out which version followed which. */
+/** Links the versions of a key into chains. */
 export const versionOrder = (key: VersionedKey, committed: Uint8Array, level: IsolationLevel): VersionOrder => {
   const versions = [...key.versions.values()].filter(({ writer }) => committed[writer] === 1)
   // As they were seen in the list.

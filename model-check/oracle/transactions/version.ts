@@ -1,49 +1,49 @@
 /**
- * The versions of each key: who wrote them, who read them, and which of them followed which.
+ * The versions of each key, with their writers, readers and neighbours.
  *
  * @module
  */
 import { InvalidHistory } from "../histories/recorded-operation.ts"
 import type { RecordedTransaction, TransactionValue } from "./recorded-transaction.ts"
 
-/** The writer of the first version of each key. */
+/** The writer of each key's initial version. */
 export const NOBODY = -1
 
-/** What a key was after a value had been written. */
+/** The state of a key after one write. */
 export interface Version {
   readonly key: VersionedKey
-  /** The transaction, by its place in the history. */
+  /** The index of the transaction in the history. */
   readonly writer: number
   readonly value: TransactionValue | null
   /** The number that the database gave it, if that is known. */
   revision: number | undefined
-  /** What its writer wrote to the key before, and after. */
+  /** The previous write of the same transaction to this key; `ownAfter` is the next. */
   readonly ownBefore: Version | undefined
   ownAfter: Version | undefined
-  /** How many reads of the key had been recorded; the last ones may be those of its writer. */
+  /** The number of reads of the key recorded before it. The last of them may be its writer's. */
   readonly reads: number
-  /** Who has read it, other than its writer. */
+  /** The transactions that read it, other than its writer. */
   readonly readers: Array<number>
-  /** Its place in the list, if somebody has seen it there. */
+  /** Its index in the list, if a read showed it. */
   place: number
-  /** What directly preceded it, and what directly followed, as far as that is known. */
+  /** Its direct predecessor, if known; `after` is its direct successor. */
   before: Version | undefined
   after: Version | undefined
 }
 
-/** What a transaction that was committed has read. */
+/** A read by a committed transaction. */
 export interface VersionRead {
   readonly reader: number
-  /** What it had written to the key itself by then. */
+  /** The reader's own latest write to the key at that point. */
   readonly own: Version | undefined
-  /** All values of a list; of a register the only one, or none. */
+  /** All values of a list; for a register, one value or none. */
   values: ReadonlyArray<TransactionValue>
   readonly revision: number | undefined
-  /** The version that it saw: the one after the last value. */
+  /** The version that was read: the one that the last value created. */
   version: Version
 }
 
-/** All that is known of a key. */
+/** The versions and reads of one key. */
 export interface VersionedKey {
   readonly name: string
   readonly isList: boolean
@@ -71,9 +71,9 @@ const versionedKey = (name: string, isList: boolean) => {
 }
 
 /**
- * What was written and read, key by key.
+ * Groups the writes and reads by key.
  *
- * @throws {@link InvalidHistory} when a value is written to a key twice: nobody could say whose it is that was read.
+ * @throws {@link InvalidHistory} if a value is written to a key twice, which would make its reads ambiguous.
  */
 export const versionedKeys = (transactions: ReadonlyArray<RecordedTransaction>): ReadonlyArray<VersionedKey> => {
   const keys = new Map<string, ReturnType<typeof versionedKey>>()
@@ -90,8 +90,8 @@ export const versionedKeys = (transactions: ReadonlyArray<RecordedTransaction>):
         const other = key.versions.get(value)
         if (other !== undefined) {
           const reason =
-            `${JSON.stringify(value)} is written to ${step.key}, and operation ${other.writer} writes it too; ` +
-            "write each value once, so that it is known whose it is"
+            `${JSON.stringify(value)} is written to ${step.key}, and operation ${other.writer} also writes it; ` +
+            "write each value only once, so that a read identifies its writer"
           throw new InvalidHistory({ what: "operation", index, reason })
         }
         const version: Version = {

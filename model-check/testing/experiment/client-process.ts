@@ -1,7 +1,7 @@
 /**
- * The process of a client. It takes its turns when the experiment tells it to begin.
+ * The entry point of a client's OS process. It runs its turns when the experiment says so.
  *
- * It loads nothing but what it needs, since many start at once.
+ * It imports as little as possible, because many clients start concurrently.
  *
  * @module
  */
@@ -48,14 +48,14 @@ const random = (): number => draw(seed, drawn++, 2 ** 32) / 2 ** 32
 /** Says what is wrong with an answer that is none, such as what a lock package gives to whoever has the lock. */
 const noAnswer = (tag: string, result: unknown): string => {
   const given = result === undefined ? "nothing" : inspect(result, { depth: 0, breakLength: Infinity })
-  const plain = tag in plainAnswers ? ", or nothing, as \"async () => { await … }\" does" : ""
-  return `${given} is no answer to ${tag}; let its function give { _tag: "${tag}Ok", … }${plain}`
+  const plain = tag in plainAnswers ? ", or nothing, like \"async () => { await … }\"" : ""
+  return `${given} is not a result of ${tag}; its function must return { _tag: "${tag}Ok", … }${plain}`
 }
 
 const call: Client["call"] = async (operation, work) => {
   const tag = String(operation?._tag)
   if (open !== undefined) {
-    throw new Error(`${name} calls ${tag} while ${open} is not answered; await one call before the next`)
+    throw new Error(`${name} calls ${tag} while ${open} is pending; await each call before the next`)
   }
   open = tag
   moments = 0
@@ -112,10 +112,9 @@ const takeTurns = async (take: (client: Client) => unknown): Promise<void> => {
 }
 
 process.on("uncaughtException", (error) => {
-  const reason =
-    `nobody has caught an error, which ends the process of a service too; listen to "error" where you connect. ${
-      stackOf(error)
-    }`
+  const reason = `uncaught error, which would also crash a real service; add an "error" listener to the connection. ${
+    stackOf(error)
+  }`
   end({ _tag: "Threw", turn, reason })
 })
 // Without the experiment, nobody would stop it.
@@ -129,7 +128,7 @@ try {
       void takeTurns(take as (client: Client) => unknown)
     })
     tell({ _tag: "Ready" })
-  } else end({ _tag: "Refused", reason: "it has no function as its default export" })
+  } else end({ _tag: "Refused", reason: "its default export is not a function" })
 } catch (error) {
   end({ _tag: "Refused", reason: stackOf(error) })
 }

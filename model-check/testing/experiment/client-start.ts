@@ -1,5 +1,5 @@
 /**
- * Starting the process of a client, and hearing what becomes of it.
+ * Starts and monitors the OS process of a client.
  *
  * @module
  */
@@ -10,20 +10,20 @@ import type { ClientMessage, ClientSettings, FaultHappened } from "./client.ts"
 import { HistoryFile } from "./history-file.ts"
 import { killTree, whenThisEnds } from "./process-tree.ts"
 
-/** A client's file is none: it is missing, does not load, or exports no function. */
+/** A client file is missing, fails to load, or has no function as its default export. */
 export class ClientRefused extends Data.TaggedError("ClientRefused")<{
   readonly file: string
   readonly reason: string
 }> {
   override get message(): string {
-    return `${this.file} is no client: ${this.reason}`
+    return `${this.file} is not a valid client: ${this.reason}`
   }
 }
 
-/** A client did not do what it is there for: it threw something of its own, went on for too long without asking anything, or ended. */
+/** A client failed for a reason other than a failed operation: it threw, made no call for too long, or exited. */
 export class ClientFailed extends Data.TaggedError("ClientFailed")<{
   readonly client: number
-  /** The turn, the first being 0; `undefined` if that is not known. */
+  /** The 0-based turn, if known. */
   readonly turn: number | undefined
   readonly reason: string
 }> {
@@ -32,16 +32,16 @@ export class ClientFailed extends Data.TaggedError("ClientFailed")<{
   }
 }
 
-/** A client that runs. */
+/** A running client. */
 export interface ClientProcess {
   readonly pid: number
-  /** Is over when it waits to begin. */
+  /** Completes when the client has loaded. */
   readonly ready: Effect.Effect<void, ClientRefused | ClientFailed>
-  /** Lets it take its turns. Says which operation it has given up, if it has. */
+  /** Runs its turns. Succeeds with the operation that timed out, if any. */
   readonly run: Effect.Effect<string | undefined, ClientRefused | ClientFailed>
-  /** Lets it go on where it has waited for a fault. */
+  /** Resumes it after the fault that it was waiting for. */
   readonly goOn: (fault: number) => void
-  /** Kills it, which is no failure of the client's. */
+  /** Kills it, without reporting a failure. */
   readonly kill: () => void
 }
 
@@ -63,9 +63,9 @@ const bury = ({ client, history, owned }: ClientSettings): void => {
 }
 
 /**
- * Starts a client, which is killed when the scope ends.
+ * Starts a client, which is killed when the scope closes.
  *
- * @param reached - is told for which fault it waits.
+ * @param reached - called when the client reaches the trigger of a fault.
  */
 export const startClient = Effect.fnUntraced(function*(
   settings: ClientSettings,
@@ -86,7 +86,7 @@ export const startClient = Effect.fnUntraced(function*(
     else if (message._tag === "Threw") fail(new ClientFailed({ client, ...message }))
     else if (message.operation !== undefined) Deferred.doneUnsafe(ended, Effect.succeed(message.operation))
     else {
-      const reason = `it called nothing for ${answersWithin} ms; if it needs longer, give a larger answersWithin`
+      const reason = `it made no call for ${answersWithin} ms; if it needs longer, raise answersWithin`
       fail(new ClientFailed({ client, turn: message.turn, reason }))
     }
   }
@@ -96,7 +96,7 @@ export const startClient = Effect.fnUntraced(function*(
       .on("message", heard)
       // Not "exit", which may come before the last that it has told.
       .on("close", (code, signal) => {
-        const reason = `its process has ended by itself, with ${signal ?? `status ${code}`}`
+        const reason = `its process exited unexpectedly, with ${signal ?? `status ${code}`}`
         fail(new ClientFailed({ client, turn: undefined, reason }))
       })
   )
@@ -119,7 +119,7 @@ export const startClient = Effect.fnUntraced(function*(
     ready: Effect.timeoutOrElse(Deferred.await(ready), {
       duration: LOADS_WITHIN,
       orElse: () =>
-        Effect.fail(new ClientRefused({ file: fileURLToPath(file), reason: "it does not load within two minutes" })),
+        Effect.fail(new ClientRefused({ file: fileURLToPath(file), reason: "it did not load within two minutes" })),
     }),
     run: Effect.andThen(Effect.sync(() => say("begin")), Deferred.await(ended)),
     goOn: (fault) => say({ fault }),

@@ -1,18 +1,21 @@
 /**
- * Clients: functions that use the system under test, each in a process of the operating system of its own.
+ * Clients: the workload of an experiment. Each is a function that uses the system under test, in its own OS process.
  *
  * @module
  */
 import type { Due } from "./fault-plan.ts"
 
-/** Where a client reaches a server: through a link of the experiment, which may be slow or cut. */
+/**
+ * The address at which a client reaches a server. It is a proxy of the experiment if a network fault targets that
+ * server.
+ */
 export interface Address {
   readonly host: string
   readonly port: number
 }
 
 /**
- * What a client is given for each turn. Its file exports the turn as its default:
+ * The context of one turn (iteration) of a client's workload. The client file exports the turn as its default:
  *
  * ```ts
  * import type { Client } from "touchstone/experiment"
@@ -25,27 +28,27 @@ export interface Address {
  */
 export interface Client<Operation = any, Result = any> {
   /**
-   * Does an operation, and records when it was invoked and what it was answered. One comes after the other.
+   * Runs an operation, and records its invocation and its result. Calls must be sequential.
    *
-   * Where the operation has an `owner` and does not say which, that is this client.
+   * If the operation has an `owner` field and omits it, the owner is this client.
    *
-   * @param work - asks the system, and gives the answer in the words of the object, such as `{ _tag: "ReadOk", value }`. It may give nothing where the object has
-   * nothing to say but that it is done.
-   * @returns a promise of the answer, rejected with what `work` throws. Then it is not known whether the operation took effect; the turn may end so, and the next one
-   * begins.
+   * @param work - calls the system, and returns the result in the specification's format, such as
+   *   `{ _tag: "ReadOk", value }`. It may return nothing if the result is a bare acknowledgement.
+   * @returns the result. If `work` throws, the promise rejects and the outcome is recorded as unknown; the turn may end
+   *   with that error, and the next one starts.
    */
   readonly call: (operation: Operation, work: () => Result | void | PromiseLike<Result | void>) => Promise<Result>
-  /** Which client this is, the first being 0. */
+  /** The 0-based index of this client. */
   readonly client: number
-  /** The turn, the first being 0. */
+  /** The 0-based index of the turn. */
   readonly turn: number
-  /** A number from 0 to 1, which it is not. The seed of the experiment chooses it. */
+  /** Returns a pseudo-random number in [0, 1), determined by the experiment's seed. */
   readonly random: () => number
-  /** Where the servers of the experiment are, by their names. */
+  /** The addresses of the experiment's servers, by name. */
   readonly servers: { readonly [name: string]: Address }
 }
 
-/** What the experiment tells a client, before anything else. */
+/** The settings that a client process starts with. */
 export interface ClientSettings {
   /** The URL of the file that exports the turn. */
   readonly file: string
@@ -57,9 +60,9 @@ export interface ClientSettings {
   readonly history: string
   /** In milliseconds. */
   readonly answersWithin: number
-  /** Whether each answer has a `_tag`, since the object knows in which words it answers. */
+  /** Whether results must have a `_tag`, because the object declares its vocabulary. */
   readonly hasWords: boolean
-  /** What the object answers where it has nothing to say, by the operation. */
+  /** The bare acknowledgement of each operation that has one. */
   readonly plainAnswers: { readonly [operation: string]: unknown }
   /** The operations that have an owner. */
   readonly owned: ReadonlyArray<string>
@@ -67,12 +70,12 @@ export interface ClientSettings {
   readonly due: ReadonlyArray<Due>
 }
 
-/** What the experiment tells a client that has begun: a fault has happened. */
+/** Tells a running client that a fault has been injected. */
 export interface FaultHappened {
   readonly fault: number
 }
 
-/** What a client tells the experiment. */
+/** A message from a client to the experiment. */
 export type ClientMessage =
   /** It has loaded its file, and waits until all have. */
   | { readonly _tag: "Ready" }

@@ -1,5 +1,6 @@
 /**
- * Experiments: clients of a real system, each in a process of its own, and what becomes of them.
+ * Fault-injection experiments: concurrent clients use a real system, each in its own OS process, while faults are
+ * injected.
  *
  * @module
  */
@@ -24,35 +25,38 @@ import { eventsIn } from "./read-history.ts"
 import { type Run, runOf } from "./run.ts"
 import { checkServer, type Server } from "./server.ts"
 
-/** The clients of an experiment. */
+/** The workload of an experiment. */
 export interface Clients {
   /**
-   * The file that exports a turn as its default, see {@link Client}. A path is relative to the file that calls {@link experiment}, or, if there is no such file, to
-   * the working directory.
+   * The file whose default export runs one turn: see {@link Client}. A relative path is resolved against the file that
+   * calls {@link experiment} or, failing that, the working directory.
    */
   readonly file: string | URL
-  /** How many there are, each in a process of its own; 3 unless given. */
+  /** The number of clients, each in its own process; 3 by default. */
   readonly count?: number
-  /** How many turns each takes; 20 unless given. */
+  /** The number of turns per client; 20 by default. */
   readonly turns?: number
 }
 
-/** What is tried. */
+/** The options of {@link experiment}. */
 export interface ExperimentOptions<Operation = any, Result = any> {
-  /** The object that the system claims to be, such as `mutex()`. */
+  /** The sequential specification that the system should meet, such as `mutex()`. */
   readonly object: JudgedObject<Operation, Result>
   readonly clients: Clients
-  /** The servers that the clients use, by the names that they know them by. The test has started them. */
+  /** The servers that the clients use, by name. The test must have started them. */
   readonly servers?: { readonly [name: string]: Server }
-  /** Chooses the random numbers of the clients, and when faults happen; 0 unless given. */
+  /** Seeds the clients' random numbers and the timing of faults; 0 by default. */
   readonly seed?: number
-  /** What goes wrong, such as `kill(redis)`. */
+  /** The faults to inject, such as `kill(redis)`. */
   readonly faults?: ReadonlyArray<InjectedFault>
-  /** For how many milliseconds a client waits for an answer; 5000 unless given. Then it is killed, and its operation is `unanswered`. */
+  /**
+   * The timeout per operation in milliseconds; 5,000 by default. On a timeout the client is killed, and the operation
+   * counts as `unanswered`.
+   */
   readonly answersWithin?: number
-  /** How many seconds the clients may take in all; 600 unless given. An experiment that takes longer fails. */
+  /** The time limit for all clients in seconds; 600 by default. Exceeding it fails the experiment. */
   readonly maxSeconds?: number
-  /** Ends the experiment before its time. */
+  /** Aborts the experiment. */
   readonly signal?: AbortSignal
 }
 
@@ -61,7 +65,7 @@ const OPTIONS = ["object", "clients", "servers", "seed", "faults", "answersWithi
 /** @throws InvalidDefinition */
 const whole = (what: string, number: number, least: number): number => {
   if (Number.isSafeInteger(number) && number >= least) return number
-  throw new InvalidDefinition({ reason: `${what} is ${show(number)}; give a whole number from ${least} on` })
+  throw new InvalidDefinition({ reason: `${what} is ${show(number)}; expected an integer of at least ${least}` })
 }
 
 /**
@@ -88,7 +92,7 @@ const clientFile = (file: string | URL, caller: string | undefined): Effect.Effe
   const found = places.find((place) => existsSync(place))
   return found === undefined
     ? Effect.fail(
-      new ClientRefused({ file: String(file), reason: `there is no ${[...new Set(places)].join(", and no ")}` }),
+      new ClientRefused({ file: String(file), reason: `not found at ${[...new Set(places)].join(" or ")}` }),
     )
     : Effect.succeed(pathToFileURL(found).href)
 }
@@ -154,8 +158,7 @@ const conducted = Effect.fnUntraced(function*<Operation, Result>(
   const together = { concurrency: "unbounded" } as const
   yield* Effect.forEach(processes, ({ ready }) => ready, together)
   for (const [number, { due }] of plan.entries()) if (due === undefined) injection.happen(number)
-  const reason =
-    `it has not ended within ${maxSeconds} s; is there a loop without end? If it needs longer, say maxSeconds`
+  const reason = `it did not finish within ${maxSeconds} s; if it is not stuck in a loop, raise maxSeconds`
   const late = (client: number) => Effect.fail(new ClientFailed({ client, turn: undefined, reason }))
   const runs = processes.map(({ run }, client) =>
     Effect.timeoutOrElse(run, { duration: 1_000 * maxSeconds, orElse: () => late(client) })
@@ -168,9 +171,12 @@ const conducted = Effect.fnUntraced(function*<Operation, Result>(
 })
 
 /**
- * Lets clients use a system, each in a process of its own, and records what they do. What the experiment has started is gone when it is over, however it ends.
+ * Runs a Jepsen-style fault-injection test: concurrent clients use a real system, each in its own OS process, while
+ * faults are injected and their history is recorded. Everything that the experiment started is cleaned up, however it
+ * ends.
  *
- * @returns a promise of what was recorded, rejected with a {@link ClientRefused}, {@link ClientFailed}, {@link ServerRefused} or InvalidDefinition.
+ * @returns the recorded {@link Run}. Rejects with {@link ClientRefused}, {@link ClientFailed}, {@link ServerRefused} or
+ *   InvalidDefinition.
  *
  * @example
  * ```ts
@@ -199,7 +205,7 @@ export const experiment = async <Operation, Result>(
   )
   const { count = 1, turns = 1 } = withKnownKeys("the clients of an experiment", clients, ["file", "count", "turns"])
   if (!isJudgedObject(object)) {
-    throw new InvalidDefinition({ reason: "what does the system claim to be? Give an object, such as mutex()" })
+    throw new InvalidDefinition({ reason: "an experiment needs a specification as its object, such as mutex()" })
   }
   whole("the number of clients", count, 1)
   whole("the number of turns", turns, 1)

@@ -1,5 +1,5 @@
 /**
- * Making faults happen when clients reach their steps.
+ * Injects faults when clients reach their triggers.
  *
  * @module
  */
@@ -11,27 +11,27 @@ import type { Link, Trouble } from "./link.ts"
 import { killTree, pauseTree } from "./process-tree.ts"
 import { checkServer, type Server, ServerRefused } from "./server.ts"
 
-/** The way of a client to a server. */
+/** The proxy between one client and one server. */
 export interface ClientLink {
   readonly client: number
   readonly server: Server
   readonly link: Link
 }
 
-/** Lets faults happen, each once. */
+/** Injects each fault once. */
 export interface FaultInjection {
-  /** Begins a fault, unless it has happened. Then the client that has reached its step goes on. */
+  /** Starts a fault unless it has already started, and then resumes the client that triggered it. */
   readonly happen: (fault: number, client?: ClientProcess) => void
-  /** When each fault has begun, in milliseconds. */
+  /** The start time of each fault, in milliseconds. */
   readonly happened: ReadonlyMap<number, number>
-  /** Fails where a fault cannot be as it was meant. */
+  /** Fails if a fault cannot be carried out. */
   readonly failed: Effect.Effect<void, ServerRefused>
 }
 
 const troubleOf = ({ _tag, by = 0 }: InjectedFault): Trouble =>
   _tag === "Late" ? { _tag, milliseconds: by } : { _tag: _tag === "Cut" ? "Cut" : "Silent" }
 
-/** Lets faults happen until the scope ends. What they have done is undone then, but for what is dead. */
+/** Injects faults until the scope closes, and then undoes them. Killed processes stay dead. */
 export const faultInjection = Effect.fnUntraced(function*(
   faults: ReadonlyArray<InjectedFault>,
   links: ReadonlyArray<ClientLink>,
@@ -54,7 +54,7 @@ export const faultInjection = Effect.fnUntraced(function*(
     // What has begun to start is there in the end, so that whoever asked for it can stop it.
     const successor = yield* Effect.uninterruptible(Effect.tryPromise({
       try: async () => restart(),
-      catch: (error) => new ServerRefused({ server: server.name, reason: `it does not start again: ${String(error)}` }),
+      catch: (error) => new ServerRefused({ server: server.name, reason: `it failed to restart: ${String(error)}` }),
     }))
     yield* checkServer(successor)
     successors.set(server, successor)

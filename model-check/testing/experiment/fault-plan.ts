@@ -1,5 +1,5 @@
 /**
- * When the faults of an experiment are due: what nobody has said, the seed chooses.
+ * Schedules the faults of an experiment. The seed chooses whatever the test leaves open.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { draw } from "../../engine/walk/draw.ts"
 import { faultText, type InjectedFault } from "./fault.ts"
 import type { Server } from "./server.ts"
 
-/** The step of a client at which a fault is due. */
+/** The trigger of a fault: a point in a client's turn. */
 export interface Due {
   /** The number of the fault. */
   readonly fault: number
@@ -18,11 +18,14 @@ export interface Due {
   readonly where: "begin" | "before" | "during" | "after"
   /** The `_tag` of an operation; none where a turn begins. */
   readonly step?: string
-  /** An operation that was answered in the same turn. */
+  /** An operation that must have completed earlier in the same turn. */
   readonly since?: string
 }
 
-/** A fault, and who reaches its step: one client, or whoever comes first. One that is due from the beginning has no step. */
+/**
+ * A fault with its trigger, and the client that fires it (any, if undefined). A fault that is active from the start has
+ * no trigger.
+ */
 export interface PlannedFault {
   readonly fault: InjectedFault
   readonly client: number | undefined
@@ -45,7 +48,7 @@ const KNOWN = [
   "milliseconds",
 ] as const
 
-/** What faults can happen to. */
+/** The possible targets of faults. */
 export interface Scene {
   /** How many clients there are. */
   readonly clients: number
@@ -56,11 +59,11 @@ export interface Scene {
   readonly servers: ReadonlyArray<Server>
 }
 
-/** Whether a fault happens on the way to a server, so that clients must reach it through a link. */
+/** Whether a fault requires clients to reach its server through a proxy. */
 export const isOnTheWay = ({ _tag, restart }: InjectedFault): boolean =>
   restart !== undefined || ["Late", "Cut", "Silent"].includes(_tag)
 
-/** @throws InvalidDefinition when a fault cannot be. */
+/** @throws InvalidDefinition if the fault is invalid. */
 const validate = (fault: InjectedFault, { clients, servers, steps, turns }: Scene): void => {
   const text = faultText(fault)
   const refuse = (reason: string): never => {
@@ -68,26 +71,30 @@ const validate = (fault: InjectedFault, { clients, servers, steps, turns }: Scen
   }
   const { after, before, by, client, during, milliseconds, turn } = withKnownKeys(text, fault, KNOWN)
   if ([after, before, during].filter((step) => step !== undefined).length > 1) {
-    refuse("give one of before, after and during; between two steps is during: \"Lock..Unlock\"")
+    refuse(
+      "use only one of before, after and during; for the time between two operations, write during: \"Lock..Unlock\"",
+    )
   }
   const below = (what: string, number: number | undefined, end: number) => {
     if (number === undefined || (Number.isSafeInteger(number) && number >= 0 && number < end)) return
-    refuse(`there is no ${what} ${number}; they are 0 to ${end - 1}`)
+    refuse(`${what} ${number} does not exist; expected 0 to ${end - 1}`)
   }
   below("client", client, clients)
   below("turn", turn, turns)
   for (const time of [milliseconds, by]) {
-    if (time !== undefined && !(time > 0 && Number.isFinite(time))) refuse(`${time} is no number of milliseconds`)
+    if (time !== undefined && !(time > 0 && Number.isFinite(time))) {
+      refuse(`${time} is not a positive number of milliseconds`)
+    }
   }
   if (isOnTheWay(fault) && !servers.some((server) => server === fault.server)) {
-    refuse(`${fault.server?.name} is none of the \`servers\` of this experiment; name it there`)
+    refuse(`${fault.server?.name} is not one of the \`servers\` of this experiment; add it there`)
   }
   for (const step of steps.length === 0 ? [] : stepsOf(fault)) oneOf("step", step, steps)
-  if (fault._tag === "Pause" && milliseconds === undefined) refuse("for how many milliseconds?")
+  if (fault._tag === "Pause" && milliseconds === undefined) refuse("a pause needs milliseconds")
 }
 
 /**
- * Finds out when each fault is due.
+ * Validates the faults, and chooses their triggers.
  *
  * @throws InvalidDefinition
  */

@@ -1,43 +1,49 @@
 /**
- * Faults: what goes wrong in an experiment, and when.
+ * The faults that an experiment can inject: pauses, kills, latency and partitions.
  *
  * @module
  */
 import { show } from "../../../src/model/show.ts"
 import type { Server } from "./server.ts"
 
-/** At which step of a client something happens. A step is an operation, by its `_tag`; unless one is given, it is the beginning of a turn. */
+/**
+ * The trigger of a fault: a point in a client's workload. Operations are named by `_tag`; without one, the trigger is
+ * the start of a turn.
+ */
 export interface Moment {
-  /** Which client it is, the first being 0; whoever comes first, unless given. Of the ways to a server, only that of this client is concerned. */
+  /** The 0-based client; by default, the first to get there. A network fault then affects only this client's link. */
   readonly client?: number
-  /** The turn, the first being 0, from which on it may happen. Unless given, the seed chooses. */
+  /** The earliest turn, 0-based. By default the seed chooses it. */
   readonly turn?: number
-  /** Right before the client does this. */
+  /** Right before the client invokes this operation. */
   readonly before?: string
-  /** Right after it was answered. */
+  /** Right after this operation completes. */
   readonly after?: string
-  /** While it waits for the answer: `"Lock"`. Or between two steps: `"Lock..Unlock"`, right after the first one or right before the second one. */
+  /**
+   * While an operation is pending (`"Lock"`), or between two (`"Lock..Unlock"`): right after the first, or right before
+   * the second.
+   */
   readonly during?: string
 }
 
-/** A moment, and how long it takes. */
+/** The trigger and the duration of a fault. */
 export interface Period extends Moment {
-  /** How long it takes; until the end of the experiment unless given. */
+  /** The duration; until the end of the experiment by default. */
   readonly milliseconds?: number
 }
 
-/** Something that goes wrong in an experiment. */
+/** A fault to inject. Created by {@link pause}, {@link kill}, {@link late}, {@link cut} or {@link silent}. */
 export interface InjectedFault extends Period {
   readonly _tag: "Pause" | "Kill" | "Late" | "Cut" | "Silent"
-  /** The server that it happens to, or the way to it. Without one, it happens to the client. */
+  /** The server that it targets, directly or through its links. Without one, it targets the client. */
   readonly server?: Server
-  /** How much longer everything takes on the way, in each direction. */
+  /** The added latency in each direction, in milliseconds. */
   readonly by?: number
-  /** Starts a server again. */
+  /** Restarts a killed server. */
   readonly restart?: () => PromiseLike<Server>
 }
 
-/** A fault as it is written in a test. */
+/** Formats a fault as the call that created it. */
 export const faultText = ({ _tag, by, server, ...others }: InjectedFault): string => {
   const when = Object.entries(others).filter(([, value]) => typeof value !== "function")
     .map(([name, value]) => `${name}: ${show(value)}`)
@@ -47,11 +53,12 @@ export const faultText = ({ _tag, by, server, ...others }: InjectedFault): strin
 
 const isServer = (given: object): given is Server => "pid" in given
 
-/** When something is stopped, and for how long. */
+/** The trigger and the duration of a {@link pause}. */
 export type PauseOptions = Moment & { readonly milliseconds: number }
 
 /**
- * Stops a client, or a server, for some time: as the collection of garbage does, or a machine that is moved.
+ * Pauses the process of a client or a server (`SIGSTOP`, then `SIGCONT`), like a long garbage collection or a VM
+ * migration.
  *
  * @example
  * ```ts
@@ -67,14 +74,17 @@ export const pause: {
 } = (given: Server | PauseOptions, when?: PauseOptions): InjectedFault =>
   isServer(given) ? { ...when, _tag: "Pause", server: given } : { ...given, _tag: "Pause" }
 
-/** When something is killed, and what starts it again. */
+/** The trigger of a {@link kill}, and how to restart the server. */
 export interface KillOptions extends Period {
-  /** Starts the server again, after so many `milliseconds`, and says where it is now. Without it, the server stays dead. */
+  /**
+   * Restarts the server after `milliseconds`, and returns its new process and port. Without it, the server stays down.
+   */
   readonly restart?: () => PromiseLike<Server>
 }
 
 /**
- * Kills a client or a server, as `kill -9` does. A client does not come back, and its lock may go to another one.
+ * Crashes the process of a client or a server, like `kill -9`. A client is not restarted, and its lock may go to
+ * another.
  *
  * @example
  * ```ts
@@ -90,10 +100,10 @@ export const kill: {
   isServer(given) ? { ...when, _tag: "Kill", server: given } : { ...given, _tag: "Kill" }
 
 /**
- * Makes the way to a server slow.
+ * Adds network latency between the clients and a server.
  *
- * @param by - how many milliseconds longer everything takes, in each direction.
- * @param when - from the beginning on, unless given.
+ * @param by - the added latency in each direction, in milliseconds.
+ * @param when - the period; from the start by default.
  *
  * @example
  * ```ts
@@ -111,7 +121,7 @@ export const late = (server: Server, by: number, when?: Period): InjectedFault =
 })
 
 /**
- * Cuts the way to a server: connections break, and new ones do too.
+ * Partitions the clients from a server by resetting their connections, including new ones.
  *
  * @example
  * ```ts
@@ -124,7 +134,8 @@ export const late = (server: Server, by: number, when?: Period): InjectedFault =
 export const cut = (server: Server, when?: Period): InjectedFault => ({ ...when, _tag: "Cut", server })
 
 /**
- * Keeps back all that is on its way to a server, or from it, and nobody is told. What was kept back arrives in the end.
+ * Partitions the clients from a server silently: traffic in both directions is held back without an error, and is
+ * delivered when the partition heals.
  *
  * @example
  * ```ts

@@ -1,11 +1,11 @@
 /**
- * Gates: steps at which a client waits until a fault has happened.
+ * Gates: the points at which a client waits until a fault has been injected.
  *
  * @module
  */
 import type { Due } from "./fault-plan.ts"
 
-/** The steps of one client at which faults are due. */
+/** The fault triggers of one client. */
 export class Gates {
   readonly #due: Set<Due>
   readonly #tell: (fault: number) => void
@@ -14,13 +14,13 @@ export class Gates {
   /** What was answered in this turn. */
   readonly #answered = new Set<string>()
 
-  /** @param tell - says that the client has reached the step of a fault. */
+  /** @param tell - reports that the client has reached the trigger of a fault. */
   constructor(due: ReadonlyArray<Due>, tell: (fault: number) => void) {
     this.#due = new Set(due)
     this.#tell = tell
   }
 
-  /** Is over when all that is due at this step has happened. */
+  /** Resolves when all faults that are due at this point have been injected. */
   async reach(turn: number, where: Due["where"], step?: string): Promise<void> {
     if (where === "begin") this.#answered.clear()
     if (where === "after") this.#answered.add(step as string)
@@ -35,12 +35,12 @@ export class Gates {
     }
   }
 
-  /** Whether the client waits. */
+  /** Whether the client is waiting for a fault. */
   get isClosed(): boolean {
     return this.#waiting.size > 0
   }
 
-  /** A fault has happened. */
+  /** Resumes the client after a fault has been injected. */
   open(fault: number): void {
     this.#waiting.get(fault)?.()
     this.#waiting.delete(fault)

@@ -1,34 +1,33 @@
 /**
- * A history that several processes of the operating system write at once, into one file.
+ * A history file that several OS processes append to concurrently.
  *
- * A process appends a line before it sends a request, and another one after it has the answer. The file has the lines in the order in which they were
- * appended, so it needs no clock that the processes agree on: what was answered before something else was invoked stands before it. What a process has
- * appended stays when it is killed.
+ * A process appends one line before it sends a request, and another after it has the response. The order of lines
+ * therefore respects real-time order, without a shared clock. Appended lines survive if the process is killed.
  *
- * Every client loads this file, so it imports nothing that takes time to load.
+ * Every client loads this file, so it imports nothing slow.
  *
  * @module
  */
 import { appendFileSync, closeSync, openSync } from "node:fs"
 import type { HistoryEvent } from "../../oracle/histories/recorded-operation.ts"
 
-/** What stands at the beginning of each line. */
+/** The prefix of every line. */
 export const LINE_START = "{\"process\":"
 
-/** Integers that a number cannot hold are written with all their digits. */
+/** A JSON replacer that writes a bigint with all its digits. */
 export const exact = (_: string, value: unknown): unknown =>
   // The types do not know it yet.
   typeof value === "bigint" ? (JSON as any).rawJSON(String(value)) : value
 
-/** Milliseconds by a clock that never goes back, and that all processes of a machine share. */
+/** Milliseconds on the monotonic clock that all processes of a machine share. */
 export const now = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000
 
 /**
- * Records into a file what happens, together with other processes that record into the same one. `touchstone judge` reads it, also while they are at
- * work.
+ * Records a history into a file that several processes share. `touchstone judge` can read it, even while it is being
+ * written.
  *
- * Each client has a name of its own, and does one operation after the other. One that was killed and starts again needs another name, since its last
- * operation may still be open.
+ * Each client needs a unique name, and runs its operations sequentially. A client that restarts after being killed
+ * needs a new name, because its last operation may still be pending.
  *
  * @example
  * ```ts
@@ -47,15 +46,15 @@ export const now = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_00
 export class HistoryFile<Operation = unknown, Result = unknown> {
   readonly #file: number
 
-  /** @param path - the file; what is in it already stays there. */
+  /** @param path - the file. Existing contents are preserved. */
   constructor(path: string) {
     this.#file = openSync(path, "a")
   }
 
   /**
-   * Appends an event. When this is over, it outlives the process.
+   * Appends an event. Once this returns, the event survives a crash of the process.
    *
-   * @throws what the file system throws, such as `ENOSPC`.
+   * @throws file system errors, such as `ENOSPC`.
    */
   record({ process, ...event }: HistoryEvent<Operation, Result> & { readonly reason?: string }): void {
     // A function that forgot to return the answer is told so by the judge, and the line is still one.
@@ -65,10 +64,10 @@ export class HistoryFile<Operation = unknown, Result = unknown> {
   }
 
   /**
-   * Does an operation on the real system, and records when it was invoked and what it was answered. Where it throws, it is not known whether the operation
-   * took effect.
+   * Runs an operation on the real system, and records its invocation and its result. If it throws, its outcome is
+   * unknown.
    *
-   * @param perform - does it, and gives the answer in the words of the object by which the history will be judged.
+   * @param perform - performs the operation, and returns the result in the specification's format.
    * @throws whatever `perform` throws.
    */
   async run<Answered extends Result>(

@@ -1,5 +1,6 @@
 /**
- * Judges your own system in a test: clients in processes of their own use it while its servers fail, and what they were answered is recorded.
+ * Jepsen-style fault injection for your own system: client processes use it while servers are paused, killed or
+ * partitioned, and their history is recorded for linearizability checking.
  *
  * @module touchstone/experiment
  */

@@ -1,5 +1,5 @@
 /**
- * Links: connections to a server on this machine that pass through this process, which can make them slow, cut them, or keep back what they carry.
+ * A TCP proxy to a local server, which can delay, reset or hold back connections.
  *
  * @module
  */
@@ -8,15 +8,15 @@ import { once } from "node:events"
 import { type AddressInfo, connect, createServer, type Socket } from "node:net"
 import { setTimeout as pause } from "node:timers/promises"
 
-/** What is wrong with a link: it takes so many milliseconds longer each way, nothing arrives, or every connection breaks. */
+/** A fault of a link: added latency in each direction, held-back traffic, or reset connections. */
 export type Trouble =
   | { readonly _tag: "Late"; readonly milliseconds: number }
   | { readonly _tag: "Silent" }
   | { readonly _tag: "Cut" }
 
-/** A way to a server. Several troubles may come together. */
+/** A proxy to one server. Several faults may be active concurrently. */
 export class Link {
-  /** Where the server is now. */
+  /** The server's current port. */
   port: number
   readonly #troubles = new Set<Trouble>()
   readonly #sockets = new Set<Socket>()
@@ -28,7 +28,7 @@ export class Link {
     this.port = port
   }
 
-  /** Begins a trouble. @returns what ends it. */
+  /** Starts a fault, and returns the function that ends it. */
   begin(trouble: Trouble): () => void {
     this.#troubles.add(trouble)
     if (trouble._tag === "Cut") this.close()
@@ -39,7 +39,7 @@ export class Link {
     }
   }
 
-  /** Takes the connection of a client. */
+  /** Accepts a client's connection. */
   readonly accept = (client: Socket): void => {
     if (this.#has("Cut")) return void client.resetAndDestroy()
     const server = connect({ host: "127.0.0.1", port: this.port, noDelay: true })
@@ -47,7 +47,7 @@ export class Link {
     this.#carry(server, client)
   }
 
-  /** Breaks all connections. */
+  /** Resets all connections. */
   close(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy()
   }

@@ -1,5 +1,5 @@
 /**
- * Processes of the operating system that this one has started, and what they have started. No other is ever touched.
+ * Pauses and kills the descendants of this process. No other process is ever signalled.
  *
  * @module
  */
@@ -26,7 +26,7 @@ const parents = (): ReadonlyMap<number, number> => {
   )
 }
 
-/** Whether a process runs that this one has started, or that was started by one that it has started. */
+/** Whether a process is a running descendant of this one. */
 export const isStartedHere = (pid: number, all = parents()): boolean => {
   const parent = all.get(pid)
   return parent !== undefined && pid !== process.pid && (parent === process.pid || isStartedHere(parent, all))
@@ -49,15 +49,15 @@ const stopped = (pid: number): ReadonlyArray<number> => {
   return [pid, ...children.flatMap(([child]) => stopped(child))]
 }
 
-/** Kills a process, and those that it has started: a server may go on without the one that was first. */
+/** Kills a process and its descendants, since a server may outlive its launcher. */
 export const killTree = (pid: number): void => {
   for (const each of stopped(pid)) signal(each, "SIGKILL")
 }
 
 /**
- * Sees to it that processes get a signal when this one ends, however that is. Nobody else would end them, or wake them.
+ * Arranges for processes to be signalled when this one exits, however it does, so that none is left running or paused.
  *
- * @returns what takes it back.
+ * @returns a function that cancels this.
  */
 export const whenThisEnds = (name: "KILL" | "CONT", pids: ReadonlyArray<number>): () => void => {
   // It reads nothing if this process ends. In a group of its own, it outlives an interrupted test.
@@ -71,9 +71,9 @@ export const whenThisEnds = (name: "KILL" | "CONT", pids: ReadonlyArray<number>)
 }
 
 /**
- * Stops a process, and those that it has started.
+ * Pauses a process and its descendants.
  *
- * @returns what lets them go on. They also do so when this process ends.
+ * @returns a function that resumes them. They are also resumed when this process exits.
  */
 export const pauseTree = (pid: number): () => void => {
   const all = stopped(pid)

@@ -1,5 +1,5 @@
 /**
- * Reading what several processes have recorded into one file.
+ * Reads a history file that several processes have written.
  *
  * @module
  */
@@ -9,13 +9,13 @@ import { JsonText } from "../../oracle/formats/json-text.ts"
 import { type HistoryEvent, operationsOf, type RecordedOperation } from "../../oracle/histories/recorded-operation.ts"
 import { LINE_START } from "./history-file.ts"
 
-/** What was in a file. */
+/** The contents of a history file. */
 export interface ReadHistory<Operation = unknown, Result = unknown> {
-  /** In the order of invocation. What was never answered is `Unknown`. */
+  /** The operations in invocation order. Those without a response are `Unknown`. */
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
   /**
-   * How many lines are torn, since their process was killed while it wrote them. Nothing is lost with them: what was being invoked was not sent yet, and what was
-   * being answered is open.
+   * The number of truncated lines, whose writer was killed in the middle. Ignoring them is safe: a truncated invocation
+   * was not sent yet, and a truncated response leaves its operation pending.
    */
   readonly torn: number
 }
@@ -70,9 +70,9 @@ export const eventsIn = (
 }
 
 /**
- * Reads what a {@link HistoryFile} has recorded.
+ * Reads the history that {@link HistoryFile} wrote.
  *
- * @throws UnreadableHistory when it is another kind of file; InvalidHistory when several clients had the same name.
+ * @throws UnreadableHistory if the file has another format; InvalidHistory if several clients used the same name.
  *
  * @example
  * ```ts

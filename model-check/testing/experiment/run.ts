@@ -1,5 +1,5 @@
 /**
- * What came of an experiment.
+ * The result of an experiment.
  *
  * @module
  */
@@ -10,23 +10,26 @@ import type { PlannedFault } from "./fault-plan.ts"
 import { faultText } from "./fault.ts"
 import { exact } from "./history-file.ts"
 
-/** What the clients of an experiment have done, and what they were answered. `expect(run).toBeLinearizable()` judges it by its object. */
+/** The history and statistics of an experiment. Check it with `expect(run).toBeLinearizable()`. */
 export interface Run<Operation = unknown, Result = unknown> {
-  /** The object that the system claims to be. */
+  /** The sequential specification that the system should meet. */
   readonly object: JudgedObject<Operation, Result>
-  /** In the order of invocation. Times are milliseconds since the first one. */
+  /** The operations in invocation order. Times are milliseconds since the first invocation. */
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
-  /** How many operations were given up, since their answer did not come within `answersWithin`. */
+  /** The number of operations that exceeded `answersWithin`. */
   readonly unanswered: number
-  /** How many milliseconds the slowest answer took; 0 if there was none. */
+  /** The highest latency of a completed operation in milliseconds; 0 if none completed. */
   readonly slowest: number
-  /** How many milliseconds after the first operation each fault has begun; 0 if it was there before, and `undefined` if it never has. */
+  /**
+   * The start of each fault, in milliseconds after the first invocation: 0 if it started earlier, and `undefined` if it
+   * never did.
+   */
   readonly faults: ReadonlyArray<number | undefined>
-  /** Which faults never happened, and why. A test that expects the run to be right fails then: it shows less than was meant. */
+  /** The faults that never happened, and why. If there are any, asserting that the run is consistent fails. */
   readonly missed: ReadonlyArray<string>
-  /** Why operations have failed, the most frequent reason first. */
+  /** The reasons for failed operations, most frequent first. */
   readonly failures: ReadonlyArray<string>
-  /** Writes the history into a file, for `touchstone judge`. */
+  /** Writes the history to a file, for `touchstone judge`. */
   readonly save: (path: string) => void
 }
 
@@ -36,8 +39,8 @@ const rounded = (milliseconds: number): number => Math.round(milliseconds * 1_00
 /** Why no client has come to the step of a fault. */
 const reasonOf = ({ client, due, fault }: PlannedFault, done: ReadonlySet<unknown>): string => {
   const undone = [due?.since, due?.step].find((step) => step !== undefined && !done.has(step))
-  const who = client === undefined ? "no client came" : `client ${client} did not come`
-  const why = undone === undefined ? `${who} to this step from turn ${due?.turn} on` : `no client does ${undone}`
+  const who = client === undefined ? "no client reached" : `client ${client} did not reach`
+  const why = undone === undefined ? `${who} this step from turn ${due?.turn} on` : `no client invoked ${undone}`
   return `${faultText(fault)} never happened: ${why}`
 }
 

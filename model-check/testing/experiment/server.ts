@@ -1,5 +1,5 @@
 /**
- * Servers under test. An experiment may stop and kill them, so they are only those that the test has started.
+ * Servers under test. An experiment may pause and kill them, so it accepts only servers that the test started.
  *
  * @module
  */
@@ -7,21 +7,23 @@ import { Data, Effect, Schedule } from "effect"
 import { connect } from "node:net"
 import { isStartedHere } from "./process-tree.ts"
 
-/** A server that the test has started, on 127.0.0.1. */
+/** A server under test. The test must have started it, on 127.0.0.1. */
 export interface Server {
   readonly name: string
-  /** The process of the operating system. */
+  /** Its OS process ID. */
   readonly pid: number
   readonly port: number
 }
 
-/** A server cannot take part in an experiment. */
+/**
+ * A server cannot be used in an experiment: for example, it is remote, was not started by the test, or does not listen.
+ */
 export class ServerRefused extends Data.TaggedError("ServerRefused")<{
   readonly server: string
   readonly reason: string
 }> {
   override get message(): string {
-    return `the server ${this.server} cannot take part: ${this.reason}`
+    return `the server ${this.server} cannot be used: ${this.reason}`
   }
 }
 
@@ -37,18 +39,20 @@ const listens = (port: number): Effect.Effect<void, Error> =>
     return Effect.sync(() => socket.destroy())
   })
 
-/** Fails unless a server is one that this test has started, and listens. It may have been started just now. */
+/**
+ * Fails unless the server was started by this test, and accepts connections. It waits for one that is still starting.
+ */
 export const checkServer = (server: Server): Effect.Effect<void, ServerRefused> => {
   const { name, pid, port } = server
   const refuse = (reason: string) => Effect.fail(new ServerRefused({ server: name, reason }))
   const { host = HOST } = server as { readonly host?: unknown }
   if (host !== HOST && host !== "localhost") {
-    return refuse(`it is on ${String(host)}, and an experiment touches only what is on ${HOST}`)
+    return refuse(`it is on ${String(host)}, but an experiment only touches ${HOST}`)
   }
-  if (!Number.isSafeInteger(port) || port < 1 || port > 65_535) return refuse(`${port} is no port`)
+  if (!Number.isSafeInteger(port) || port < 1 || port > 65_535) return refuse(`${port} is not a valid port`)
   if (!isStartedHere(pid)) {
     return refuse(
-      `process ${pid} is none that this test has started, and an experiment touches no other; start it in the test`,
+      `process ${pid} was not started by this test, and an experiment touches no other; start it in the test`,
     )
   }
   return listens(port).pipe(

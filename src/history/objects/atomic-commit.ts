@@ -1,5 +1,5 @@
 /**
- * The decisions of transactions that several participants commit together, or abort.
+ * The sequential specification of atomic commitment, as in two-phase commit.
  *
  * @module
  */
@@ -7,17 +7,17 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** What a participant of an {@link atomicCommit} does. */
+/** The operations of an {@link atomicCommit}. */
 export const AtomicCommitOperation = Schema.TaggedUnion({
-  /** It promises that it can commit, or refuses. */
+  /** A participant votes on whether it can commit. */
   Vote: { transaction: Schema.String, participant: Schema.String, yes: Schema.Boolean },
-  /** It learns the decision, and follows it. */
+  /** A participant learns the decision, and applies it. */
   Decide: { transaction: Schema.String, participant: Schema.String },
 })
 /** The type of {@link AtomicCommitOperation}. */
 export type AtomicCommitOperation = typeof AtomicCommitOperation.Type
 
-/** What comes of it. */
+/** The results of an {@link atomicCommit}. */
 export const AtomicCommitResult = Schema.TaggedUnion({
   VoteOk: {},
   DecideOk: { committed: Schema.Boolean },
@@ -25,7 +25,7 @@ export const AtomicCommitResult = Schema.TaggedUnion({
 /** The type of {@link AtomicCommitResult}. */
 export type AtomicCommitResult = typeof AtomicCommitResult.Type
 
-/** Who has voted what, in order, and the decision, if there is one. */
+/** The state of one transaction: the sorted yes and no voters, and the decision if there is one. */
 export interface AtomicCommitState {
   readonly yes: ReadonlyArray<string>
   readonly no: ReadonlyArray<string>
@@ -33,11 +33,12 @@ export interface AtomicCommitState {
 }
 
 /**
- * What atomic commitment promises, after Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987),
- * section 7.3: all that decide come to the same decision (AC1), none goes back on it (AC2), and it is to commit only if all have voted yes
- * (AC3). No participant changes its vote. A transaction may abort though all have voted yes, for a history does not tell what has failed.
+ * The specification of atomic commitment (Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in
+ * Database Systems*, 1987, section 7.3). All participants reach the same decision (AC1), none reverses it (AC2), and it
+ * is to commit only if all voted yes (AC3). No participant changes its vote. A transaction may abort even if all voted
+ * yes, because a history does not record failures.
  *
- * @param participants - the names of those that take part in each transaction.
+ * @param participants - the names of the participants of every transaction.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Backends that come and go, and a balancer that chooses among them.
+ * The specification of a health-aware load balancer, independent of its algorithm.
  *
  * @module
  */
@@ -7,9 +7,9 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** What happens to a {@link backendPool}, and what it is asked. */
+/** The operations of a {@link backendPool}. */
 export const BackendPoolOperation = Schema.TaggedUnion({
-  /** A backend becomes healthy, or no longer is. */
+  /** Marks a backend as healthy or unhealthy. */
   SetHealth: { backend: Schema.String, healthy: Schema.Boolean },
   /** Chooses a backend for a request. */
   Choose: {},
@@ -17,7 +17,7 @@ export const BackendPoolOperation = Schema.TaggedUnion({
 /** The type of {@link BackendPoolOperation}. */
 export type BackendPoolOperation = typeof BackendPoolOperation.Type
 
-/** What a {@link backendPool} answers. */
+/** The results of a {@link backendPool}. */
 export const BackendPoolResult = Schema.TaggedUnion({
   SetHealthOk: {},
   /** The backend that gets the request; `null` if none does. */
@@ -27,13 +27,14 @@ export const BackendPoolResult = Schema.TaggedUnion({
 export type BackendPoolResult = typeof BackendPoolResult.Type
 
 /**
- * What every balancer promises, whatever its algorithm: the backend that gets a request is healthy, and a request is refused only if none
- * is. {@link touchstone/oracle!unfairness | unfairness} says how evenly it chooses.
+ * The specification that every load balancer must meet, whatever its algorithm: a request goes to a healthy backend,
+ * and is rejected only if there is none. {@link touchstone/oracle!unfairness | unfairness} measures how evenly it
+ * spreads the load.
  *
- * A balancer that learns of failures by health checks knows them a while later: judge it with `staleness: { time }`. The state is who is
- * healthy, in order.
+ * A balancer that relies on health checks notices failures late: check it with `staleness: { time }`. The state is the
+ * sorted list of healthy backends.
  *
- * @param healthy - the backends that are healthy at first.
+ * @param healthy - the backends that are healthy initially.
  *
  * @example
  * ```ts

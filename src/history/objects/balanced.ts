@@ -1,5 +1,5 @@
 /**
- * A load balancer that chooses by a certain algorithm, of whose backends some fail.
+ * The specification of a load balancer that follows a given algorithm while backends fail and recover.
  *
  * @module
  */
@@ -7,19 +7,19 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** What happens to a {@link balanced} balancer, and what it is asked. */
+/** The operations of a {@link balanced} load balancer. */
 export const BalancedOperation = Schema.TaggedUnion({
-  /** A backend fails, or serves again. The balancer may know it at any later moment. */
+  /** A backend fails or recovers. The balancer may notice at any later time. */
   SetHealth: { backend: Schema.String, healthy: Schema.Boolean },
-  /** Chooses a backend for a request. The key matters where the same goes to the same backend. */
+  /** Chooses a backend for a request. The key is used by hashing algorithms. */
   Choose: { key: Schema.optionalKey(Schema.String) },
-  /** A request is over that this backend had. It matters where the balancer counts them. */
+  /** A request to this backend has finished. It matters to algorithms that count active requests. */
   Release: { backend: Schema.String },
 })
 /** The type of {@link BalancedOperation}. */
 export type BalancedOperation = typeof BalancedOperation.Type
 
-/** What a {@link balanced} balancer answers. */
+/** The results of a {@link balanced} load balancer. */
 export const BalancedResult = Schema.TaggedUnion({
   SetHealthOk: {},
   /** The backend that has served the request; `null` if none has. */
@@ -29,35 +29,38 @@ export const BalancedResult = Schema.TaggedUnion({
 /** The type of {@link BalancedResult}. */
 export type BalancedResult = typeof BalancedResult.Type
 
-/** A function that chooses, as those of `touchstone/balance` are: what it needs to be judged by. */
+/** A load-balancing algorithm, as {@link balanced} needs it. Those of `touchstone/balance` have this shape. */
 export interface Choosing<S, C> {
-  /** What it remembers before the first request. */
+  /** The state before the first request. */
   readonly start: (backends: ReadonlyArray<WeightedBackend>) => S
-  /** Among what it chooses at random, if it does. */
+  /** The possible outcomes of its random choice, if it makes one. */
   readonly chances: (state: S, request: ChoosingRequest) => ReadonlyArray<{ readonly choice: C }>
-  /** Which backend gets a request, and what it remembers then. */
+  /** Returns the backend for a request, and the next state. */
   readonly choose: (
     state: S,
     request: ChoosingRequest,
     choice: C,
   ) => { readonly state: S; readonly backend: string | null }
-  /** What it remembers when a backend has answered. */
+  /** Returns the state after a backend has responded. */
   readonly release: (state: S, backend: string) => S
 }
 
-/** A backend, and its share of the requests. */
+/** A backend and its weight. */
 export interface WeightedBackend {
   readonly name: string
   readonly weight: number
 }
 
-/** A request, and who may serve it. */
+/** A request's key, and the backends that may serve it. */
 export interface ChoosingRequest {
   readonly key: string
   readonly candidates: ReadonlyArray<WeightedBackend>
 }
 
-/** What a {@link balanced} balancer remembers, which backends have failed, and of which it may not know yet that they serve again. */
+/**
+ * The state of a {@link balanced} load balancer: that of its algorithm, the `failed` backends, and those that are
+ * `back` but may not have been noticed yet.
+ */
 export interface BalancedState<S> {
   readonly balancer: S
   readonly failed: ReadonlyArray<string>
@@ -77,18 +80,19 @@ const without = (names: ReadonlyArray<string>, name: string): ReadonlyArray<stri
   names.filter((other) => other !== name)
 
 /**
- * A balancer that chooses as a function of `touchstone/balance` does: its log says which backend has served each request. Requests may overlap, and then be
- * chosen for in any order.
+ * The specification of a load balancer that follows an algorithm of `touchstone/balance`. Use it to check a real
+ * balancer's log of which backend served each request. Concurrent requests may be assigned in any order.
  *
- * If a backend fails, the balancer knows that at some later moment. Until then it may still choose that one, in vain: then it chooses again, among the others,
- * or gives up. It may try a backend again that has failed, and leave out one for a while that serves again. Leave a request without an answer that broke
- * off: it may have had its turn.
+ * The balancer may notice a failure late. Until then it may choose the failed backend, and then either retry among the
+ * others or give up. It may probe a failed backend again, and skip a recovered one for a while. Record an aborted
+ * request without a result, because it may have used its turn.
  *
- * nginx gives less weight for a while to a backend that it has found dead and that is back; the function does not know that, so judge its log up to then.
+ * nginx temporarily lowers the weight of a backend that has recovered. The algorithm does not model this, so check its
+ * log only up to that point.
  *
- * @param balancer - how it chooses.
- * @param weights - the weight of each backend, in the order in which the balancer has them.
- * @throws InvalidBackends of `touchstone/balance`, where the balancer cannot work with these.
+ * @param balancer - the algorithm.
+ * @param weights - the weight of each backend, in the balancer's order.
+ * @throws InvalidBackends of `touchstone/balance` if the algorithm does not accept these backends.
  *
  * @example
  * ```ts

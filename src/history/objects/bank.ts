@@ -1,5 +1,5 @@
 /**
- * Bank accounts between which money is moved.
+ * The specification of bank accounts with transfers.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link bank} is asked. */
+/** The operations of a {@link bank}. */
 export const BankOperation = Schema.TaggedUnion({
   Transfer: { from: Schema.String, to: Schema.String, amount: Schema.Number },
   Balances: {},
@@ -15,21 +15,21 @@ export const BankOperation = Schema.TaggedUnion({
 /** The type of {@link BankOperation}. */
 export type BankOperation = typeof BankOperation.Type
 
-/** What a {@link bank} answers. */
+/** The results of a {@link bank}. */
 export const BankResult = Schema.TaggedUnion({
-  /** Whether there was enough in the account, and so the money has been moved. */
+  /** `moved` is false if the source account had insufficient funds. */
   TransferOk: { moved: Schema.Boolean },
   BalancesOk: { balances: Schema.Record(Schema.String, Schema.Number) },
 })
 /** The type of {@link BankResult}. */
 export type BankResult = typeof BankResult.Type
 
-/** What is in each account. */
+/** The balance of each account. */
 export type Balances = { readonly [account: string]: number }
 
 /**
- * Bank accounts, none of which may be overdrawn. An account that was not there at first has nothing in it, and is there from the first
- * transfer to it on.
+ * The specification of bank accounts with transfers and no overdrafts, as in Jepsen's bank test. An unknown account has
+ * a balance of 0, and is created by the first transfer to it.
  *
  * @example
  * ```ts

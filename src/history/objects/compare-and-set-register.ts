@@ -1,5 +1,5 @@
 /**
- * A register that is also written on the condition that it still has a value.
+ * The specification of a compare-and-set (CAS) register.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link compareAndSetRegister} is asked. */
+/** The operations of a {@link compareAndSetRegister}. */
 export const CompareAndSetOperation = Schema.TaggedUnion({
   Read: {},
   Write: { value: Schema.Unknown },
@@ -18,23 +18,23 @@ export const CompareAndSetOperation = Schema.TaggedUnion({
 /** The type of {@link CompareAndSetOperation}. */
 export type CompareAndSetOperation = typeof CompareAndSetOperation.Type
 
-/** What a {@link compareAndSetRegister} answers. */
+/** The results of a {@link compareAndSetRegister}. */
 export const CompareAndSetResult = Schema.TaggedUnion({
   ReadOk: { value: Schema.Unknown },
   WriteOk: {},
-  /** Whether the register had the value that was expected, and so has been written. */
+  /** `written` says whether the register had the expected value. */
   CompareAndSetOk: { written: Schema.Boolean },
 })
 /** The type of {@link CompareAndSetResult}. */
 export type CompareAndSetResult = typeof CompareAndSetResult.Type
 
 /**
- * A register with compare-and-set.
+ * The specification of a register with read, write and compare-and-set (CAS).
  *
- * One that found another value than expected did not fail: it was answered, with `written: false`, and so says something about the
- * register.
+ * Record a compare-and-set that found another value as `Ok` with `written: false`, not as `Failed`: its result says
+ * something about the register.
  *
- * @param initial - the value before anything is written.
+ * @param initial - the initial value.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Consensus: of the values that were proposed, all learn the same one.
+ * The specification of consensus: all processes learn the same proposed value.
  *
  * @module
  */
@@ -7,19 +7,19 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What {@link consensus} is asked. An instance is one decision: a position in a log, an election. */
+/** The operations of {@link consensus}. An instance is one decision, such as a log position or an election. */
 export const ConsensusOperation = Schema.TaggedUnion({
   /** Proposes a value, and waits for the decision. */
   Propose: { instance: Schema.String, value: Schema.Unknown },
-  /** Asks for the decision. */
+  /** Reads the decision. */
   Learn: { instance: Schema.String },
 })
 /** The type of {@link ConsensusOperation}. */
 export type ConsensusOperation = typeof ConsensusOperation.Type
 
-/** What {@link consensus} answers. */
+/** The results of {@link consensus}. */
 export const ConsensusResult = Schema.TaggedUnion({
-  /** The value that was decided, be it the one proposed or another. */
+  /** The decided value, which may be another process's proposal. */
   ProposeOk: { value: Schema.Unknown },
   /** The value that was decided, or `null` if there is none yet. */
   LearnOk: { value: Schema.Unknown },
@@ -28,11 +28,11 @@ export const ConsensusResult = Schema.TaggedUnion({
 export type ConsensusResult = typeof ConsensusResult.Type
 
 /**
- * What consensus promises: one value, which was proposed. This is the consensus object of Herlihy, *Wait-free synchronization* (ACM TOPLAS
- * 13(1), 1991): the first proposal decides.
+ * The specification of consensus: agreement on one proposed value. It is the consensus object of Herlihy, *Wait-free
+ * synchronization* (ACM TOPLAS 13(1), 1991), in which the first proposal wins.
  *
- * A process that learns of a decision later than others, and is asked before, does not know of it yet. Record that as `Failed`, or judge
- * with `staleness`, unless the system promises better.
+ * A lagging process may not know a decision yet. Unless the system guarantees linearizable reads, record such a `Learn`
+ * as `Failed`, or check with `staleness`.
  *
  * @example
  * ```ts

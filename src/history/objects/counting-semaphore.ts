@@ -1,5 +1,5 @@
 /**
- * A semaphore: so many may have a permit at once.
+ * The specification of a counting semaphore.
  *
  * @module
  */
@@ -7,19 +7,19 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** What a {@link countingSemaphore} is asked. */
+/** The operations of a {@link countingSemaphore}. */
 export const SemaphoreOperation = Schema.TaggedUnion({
-  /** Waits until there are so many permits, and takes them. */
+  /** Blocks until the permits are available, and takes them. */
   Acquire: { permits: Schema.Int },
-  /** Takes them if there are so many. */
+  /** Takes the permits if they are available. */
   TryAcquire: { permits: Schema.Int },
-  /** Gives them back. */
+  /** Returns permits. */
   Release: { permits: Schema.Int },
 })
 /** The type of {@link SemaphoreOperation}. */
 export type SemaphoreOperation = typeof SemaphoreOperation.Type
 
-/** What a {@link countingSemaphore} answers. */
+/** The results of a {@link countingSemaphore}. */
 export const SemaphoreResult = Schema.TaggedUnion({
   AcquireOk: {},
   TryAcquireOk: { acquired: Schema.Boolean },
@@ -29,9 +29,10 @@ export const SemaphoreResult = Schema.TaggedUnion({
 export type SemaphoreResult = typeof SemaphoreResult.Type
 
 /**
- * A semaphore. Its state is the number of permits that are left; no more can be given back than were taken.
+ * The specification of a counting semaphore. Its state is the number of free permits; releasing more than were acquired
+ * is a violation.
  *
- * @param permits - how many there are.
+ * @param permits - the total number of permits.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * A lock that comes with fencing tokens: after Kleppmann, *How to do distributed locking* (2016).
+ * The specification of a lock with fencing tokens (Kleppmann, *How to do distributed locking*, 2016).
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** What a {@link fencedLock} is asked. The owner is the one that asks. */
+/** The operations of a {@link fencedLock}. `owner` identifies the caller. */
 export const FencedLockOperation = Schema.TaggedUnion({
   /** Waits until the lock is free, and takes it. */
   Lock: { owner: Schema.String },
@@ -16,26 +16,26 @@ export const FencedLockOperation = Schema.TaggedUnion({
 /** The type of {@link FencedLockOperation}. */
 export type FencedLockOperation = typeof FencedLockOperation.Type
 
-/** What a {@link fencedLock} answers. */
+/** The results of a {@link fencedLock}. */
 export const FencedLockResult = Schema.TaggedUnion({
-  /** Each token is greater than all before. There may be gaps between them. */
+  /** Tokens increase strictly, possibly with gaps. */
   LockOk: { token: Schema.Int },
-  /** Whether the owner had the lock, which is now free. Many locks do not say so: then leave it out. */
+  /** `unlocked` says whether the caller held the lock. Omit it if the lock does not report that. */
   UnlockOk: { unlocked: Schema.optionalKey(Schema.Boolean) },
 })
 /** The type of {@link FencedLockResult}. */
 export type FencedLockResult = typeof FencedLockResult.Type
 
-/** The owner of the lock, and the greatest token that was given; of one that is not known, the least that it can be. */
+/** The owner of a {@link fencedLock}, and the highest token issued. For an unknown token, the lowest possible value. */
 export interface FencedLockState {
   readonly owner: string | null
   readonly token: number
 }
 
 /**
- * A lock with fencing tokens.
+ * The specification of a lock with fencing tokens: mutual exclusion, and a higher token for each acquisition.
  *
- * @param token - all tokens are greater than this.
+ * @param token - all tokens must be greater than this.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * A resource that checks fencing tokens, and so is used by one holder of a lock after the other, even if the lock fails.
+ * The specification of a resource that checks fencing tokens, and so stays safe even if the lock fails.
  *
  * @module
  */
@@ -7,15 +7,15 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link fencedResource} is asked. */
+/** The operations of a {@link fencedResource}. */
 export const FencedResourceOperation = Schema.TaggedUnion({
-  /** Uses it, with the token that came with the lock. */
+  /** Accesses the resource with the token that came with the lock. */
   Access: { token: Schema.Int },
 })
 /** The type of {@link FencedResourceOperation}. */
 export type FencedResourceOperation = typeof FencedResourceOperation.Type
 
-/** What a {@link fencedResource} answers. */
+/** The results of a {@link fencedResource}. */
 export const FencedResourceResult = Schema.TaggedUnion({
   AccessOk: { accepted: Schema.Boolean },
 })
@@ -23,8 +23,8 @@ export const FencedResourceResult = Schema.TaggedUnion({
 export type FencedResourceResult = typeof FencedResourceResult.Type
 
 /**
- * A resource that refuses an operation with a smaller token than one before: after Kleppmann, *How to do distributed locking* (2016). Its
- * state is the greatest token that it has seen.
+ * The specification of a resource that rejects stale fencing tokens (Kleppmann, *How to do distributed locking*, 2016).
+ * Its state is the highest token that it has seen.
  *
  * @example
  * ```ts

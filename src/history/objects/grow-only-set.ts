@@ -1,5 +1,5 @@
 /**
- * A set from which nothing is ever removed, and which is read as a whole, as in the set tests of Jepsen.
+ * The specification of a grow-only set that is read as a whole, as in Jepsen's set tests.
  *
  * @module
  */
@@ -8,15 +8,15 @@ import { encode } from "../../model/encoding.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** What a {@link growOnlySet} is asked. */
+/** The operations of a {@link growOnlySet}. */
 export const GrowOnlySetOperation = Schema.TaggedUnion({ Add: { value: Schema.Unknown }, Read: {} })
 /** The type of {@link GrowOnlySetOperation}. */
 export type GrowOnlySetOperation = typeof GrowOnlySetOperation.Type
 
-/** What a {@link growOnlySet} answers. */
+/** The results of a {@link growOnlySet}. */
 export const GrowOnlySetResult = Schema.TaggedUnion({
   AddOk: {},
-  /** All values that are in it, in whatever order. */
+  /** All members, in any order. */
   ReadOk: { values: Schema.Array(Schema.Unknown) },
 })
 /** The type of {@link GrowOnlySetResult}. */
@@ -27,7 +27,8 @@ const encodings = (values: ReadonlyArray<unknown>): ReadonlyArray<string> =>
   [...new Set(values.map((value) => encode(value)))].toSorted()
 
 /**
- * A set that only grows, empty at first. The state is the encodings of its values, in order.
+ * The specification of a grow-only set (G-Set) that starts empty, as in Jepsen's set tests. Its state is the sorted
+ * encodings of its members.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Several objects of one kind that have nothing to do with each other, as in the histories of `jepsen.independent`.
+ * Independent copies of one object, as in the histories of `jepsen.independent`.
  *
  * @module
  */
@@ -7,16 +7,17 @@ import { encode } from "../../model/encoding.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 import { withWords, wordsOf } from "../words.ts"
 
-/** An operation, and which of the {@link independentObjects} it is on. */
+/** An operation with the name of the {@link independentObjects | independent object} that it targets. */
 export type OnObject<Operation> = Operation & { readonly object: string }
 
-/** The states of those {@link independentObjects} on which something was done. */
+/** The states of the {@link independentObjects} that have been changed, by name. */
 export type ObjectStates<S> = { readonly [object: string]: S }
 
 /**
- * As many objects as are named, each as it is at first. The history of each is judged by itself.
+ * Lifts a specification to any number of independent copies, like `jepsen.independent`. Each operation names its copy
+ * in the field `object`, and each copy's history is checked separately.
  *
- * @param one - what each of them is.
+ * @param one - the specification of one copy.
  *
  * @example
  * ```ts

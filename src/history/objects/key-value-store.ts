@@ -1,5 +1,5 @@
 /**
- * A store of values by key.
+ * The specification of a key-value store.
  *
  * @module
  */
@@ -7,20 +7,20 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link keyValueStore} is asked. */
+/** The operations of a {@link keyValueStore}. */
 export const KeyValueOperation = Schema.TaggedUnion({
   Get: { key: Schema.String },
   Put: { key: Schema.String, value: Schema.Unknown },
-  /** Puts the text behind the one that is there; as if there were an empty one, where there is none. */
+  /** Appends to the stored string. A missing value counts as the empty string. */
   Append: { key: Schema.String, value: Schema.String },
   Delete: { key: Schema.String },
 })
 /** The type of {@link KeyValueOperation}. */
 export type KeyValueOperation = typeof KeyValueOperation.Type
 
-/** What a {@link keyValueStore} answers. */
+/** The results of a {@link keyValueStore}. */
 export const KeyValueResult = Schema.TaggedUnion({
-  /** The value, or what is said to be there where there is none: `null`, unless the store says otherwise. */
+  /** The value, or the store's `absent` value (`null` by default) for a missing key. */
   GetOk: { value: Schema.Unknown },
   PutOk: {},
   AppendOk: {},
@@ -32,14 +32,15 @@ export type KeyValueResult = typeof KeyValueResult.Type
 /** What a value is, once a text is appended. */
 const textOf = (value: unknown): string => `${value ?? ""}`
 
-/** The values that there are. */
+/** The contents of a {@link keyValueStore}. */
 export type KeyValueState = { readonly [key: string]: unknown }
 
 /**
- * A store of values by key. An operation has to do with one key, so the history of each key can be judged by itself.
+ * The specification of a key-value store with get, put, append and delete. Each operation touches one key, so each
+ * key's history is checked separately.
  *
- * @param initial - the values before anything is put.
- * @param absent - what a store answers for a key that it has not: `null` unless given. Some answer with an empty text.
+ * @param initial - the initial contents.
+ * @param absent - the result for a missing key; `null` by default. Some stores return an empty string.
  *
  * @example
  * ```ts

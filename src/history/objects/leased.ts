@@ -1,12 +1,13 @@
 /**
- * Locks that may end by themselves: leases, and locks whose owner may die.
+ * Leases: locks that may expire, for example because their owner has crashed.
  *
- * After Gray and Cheriton, *Leases: an efficient fault-tolerant mechanism for distributed file cache consistency* (1989): an owner may rely on the
- * lock for so long, and then it may end at any moment, or stay. So that two owners do not have it at once, it must not end earlier.
+ * As in Gray and Cheriton, *Leases: an efficient fault-tolerant mechanism for distributed file cache consistency*
+ * (1989), an owner may rely on the lock for the lease's duration. After that it may expire at any time, or never.
+ * Mutual exclusion requires that it does not expire earlier.
  *
- * **From when on.** A lease begins when the operation takes effect that gives the lock: after its invocation, and after the one who had the lock
- * before has lost it. Of all moments that the answers allow, the earliest counts. So a right lock is never refused, and a client that waits for long is
- * still given its whole lease.
+ * **Start of a lease.** A lease starts when the acquiring operation takes effect: after its invocation, and after the
+ * previous owner lost the lock. The earliest time that the results allow is used. So a correct lock is never rejected,
+ * and a client that waited long still gets its whole lease.
  *
  * @module
  */
@@ -23,39 +24,42 @@ import {
 } from "../sequential-object.ts"
 import { withWords, wordsOf } from "../words.ts"
 
-/** What a {@link leased} lock is asked, besides what the lock is asked. */
+/** The operation that {@link leased} adds to a lock. */
 export const LeaseOperation = Schema.TaggedUnion({
-  /** The owner wants it for as long again, from now on. */
+  /** Renews the lease for its full duration, from now. */
   Extend: { owner: Schema.String },
 })
 /** The type of {@link LeaseOperation}. */
 export type LeaseOperation = typeof LeaseOperation.Type
 
-/** What a {@link leased} lock answers to that. */
+/** The result of the operation that {@link leased} adds. */
 export const LeaseResult = Schema.TaggedUnion({
-  /** Whether the owner still had it; many locks do not say so. */
+  /** `extended` says whether the caller still held the lock. Omit it if the lock does not report that. */
   ExtendOk: { extended: Schema.optionalKey(Schema.Boolean) },
 })
 /** The type of {@link LeaseResult}. */
 export type LeaseResult = typeof LeaseResult.Type
 
-/** How long an owner may rely on a lock. */
+/** The duration of a lease. */
 export interface LeaseOptions {
-  /** So long, if nobody extends it. Take off what clocks may differ by, and how long it takes to ask several servers for one lock. */
+  /**
+   * How long an owner may rely on the lock without extending it. Subtract the possible clock drift, and the time that
+   * it takes to acquire one lock on several servers.
+   */
   readonly milliseconds: number
   /**
-   * The unit of `invoked` and `at` of those operations that do not say their `milliseconds`, as `recorded` and a recorder with a `clock` note them. Give it
-   * only if these are times of one clock.
+   * The unit of `invoked` and `at`, for operations without `milliseconds` (which `recorded` and a recorder with a
+   * `clock` add). Set it only if all those times come from one clock.
    */
   readonly unit?: TimeUnit
 }
 
-/** A {@link leased} lock. Times are whole microseconds: none is rounded to the disadvantage of the lock. */
+/** The state of a {@link leased} lock. Times are whole microseconds, rounded in favour of the lock. */
 export interface LeasedState<S> {
   readonly lock: S
-  /** What comes next takes effect no earlier. */
+  /** The earliest time at which the next operation can take effect. */
   readonly now: number
-  /** The lock may end from then on; without an owner, that says nothing. */
+  /** The earliest time at which the lease may expire. Meaningless without an owner. */
   readonly until: number
 }
 
@@ -65,17 +69,18 @@ const isExtension = (operation: { readonly _tag: string }): operation is LeaseOp
 const EVER: During = { from: -Infinity, until: Infinity }
 
 /**
- * A lock that may end by itself when its owner has had it for so long: that of a client that is paused, cut off or dead goes to another one, and
- * that is right. Before, it is not.
+ * Turns the specification of a lock into that of a lease (a lock with a TTL). Once the lease has run out, the lock of a
+ * paused, partitioned or crashed client may go to another; any earlier is a violation.
  *
- * Whoever has lost the lock may be told so when he unlocks it: `unlocked: false`. He may also still unlock it, if nobody else has it yet. What he does
- * to a lock that another one has is wrong, as with any lock. An owner asks for more time by `Extend`; a package that does so behind your back needs a
- * record of it, or another one may get the lock in the meantime without being blamed.
+ * An owner whose lease has expired may get `unlocked: false` from `Unlock`, or may still unlock successfully if nobody
+ * else has acquired the lock. Affecting another owner's lock is a violation, as with any lock. `Extend` renews the
+ * lease. If a library renews in the background, record those renewals; otherwise a premature takeover goes undetected.
  *
- * A history must say when its operations were. Record with `recorded(leased(…), …)`, or with `new HistoryRecorder({ clock: () => performance.now() })`.
+ * The history needs real timestamps. Record it with `recorded(leased(…), …)`, or with
+ * `new HistoryRecorder({ clock: () => performance.now() })`.
  *
- * @param object - a lock that one owner has at a time: `mutex()`, `fencedLock()`, or one of yours that says by whom it is `owned`.
- * @throws InvalidDefinition where the object has no owner who could lose it, or the time is none.
+ * @param object - an exclusive lock: `mutex()`, `fencedLock()`, or your own object with `owned`.
+ * @throws InvalidDefinition if the object has no owner, or the duration is not a positive number.
  *
  * @example
  * ```ts
@@ -99,19 +104,21 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
   const { milliseconds, unit } = withKnownKeys("a lease", lease, ["milliseconds", "unit"])
   if (!(Number.isFinite(milliseconds) && milliseconds > 0)) {
     throw new InvalidDefinition({
-      reason: `a lease of ${show(milliseconds)} milliseconds is none; give a positive number`,
+      reason: `the duration of a lease is ${show(milliseconds)} milliseconds; expected a positive number`,
     })
   }
   if (unit !== undefined) oneOf("unit of time", unit, TIME_UNITS)
   const { owned, part, timed } = object
-  if (timed !== undefined) throw new InvalidDefinition({ reason: "this is leased already; say once for how long" })
+  if (timed !== undefined) {
+    throw new InvalidDefinition({ reason: "this lock is already leased; apply leased only once" })
+  }
   if (owned === undefined) {
-    const reason = "only what one owner has at a time can be leased, such as mutex() or fencedLock(): " +
-      "this object does not say by whom it is `owned`"
+    const reason = "only an exclusive lock can be leased, such as mutex() or fencedLock(): " +
+      "this object has no `owned`"
     throw new InvalidDefinition({ reason })
   }
   if (part !== undefined) {
-    throw new InvalidDefinition({ reason: "these are several objects; lease each lock by itself" })
+    throw new InvalidDefinition({ reason: "this object has several parts; lease each lock separately" })
   }
   const lasts = Math.floor(1_000 * milliseconds)
   /** What an operation makes of the lock, and whether that begins the lease anew. */

@@ -1,5 +1,5 @@
 /**
- * A log to which entries are appended.
+ * The specification of an append-only log.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link appendLog} is asked. */
+/** The operations of an {@link appendLog}. */
 export const LogOperation = Schema.TaggedUnion({
   Append: { value: Schema.Unknown },
   /** Reads the entries from this offset on. */
@@ -17,9 +17,9 @@ export const LogOperation = Schema.TaggedUnion({
 /** The type of {@link LogOperation}. */
 export type LogOperation = typeof LogOperation.Type
 
-/** What a {@link appendLog} answers. */
+/** The results of an {@link appendLog}. */
 export const LogResult = Schema.TaggedUnion({
-  /** Where the entry is: the first one is at 0. */
+  /** The 0-based offset of the new entry. */
   AppendOk: { offset: Schema.Int },
   ReadOk: { values: Schema.Array(Schema.Unknown) },
 })
@@ -27,7 +27,7 @@ export const LogResult = Schema.TaggedUnion({
 export type LogResult = typeof LogResult.Type
 
 /**
- * A log, empty at first.
+ * The specification of an append-only log that starts empty, such as a Kafka partition.
  *
  * @example
  * ```ts

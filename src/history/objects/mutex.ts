@@ -1,12 +1,12 @@
 /**
- * A lock that one owner has at a time.
+ * The specification of a mutex.
  *
- * Whether a history of it is right depends on the order in which its operations took effect, not on the order of the answers: a
- * client may be told late that it has released the lock, when another one has it already.
+ * Correctness depends on the order in which operations took effect, not on the order of responses: the response to an
+ * unlock may arrive after another client has acquired the lock.
  *
- * A lock that its owner loses after a while is {@link leased}. One that he loses when he dies is judged in the same way as others: when he does, record
- * that another process invokes an `Unlock` for him, and no answer. Then the lock may become free at any later time. Give each owner a name that no
- * other ever has.
+ * For a lock that expires, see {@link leased}. For one that is released when its owner crashes, record at the crash
+ * that another process invokes `Unlock` for that owner, without a result. The lock may then become free at any later
+ * time. Never reuse an owner's name.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { Schema } from "effect"
 import type { Answer, NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** What a {@link mutex} is asked. The owner is the one that asks: a process, a connection, a token. */
+/** The operations of a {@link mutex}. `owner` identifies the caller: a process, a connection or a token. */
 export const MutexOperation = Schema.TaggedUnion({
   /** Waits until the lock is free, and takes it. */
   Lock: { owner: Schema.String },
@@ -25,17 +25,17 @@ export const MutexOperation = Schema.TaggedUnion({
 /** The type of {@link MutexOperation}. */
 export type MutexOperation = typeof MutexOperation.Type
 
-/** What a {@link mutex} answers. */
+/** The results of a {@link mutex}. */
 export const MutexResult = Schema.TaggedUnion({
   LockOk: {},
   TryLockOk: { locked: Schema.Boolean },
-  /** Whether the owner had the lock, which is now free, or still has it a time less. Many locks do not say so: then leave it out. */
+  /** `unlocked` says whether the caller held the lock. Omit it if the lock does not report that. */
   UnlockOk: { unlocked: Schema.optionalKey(Schema.Boolean) },
 })
 /** The type of {@link MutexResult}. */
 export type MutexResult = typeof MutexResult.Type
 
-/** The owner of the lock, and how often it has it; none at first. */
+/** The owner of a {@link mutex}, and its hold count. The lock starts free. */
 export interface MutexState {
   readonly owner: string | null
   readonly times: number
@@ -44,9 +44,10 @@ export interface MutexState {
 const FREE: MutexState = { owner: null, times: 0 }
 
 /**
- * A lock.
+ * The specification of a lock with mutual exclusion.
  *
- * @param options - `reentrant`: whether its owner may lock it again, and then must unlock it as often; it may not, unless given.
+ * @param options - `reentrant`: whether the owner may lock it again, and must then unlock it as many times; false by
+ *   default.
  *
  * @example
  * ```ts

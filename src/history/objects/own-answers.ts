@@ -1,5 +1,5 @@
 /**
- * Answers that belong to what was asked, by their tags: `Lock` is answered by `LockOk`.
+ * Matches results to operations by tag: the result of `Lock` must be `LockOk`.
  *
  * @module
  */
@@ -11,8 +11,8 @@ interface Tagged {
 }
 
 /**
- * An object that answers each operation by an answer of its own. To any other, whatever it says, no state leads. (A sequential object needs no
- * such rule, since its answers are compared as a whole.)
+ * Wraps an object so that a result with the wrong tag is impossible. A deterministic object does not need this, because
+ * its results are compared as a whole.
  */
 export const withOwnAnswers = <S, Operation extends Tagged, Result extends Tagged>(
   words: Words,

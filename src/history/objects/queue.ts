@@ -1,5 +1,5 @@
 /**
- * A queue: first in, first out.
+ * The specification of a FIFO queue.
  *
  * @module
  */
@@ -7,15 +7,15 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link queue} is asked. */
+/** The operations of a {@link queue}. */
 export const QueueOperation = Schema.TaggedUnion({ Enqueue: { value: Schema.Unknown }, Dequeue: {} })
 /** The type of {@link QueueOperation}. */
 export type QueueOperation = typeof QueueOperation.Type
 
-/** What a {@link queue} answers. */
+/** The results of a {@link queue}. */
 export const QueueResult = Schema.TaggedUnion({
   EnqueueOk: {},
-  /** The value that was in the queue for the longest time, which is in it no longer. */
+  /** The oldest value, which has been removed. */
   DequeueOk: { value: Schema.Unknown },
   Empty: {},
 })
@@ -23,7 +23,7 @@ export const QueueResult = Schema.TaggedUnion({
 export type QueueResult = typeof QueueResult.Type
 
 /**
- * A queue, empty at first.
+ * The specification of a FIFO queue that starts empty.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * A set.
+ * The specification of a set.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link setOfValues} is asked. */
+/** The operations of a {@link setOfValues}. */
 export const SetOperation = Schema.TaggedUnion({
   Add: { value: Schema.Unknown },
   Remove: { value: Schema.Unknown },
@@ -17,7 +17,7 @@ export const SetOperation = Schema.TaggedUnion({
 /** The type of {@link SetOperation}. */
 export type SetOperation = typeof SetOperation.Type
 
-/** What a {@link setOfValues} answers. */
+/** The results of a {@link setOfValues}. */
 export const SetResult = Schema.TaggedUnion({
   /** Whether it was not in the set before. */
   AddOk: { added: Schema.Boolean },
@@ -29,8 +29,8 @@ export const SetResult = Schema.TaggedUnion({
 export type SetResult = typeof SetResult.Type
 
 /**
- * A set, empty at first. An operation has to do with one value, so the history of each value can be judged by itself. The state is
- * the encodings of the values that are in it, in order.
+ * The specification of a set with add, remove and membership test, which starts empty. Each operation touches one
+ * value, so each value's history is checked separately. The state is the sorted encodings of the members.
  *
  * @example
  * ```ts

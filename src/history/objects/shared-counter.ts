@@ -1,5 +1,5 @@
 /**
- * A counter.
+ * The specification of a counter.
  *
  * @module
  */
@@ -7,17 +7,17 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** What a {@link sharedCounter} is asked. */
+/** The operations of a {@link sharedCounter}. */
 export const CounterOperation = Schema.TaggedUnion({
   Read: {},
   Add: { amount: Schema.Number },
-  /** Adds, and wants to know what has come of it. */
+  /** Adds, and returns the new value. */
   AddAndGet: { amount: Schema.Number },
 })
 /** The type of {@link CounterOperation}. */
 export type CounterOperation = typeof CounterOperation.Type
 
-/** What a {@link sharedCounter} answers. */
+/** The results of a {@link sharedCounter}. */
 export const CounterResult = Schema.TaggedUnion({
   ReadOk: { value: Schema.Number },
   AddOk: {},
@@ -27,9 +27,9 @@ export const CounterResult = Schema.TaggedUnion({
 export type CounterResult = typeof CounterResult.Type
 
 /**
- * A counter.
+ * The specification of a counter with read, add and add-and-get.
  *
- * @param initial - the number that it begins with.
+ * @param initial - the initial value.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Several objects that are used in one run, such as a lock and what it guards.
+ * Combines the specifications of objects that are used in one run, such as a lock and the resource that it guards.
  *
  * @module
  */
@@ -21,15 +21,16 @@ type ResultOf<O> = O extends NondeterministicObject<any, any, infer Result> ? Re
   : O extends SequentialObject<any, any, infer Result> ? Result
   : never
 
-/** The state of one of the objects that are {@link usedTogether}, by its name; `null` as long as nothing was done to it. */
+/** The name and state of one of the objects that are {@link usedTogether}; `null` until it is changed. */
 export type StateOfOne = { readonly object: string; readonly state: unknown } | null
 
 /**
- * Objects that are used in one run, each of which has operations of other names: a lock and what it guards, so that one sees whether the work comes out right
- * for which the lock is there. The history of all is linearizable if that of each is (Herlihy and Wing 1990, theorem 1), so each is judged by itself.
+ * Combines specifications with distinct operation tags into one, such as a lock and the resource that it guards. The
+ * combined history is linearizable if each object's is (Herlihy and Wing 1990, theorem 1), so each is checked
+ * separately.
  *
- * @param objects - by the names that a reason calls them.
- * @throws InvalidDefinition where two have an operation of the same name, or one does not say which it has.
+ * @param objects - the specifications, by the names to use in explanations.
+ * @throws InvalidDefinition if two objects share an operation tag, or one does not declare its operations.
  *
  * @example
  * ```ts
@@ -42,7 +43,7 @@ export type StateOfOne = { readonly object: string; readonly state: unknown } | 
  * // The disk has accepted the token 1 after 2.
  * const history = operationsOf([...access("bob", 2), ...access("ann", 1)])
  * const verdict = judge(usedTogether({ lock: fencedLock(), disk: fencedResource() }), history)
- * explain(verdict).startsWith("No order of the operations on disk explains the answers.") // => true
+ * explain(verdict).startsWith("No order of the operations on disk explains the results.") // => true
  * ```
  */
 export const usedTogether = <O extends { readonly [name: string]: AnyObject }>(
@@ -53,14 +54,14 @@ export const usedTogether = <O extends { readonly [name: string]: AnyObject }>(
   for (const [name, object] of Object.entries(objects)) {
     const own = wordsOf(object)
     if (own === undefined) {
-      throw new InvalidDefinition({ reason: `${name} does not say which operations it has; judge it by itself` })
+      throw new InvalidDefinition({ reason: `${name} does not declare its operations; check it separately` })
     }
     words.set(name, own)
     for (const tag of Object.keys(own.operations)) {
       const other = owners.get(tag)
       if (other !== undefined) {
         throw new InvalidDefinition({
-          reason: `${other} and ${name} both have an operation ${tag}; judge each by itself`,
+          reason: `${other} and ${name} both have an operation ${tag}; check them separately`,
         })
       }
       owners.set(tag, name)

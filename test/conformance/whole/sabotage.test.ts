@@ -32,7 +32,7 @@ describe("what clients are answered shows that a rule is broken, and only then",
   it.each(Object.keys(schedules))("%s", async (name) => {
     const [broken, kept] = await Promise.all([judged(name, true), judged(name, false)])
     expect(broken.verdict).toBe("inconsistent")
-    expect(explain(broken)).toMatch(/ cannot (all )?be right, whatever the others were:\n/)
+    expect(explain(broken)).toMatch(/ (conflict|is impossible), whatever the others were:\n/)
     expect(kept.verdict).toBe("consistent")
   })
 })

@@ -42,7 +42,7 @@ describe("processes of the operating system that are killed, paused and cut off"
     async (_, chosen, kinds) => {
       const { verdict } = await run(chosen, PATIENCE, kinds)
       expect(verdict.verdict).toBe("inconsistent")
-      expect(explain(verdict)).toMatch(/^No order of the operations.* explains the answers\.\n.* cannot all be right/)
+      expect(explain(verdict)).toMatch(/^No order of the operations.* explains the results\.\n.* conflict, whatever/)
     },
   )
 })

@@ -59,7 +59,7 @@ describe("commands from a model", () => {
     const { counterexample, errorInstance } = await checked(1)
     expect(String(counterexample?.[0])).toMatch(/^arrive\(who: .\),arrive\(who: .\),serve,serve/)
     expect(String(errorInstance)).toMatch(
-      /queue: the system does something else\n[^]*4 serve\n[^]*served is nobody, expected ./,
+      /queue: the system diverges from the model\n[^]*4 serve\n[^]*served is nobody, expected ./,
     )
   })
 

@@ -129,7 +129,7 @@ describe("a system that does something else", () => {
 
   it("is told by a shortest trace, what was expected and what was seen", async () => {
     expect(await refusal(conforms(lock, careless))).toBe([
-      "lock: the system does something else",
+      "lock: the system diverges from the model",
       "  0 initial state",
       "      holder = nobody",
       "      refused.c1 = false",
@@ -139,8 +139,8 @@ describe("a system that does something else", () => {
       "  2 release(c: c2)",
       "      nothing changes",
       "  holder is nobody, expected c1",
-      "  diagram: node_modules/.cache/touchstone/lock-8fd1a54f.html",
-      "  again: { replay: [0, 8, 3] }",
+      "  diagram: node_modules/.cache/touchstone/lock-d472d56e.html",
+      "  reproduce with: { replay: [0, 8, 3] }",
     ].join("\n"))
   })
 
@@ -157,8 +157,8 @@ describe("a system that does something else", () => {
     }, "release(c: c1) failed: RangeError: full"],
     ["is rejected", () => Promise.reject(new Error("no")), "release(c: c1) failed: Error: no"],
     ["fails", () => Effect.fail({ _tag: "Refused" }), "release(c: c1) failed: Refused"],
-    ["never answers", () => new Promise(() => {}), "release(c: c1) was not over after 20 ms"],
-    ["never ends", () => Effect.never, "release(c: c1) was not over after 20 ms"],
+    ["never answers", () => new Promise(() => {}), "release(c: c1) timed out after 20 ms"],
+    ["never ends", () => Effect.never, "release(c: c1) timed out after 20 ms"],
   ])("is told if it %s", async (_, release, said) => {
     const system = () => new RealLock()
     const message = await refusal(
@@ -180,7 +180,7 @@ describe("a system that does something else", () => {
   it("is told where it cannot be made or observed", async () => {
     const broken = () => Promise.reject(new Error("ECONNREFUSED"))
     expect(await refusal(conforms(lock, { ...whole, system: broken }))).toContain(
-      "\n  making the system failed: Error: ECONNREFUSED\n  again: { replay: [0] }",
+      "\n  creating the system failed: Error: ECONNREFUSED\n  reproduce with: { replay: [0] }",
     )
     expect(await refusal(conforms(lock, { ...whole, system: () => new RealLock(), observe: broken }))).toContain(
       "\n  observe failed: Error: ECONNREFUSED\n",
@@ -248,40 +248,40 @@ describe("what is observed", () => {
   it.each([
     [{ seen: [] }, "seen lacks {c2}"],
     [{ purse: ["one", "two"] }, "purse lacks {one}"],
-    [{ purse: ["two", "two", "one", "one"] }, "purse has {two} too"],
-    [{ seen: ["c1"] }, "seen has {c1} too, and lacks {c2}"],
+    [{ purse: ["two", "two", "one", "one"] }, "purse also has {two}"],
+    [{ seen: ["c1"] }, "seen also has {c1}, and lacks {c2}"],
     [{ line: ["c2", "c1"] }, "line is [c2, c1], expected [c1, c2]"],
     [{ last: { coin: { worth: Option.none() } } }, "last.coin is {worth: none}, expected {worth: some(5n)}"],
     [{ last: { by: { c1: undefined } } }, "last.by.c1 is undefined, expected 0"],
     [{ tags: new Set(["a"]) }, "tags is {a}, expected {a, b}"],
-    [{ seen: "c2" }, "seen is c2, which has no members"],
+    [{ seen: "c2" }, "seen is c2, which is not a collection"],
   ])("is told where it differs: %o", async (observed, said) => {
     expect((await refusal(after(observed))).split("\n").at(-2)).toBe(`  ${said}`)
   })
 
   it.each([
-    [undefined, "shop: observe gives undefined; give a plain object with some of: seen, purse, line, last, tags"],
+    [undefined, "shop: observe returns undefined; expected a plain object with some of: seen, purse, line, last, tags"],
     [
       { saw: [] },
-      "shop: observe tells of saw, which the model does not have; there are: seen, purse, line, last, tags",
+      "shop: observe returns saw, which the model does not declare; expected one of: seen, purse, line, last, tags",
     ],
     [
       { last: { by: { c3: 0 } } },
-      "shop: observe tells of last.by.c3, which the model does not have; there are: c1, c2",
+      "shop: observe returns last.by.c3, which the model does not declare; expected one of: c1, c2",
     ],
-    [{ last: { by: 0 } }, "shop: observe gives 0 for last.by; give a plain object with some of: c1, c2"],
+    [{ last: { by: 0 } }, "shop: observe returns 0 for last.by; expected a plain object with some of: c1, c2"],
     // These would look as if they said nothing.
     [
       { last: { by: new Map([["c1", 7]]) } },
-      "shop: observe gives Map([[\"c1\",7]]) for last.by; give a plain object with some of: c1, c2",
+      "shop: observe returns Map([[\"c1\",7]]) for last.by; expected a plain object with some of: c1, c2",
     ],
     [
       { last: Promise.resolve({ by: { c1: 7 } }) },
-      "shop: observe gives Promise({}) for last; give a plain object with some of: coin, by",
+      "shop: observe returns Promise({}) for last; expected a plain object with some of: coin, by",
     ],
     [
       { last: { by: {} } },
-      "shop: observe gives last and has never told anything of it; give some of its keys, or leave it out",
+      "shop: observe returns last, but never any of its keys; return some of them, or omit it",
     ],
   ])("must be in the model's words: %o", async (observed, said) => {
     expect(await refusal(after(observed as object))).toBe(said)
@@ -301,29 +301,29 @@ describe("what says nothing, or cannot be", () => {
   const nothing = { ...whole, system, observe: () => ({}) }
 
   it.each([
-    [locked, {}, "locked: acquire was never tried in 100 walks of 20 steps; make more, or longer ones"],
+    [locked, {}, "locked: acquire was never taken in 100 walks of 20 steps; raise walks or depth"],
     [
       locked,
       { unreachable: { acquire: "it is never free", release: "" } },
-      "locked: release is said to be unreachable, which it is not",
+      "locked: release is listed as unreachable, but was reached",
     ],
     [
       locked,
       { unreachable: { aquire: "" } },
-      "locked: unknown key aquire in what is unreachable in locked; expected one of: acquire, release",
+      "locked: unknown key aquire in the unreachable actions of locked; expected one of: acquire, release",
     ],
     [
       locked,
       { walk: 3 },
-      "locked: unknown key walk in what conforms is told of locked; expected one of: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable",
+      "locked: unknown key walk in the options of conforms for locked; expected one of: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable",
     ],
-    [locked, { milliseconds: NaN }, "locked: milliseconds is NaN; give a positive number"],
+    [locked, { milliseconds: NaN }, "locked: milliseconds is NaN; expected a positive number"],
     [locked, { walks: 0 }, "locked: the number of walks is 0; give a whole number from 1"],
     [locked, { actions: { acquire: () => {} } }, "locked: the system has no function for the action release of locked"],
     [
       locked,
       { actions: { ...whole.actions, tock: () => {} } },
-      "locked: unknown key tock in the actions that the system does for locked; expected one of: acquire, release",
+      "locked: unknown key tock in the actions of the system for locked; expected one of: acquire, release",
     ],
   ])("is refused: %#", async (model, options, said) => {
     expect(await refusal(conforms(model as Model<any>, { ...nothing, ...options } as typeof nothing))).toBe(said)

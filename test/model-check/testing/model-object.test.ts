@@ -63,9 +63,9 @@ describe("a model as an object", () => {
       actions: { set: action({ to: [1, 2] }, (_, { to }) => ({ value: to })) },
     }))
     expect(() => step(initial, { _tag: "sett", to: 1 } as any, undefined)).toThrow(
-      "there is no action sett; did you mean set?",
+      "unknown action sett; did you mean set?",
     )
-    expect(() => step(initial, { _tag: "set", too: 1 } as any, undefined)).toThrow("there is no parameter of set too")
+    expect(() => step(initial, { _tag: "set", too: 1 } as any, undefined)).toThrow("unknown parameter too of set")
     expect(() => step(initial, { _tag: "set", to: 1 }, { result: { valu: 1 } as any })).toThrow("valu")
   })
 

@@ -50,7 +50,7 @@ describe("a trace that was written as JSON", () => {
     expect(JSON.parse(text)).toEqual(written(shelf, trace))
     expect(Schema.decodeSync(codec)(text)).toEqual(trace)
     expect(() => Schema.decodeSync(codec)(text.replaceAll("\"x\":1", "\"x\":2"))).toThrow(
-      "no behaviour of shelf, for at step 9 take(value: {x: 2}) is not enabled",
+      "not a behaviour of shelf: at step 9, take(value: {x: 2}) is not enabled",
     )
   })
 
@@ -136,9 +136,9 @@ describe("a counterexample of yesterday", () => {
       "leads elsewhere",
       lock({ lose: action((s) => s.holder !== "nobody" && { holder: "nobody", working: new Set<string>() }) }),
       2,
-      "after lose, working is [], and was [a]",
+      "after lose, working is [], but was [a]",
     ],
-    ["begins elsewhere", lock({}, "a"), 0, "there is no such initial state: holder is a, and was nobody"],
+    ["begins elsewhere", lock({}, "a"), 0, "the model has no such initial state: holder is a, but was nobody"],
   ])("says where the model does something else now: a step %s", (_, model, step, reason) => {
     const { difference, trace, violation } = again(model)
     expect(difference).toEqual({ step, reason })
@@ -195,8 +195,8 @@ describe("a counterexample of yesterday", () => {
   })
 
   it.each([
-    [{ steps: [] }, "a trace that can be replayed has at least a state"],
-    [{ step: 3 }, /^this is no trace that can be replayed: /],
+    [{ steps: [] }, "cannot replay a trace without an initial state"],
+    [{ step: 3 }, /^cannot replay a malformed trace: /],
   ])("must be a trace: %o", (trace, said) => {
     expect(() => replay(lock(), trace as unknown as Trace)).toThrow(said)
   })

@@ -58,14 +58,14 @@ describe("holds", () => {
   it.each([
     [counter({ natural }), { distinct: 5, depth: 5 }, "4 distinct states, expected 5; 4 levels, expected 5"],
     [counter({ natural }), { maxStates: 2 }, "verdict incomplete (stopped: max-states), expected holds"],
-    [counter({}), {}, "it has no property, so this says nothing"],
-    [counter({ natural }, 2), {}, "reset was never put to the test: it was never enabled"],
+    [counter({}), {}, "it has no property, so the check is vacuous"],
+    [counter({ natural }, 2), {}, "reset was never exercised: it was never enabled"],
     [
       counter({ natural, high: always(implies(({ n }) => n > 3, () => false)) }),
       {},
-      "high was never put to the test: its premise was never true",
+      "high was never exercised: its premise was never true",
     ],
-    [counter({ natural }), { unreachable: { reset: "it wraps" } }, "reset is said to be unreachable, which it is not"],
+    [counter({ natural }), { unreachable: { reset: "it wraps" } }, "reset is listed as unreachable, but was reached"],
   ])("fails where `holds` would be wrong, or say nothing: %#", (of, options, said) => {
     expect(refusal(holds(of, options))).toBe(`a counter: ${said}`)
   })
@@ -96,7 +96,7 @@ describe("violates", () => {
     expect(refusal(violates(both, "low", { steps: 2 })).replace(PICTURE, "")).toBe(
       `a counter: low violated in 3 steps, expected 2\n${TRACE}`,
     )
-    expect(refusal(violates(both, "lwo"))).toBe("a counter has no property lwo; there are: natural, low")
+    expect(refusal(violates(both, "lwo"))).toBe("a counter has no property lwo; expected one of: natural, low")
   })
 })
 
@@ -150,7 +150,7 @@ describe("checkSuite", () => {
     const all = counters(3)
     expect(refusal(checkSuite({ ...all, configurations: all.configurations.slice(0, 2) }))).toBe([
       "counters: reset is not exercised by any configuration that holds: it was never enabled",
-      `counters: if that is by design, say why in the suite:\nunreachable: {\n  "reset": "", // it was never enabled\n},`,
+      `counters: if this is intended, give the reasons in the suite:\nunreachable: {\n  "reset": "", // it was never enabled\n},`,
     ].join("\n\n"))
   })
 

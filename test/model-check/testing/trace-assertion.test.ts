@@ -9,7 +9,7 @@ const right = [{ action: "rmPrepare" }, { action: "tmRcvPrepared" }, { action: "
 const wrong = right.with(2, { action: "tmCommit" })
 const WHY = `TwoPhase: No behaviour explains this event, if every step was logged:
   tmCommit   (event 3)
-This explains those before:`
+The earlier events are explained by:`
 
 it("a trace refines a model, or the failure says which event does not", () => {
   assertRefines(model, right)
@@ -31,8 +31,7 @@ it("the logs of several machines are merged", () => {
 })
 
 it("a trace without events shows nothing, so the test fails, whatever it expects", () => {
-  const said =
-    "TwoPhase: no event was recorded, which shows nothing; if there need not be any, say { allowEmpty: true }"
+  const said = "TwoPhase: no events were recorded, so the check is vacuous; to accept that, pass { allowEmpty: true }"
   expect(() => assertRefines(model, [])).toThrow(said)
   for (const trace of [[], [[], []]]) {
     expect(() => expect(trace).toRefine(model)).toThrow(said)
@@ -43,20 +42,20 @@ it("a trace without events shows nothing, so the test fails, whatever it expects
 
 it("the message says what was false for the event that cannot be", () => {
   expect(() => expect(wrong).toRefine(model)).toThrow(
-    "tmCommit is not possible, since tmState = init, tmPrepared has rm1, tmPrepared has no rm2.",
+    "tmCommit is not enabled, because tmState = init, tmPrepared has rm1, tmPrepared has no rm2.",
   )
 })
 
 it("the message names a page that draws what came before, and says what cannot be", () => {
   expect(() => assertRefines(model, wrong)).toThrow(/\n {2}diagram: .+\.html$/)
   const page = globSync("node_modules/.cache/touchstone/TwoPhase-*.html").map((file) => readFileSync(file, "utf8"))
-    .find((page) => page.includes("Then this cannot be: tmCommit</p>"))
+    .find((page) => page.includes("The model then rejects: tmCommit</p>"))
   expect(page?.match(/<span class="says">/g)).toHaveLength(3)
 })
 
 it("where nobody knows, or nothing can be judged, the test fails, whatever it expects", () => {
   const many = Array.from({ length: 4 }, () => [{ action: "rmPrepare" }, { action: "tmRcvPrepared" }]).flat()
-  const said = "There is no verdict: the limit of memory was reached"
+  const said = "No verdict: the memory limit was reached"
   const limits = { bytes: 1 }
   expect(() => assertRefines(model, many, limits)).toThrow(said)
   expect(() => expect(many).toRefine(model, limits)).toThrow(said)

@@ -86,8 +86,13 @@ describe("processes with clocks", () => {
   it.each<readonly [what: string, verdict: string, because: string, service: Shows]>([
     ["goes on faster by a tenth", "consistent", "", (now) => TODAY + (now - TODAY) * 1.1],
     ["shows another day", "consistent", "", (now) => now - 1e9],
-    ["goes on twice as fast", "inconsistent", "a clock goes on by 9 to 10 ticks", (now) => TODAY + (now - TODAY) * 2],
-    ["goes back", "inconsistent", "a clock goes on by 9 to 10 ticks", (now) => now > TODAY + 9_000 ? now - 5_000 : now],
+    ["goes on twice as fast", "inconsistent", "a clock advances by 9 to 10 ticks", (now) => TODAY + (now - TODAY) * 2],
+    [
+      "goes back",
+      "inconsistent",
+      "a clock advances by 9 to 10 ticks",
+      (now) => now > TODAY + 9_000 ? now - 5_000 : now,
+    ],
   ])(
     "are judged by how far clocks may run apart: that of the service %s",
     async (_, verdict, because, service) => {
@@ -144,7 +149,7 @@ describe("processes with clocks", () => {
     expect(judgeTrace(model, right, timeless)).toMatchObject({ verdict: { verdict: "consistent" } })
     const { message, verdict } = judgeTrace(model, await locked(5))
     expect(verdict.verdict).toBe("inconsistent")
-    expect(message).toContain("timeout(timer: Timer{process: server, timer: expire}) is not possible")
+    expect(message).toContain("timeout(timer: Timer{process: server, timer: expire}) is not enabled")
   })
 
   it("say how long a message may take", async () => {
@@ -175,6 +180,6 @@ describe("processes with clocks", () => {
     expect(judgeTrace(calls.model(), await called(0))).toMatchObject({ verdict: { verdict: "consistent" } })
     const late = judgeTrace(calls.model(), await called(5))
     expect(late).toMatchObject({ verdict: { verdict: "inconsistent" } })
-    expect(late.message).toContain("a message to s1 has taken longer than it may")
+    expect(late.message).toContain("a message to s1 exceeded the maximum delay")
   })
 })

@@ -36,10 +36,10 @@ describe("touchstone judge, of traces", () => {
     expect(stdout).toContain([
       "No behaviour explains this event, if every step was logged:",
       "  tmCommit   (line 4)",
-      "This explains those before:",
+      "The earlier events are explained by:",
       "  1 rmPrepare(rm: rm1)",
     ].join("\n"))
-    expect(stdout).toContain("Then there could have been:\n  tmAbort\n  rmPrepare(rm: rm2)\n")
+    expect(stdout).toContain("The model allows instead:\n  tmAbort\n  rmPrepare(rm: rm2)\n")
     const unlogged = await judge(file("gaps.jsonl", ...early), "--set", "rms=2", "--unlogged", "2")
     expect([unlogged.status, unlogged.stdout]).toEqual([
       0,
@@ -93,11 +93,11 @@ describe("touchstone judge, of traces", () => {
   it("ends with 2 where it does not know, or cannot read, and says why", async () => {
     const far = file("far.jsonl", { state: { tmState: "committed", tmPrepared: [] } })
     const limited = await judge(far, "--unlogged", "50", "--set", "rms=9", "--max-seconds", "0.1")
-    expect([limited.status, limited.stdout]).toEqual([2, expect.stringContaining("the limit of time was reached")])
+    expect([limited.status, limited.stdout]).toEqual([2, expect.stringContaining("the time limit was reached")])
     const bad = file("bad.jsonl", prepare, "", { action: "tmComit" })
     const { status, stderr, stdout } = await judge(bad)
     expect([status, stdout]).toEqual([2, ""])
-    expect(stderr).toBe(`touchstone: ${bad}:3:11: there is no action tmComit; did you mean tmCommit?\n`)
+    expect(stderr).toBe(`touchstone: ${bad}:3:11: unknown action tmComit; did you mean tmCommit?\n`)
   })
 
   it.each([
@@ -105,7 +105,7 @@ describe("touchstone judge, of traces", () => {
     [["regster"], "unknown object or suite regster; did you mean register?"],
     [
       ["tla/two-phase/3-rms", "--unlogged-actions", "tmComit"],
-      "--unlogged-actions: there is no action tmComit; did you",
+      "--unlogged-actions: unknown action tmComit; did you",
     ],
     [
       ["tla/two-phase/3-rms", "--consistency", "causal"],

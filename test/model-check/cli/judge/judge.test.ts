@@ -246,17 +246,21 @@ describe("touchstone judge", () => {
     )
     const { status, stdout } = await touchstone("judge", hard, "--as", "queue", "--max-seconds", "0.2")
     expect(status).toBe(2)
-    expect(stdout).toContain("the limit of time was reached")
+    expect(stdout).toContain("the time limit was reached")
   })
 
   it.each([
     [["{"], ["--as", "register"], "bad.jsonl:1:2: "],
-    [[...write, "", write[1] ?? ""], ["--as", "register"], "bad.jsonl:4:1: a gets the answer Ok and waits for none"],
-    [[], ["--as", "register"], "bad.jsonl:1:1: up to here there is no operation"],
+    [
+      [...write, "", write[1] ?? ""],
+      ["--as", "register"],
+      "bad.jsonl:4:1: a gets the outcome Ok, but has no pending operation",
+    ],
+    [[], ["--as", "register"], "bad.jsonl:1:1: no operations found"],
     [
       write,
       ["--as", "register", "--set", "inital=0"],
-      "--set for --as register: there is no setting inital; there is initial",
+      "--set for --as register: unknown setting inital; expected one of: initial",
     ],
     [write, ["--as", "semaphore"], "--set for --as semaphore: Missing key at [\"permits\"]"],
     [write, ["--as", "register", "--html", "/nowhere/at-all.html"], "its folder /nowhere does not exist"],
@@ -274,7 +278,7 @@ describe("touchstone judge", () => {
     const { status, stderr } = await touchstone("judge", open, "--as", "register")
     expect([status, stderr]).toEqual([
       2,
-      `touchstone: ${open}: what was recorded was not answered, which shows nothing; pass --allow-empty to accept it\n`,
+      `touchstone: ${open}: the only recorded operation did not complete, so the check is vacuous; pass --allow-empty to accept it\n`,
     ])
     // It can be read all the same.
     const both = await touchstone("judge", open, open, "--as", "register")
@@ -284,7 +288,7 @@ describe("touchstone judge", () => {
     ])
     const json = await touchstone("judge", open, open, "--as", "register", "--json")
     expect(json.stdout.trim().split("\n").map((line) => JSON.parse(line) as unknown)).toMatchObject([
-      { file: open, unanswered: expect.stringContaining("was not answered") as string },
+      { file: open, unanswered: expect.stringContaining("did not complete") as string },
       { file: open },
       { files: 2, unanswered: 2, unreadable: 0 },
     ])
@@ -302,7 +306,7 @@ describe("touchstone judge", () => {
     const { status, stderr } = await touchstone("judge", chosen, "--as", "backend-pool", "--set", "healthy=[\"b1\"]")
     expect([status, stderr]).toEqual([
       2,
-      `touchstone: ${chosen}:1:1: b2 is none of b1: a slip in the recording, or a wrong answer\n`,
+      `touchstone: ${chosen}:1:1: b2 is not one of b1; either the recording or the result is wrong\n`,
     ])
   })
 

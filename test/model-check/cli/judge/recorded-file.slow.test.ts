@@ -18,7 +18,7 @@ describe("a recorded file", () => {
       const reader = new HistoryReader("register", { format })
       const endless = readText("/dev/zero", { read: (piece) => reader.readText(piece), end: () => reader.end() })
       await expect(Effect.runPromise(endless)).rejects.toThrow(
-        "/dev/zero:1:1: what begins here has more than 16,777,216 characters; is it not closed?",
+        "/dev/zero:1:1: the value that starts here has more than 16,777,216 characters; is a bracket or a quote not closed?",
       )
     }
   })

@@ -79,14 +79,14 @@ describe("lines of JSON", () => {
   it.each([
     [[asked, told.slice(0, 30)], "line 2, column 28: Unterminated string"],
     [["{'process': 1}"], "line 1, column 2: Expected property name or '}'"],
-    [["3"], "line 1, column 1: an event is an object with a _tag: Invoked, Ok, Failed, Unknown"],
+    [["3"], "line 1, column 1: an event must be an object with a _tag: Invoked, Ok, Failed, Unknown"],
     [
       [asked.replace("Invoked", "Invoke")],
-      "line 1, column 23: an event is one of Invoked, Ok, Failed, Unknown, not Invoke, at _tag",
+      "line 1, column 23: an event must be one of Invoked, Ok, Failed, Unknown, not Invoke, at _tag",
     ],
     [
       [asked.replace("Read", "Reed")],
-      "line 1, column 53: an operation is one of Read, Write, not Reed, at operation._tag",
+      "line 1, column 53: an operation must be one of Read, Write, not Reed, at operation._tag",
     ],
     [[asked.replace(`"Read"`, `"Write"`)], "line 1, column 45: Missing key, at operation.value"],
     [[asked.replace(`"a"`, "true")], "line 1, column 12: Expected string | number, at process"],
@@ -96,15 +96,18 @@ describe("lines of JSON", () => {
     ],
     [
       [asked, told.replace(":1", `:${"[".repeat(50_000)}${"]".repeat(50_000)}`)],
-      "line 2, column 560: this is nested more than 500 deep",
+      "line 2, column 560: this value is nested more than 500 levels deep",
     ],
     [
       [asked.replace("operation", "opertion")],
-      "line 1, column 44: there is no opertion; is it operation?",
+      "line 1, column 44: unknown field opertion; did you mean operation?",
     ],
-    [[told], "line 1, column 1: a gets the answer Ok and waits for none"],
-    [[asked, asked], "line 2, column 1: a invokes an operation and still waits for another; give each its own process"],
-    [[], "line 1, column 1: up to here there is no operation; is it another format?"],
+    [[told], "line 1, column 1: a gets the outcome Ok, but has no pending operation"],
+    [
+      [asked, asked],
+      "line 2, column 1: a invokes an operation while another is pending; use a separate process for each",
+    ],
+    [[], "line 1, column 1: no operations found; is the file in another format?"],
   ])("are refused where they are wrong: %#", (lines, message) => {
     expect(refusal(lines)).toBe(message)
   })
@@ -113,13 +116,13 @@ describe("lines of JSON", () => {
     const whole = (invoked: number, at: number) =>
       `{"process":"a","operation":{"_tag":"Read"},"invoked":${invoked},"outcome":{"_tag":"Failed","at":${at}}}`
     expect(refusal([whole(0, 1), whole(3, 2)])).toBe(
-      "line 2, column 1: a invoked it at 3, and it was over at 2, which is earlier",
+      "line 2, column 1: a invoked it at 3, but it completed earlier, at 2",
     )
     expect(refusal([whole(0, 1), asked])).toContain(
-      "line 2, column 1: this is an event and the lines before are operations",
+      "line 2, column 1: events and operations cannot be mixed",
     )
     expect(refusal([asked, whole(0, 1)])).toContain(
-      "line 2, column 1: this is an event and the lines before are operations",
+      "line 2, column 1: events and operations cannot be mixed",
     )
   })
 })
@@ -228,31 +231,33 @@ describe("Jepsen's histories", () => {
     [[`{:process 0, :type :invoke, :f :write, :value "a}`], "line 1, column 47: this quotation mark is not closed"],
     [
       [ednOf("invoke", "read", "nil"), ednOf("ok", "reed", "1")],
-      "line 2, column 25: a register has no :reed; it has :read, :write",
+      "line 2, column 25: a register has no :reed; expected one of: :read, :write",
     ],
     [[ednOf("invoke", "cas", "[1 2]")], "line 1, column 29: a register has no :cas"],
-    [[ednOf("done", "read", "nil")], "line 1, column 14: a :type is one of :invoke, :ok, :fail, :info"],
-    [["{:type :invoke}"], "line 1, column 1: an operation has a :process, which is a number"],
-    [["[1 2]"], "line 1, column 2: an operation is a map"],
+    [[ednOf("done", "read", "nil")], "line 1, column 14: :type must be one of :invoke, :ok, :fail, :info"],
+    [["{:type :invoke}"], "line 1, column 1: an operation needs a numeric :process"],
+    [["[1 2]"], "line 1, column 2: an operation must be a map"],
     [["{:process 0, :type}"], "line 1, column 1: this map has a key without a value"],
-    [["{:process 0]}"], "line 1, column 12: there is nothing that this ] could close"],
-    [[ednOf("ok", "read", "nil")], "line 1, column 1: 0 gets the answer Ok and waits for none"],
+    [["{:process 0]}"], "line 1, column 12: unmatched ]"],
+    [[ednOf("ok", "read", "nil")], "line 1, column 1: 0 gets the outcome Ok, but has no pending operation"],
   ])("are refused where they are wrong: %#", (lines, message) => {
     expect(refusal(lines, "register", { format: "jepsen" })).toContain(message)
   })
 
   it("are refused where a value is none that the object could have", () => {
     const cas = ednOf("invoke", "cas", "3")
-    expect(refusal([cas], "compare-and-set-register", { format: "jepsen" })).toContain("this is no value of :cas")
+    expect(refusal([cas], "compare-and-set-register", { format: "jepsen" })).toContain("invalid value for :cas")
     expect(refusal([ednOf("invoke", "read", "nil")], "key-value-store", { format: "jepsen" })).toContain(
-      "neither a :key nor",
+      "expected a :key, or",
     )
     expect(refusal([ednOf("invoke", "read", "nil")], "semaphore", { format: "jepsen" })).toContain(
-      "Jepsen's histories of a semaphore are not known",
+      "Jepsen histories of a semaphore are not supported",
     )
-    expect(refusal([ednOf("invoke", "transfer", "5")], "bank", { format: "jepsen" })).toContain("no value of :transfer")
+    expect(refusal([ednOf("invoke", "transfer", "5")], "bank", { format: "jepsen" })).toContain(
+      "invalid value for :transfer",
+    )
     expect(refusal([ednOf("invoke", "read", "nil")], "register", { format: "jepsen", independent: true })).toContain(
-      "each :value should be a pair of a key and a value, like [3 nil]",
+      "each :value must be a [key value] pair, like [3 nil]",
     )
     expect(refusal(["INFO jepsen.util - 0 :invoke :read"], "register", { format: "jepsen-log" })).toContain(
       "line 1, column 20: four fields",
@@ -262,7 +267,7 @@ describe("Jepsen's histories", () => {
 
 describe("every object that can be named", () => {
   it.each(Object.entries(recordableObjects))("%s refuses a setting that it has not", (_, object) => {
-    expect(() => object.make({ nonsense: 1 })).toThrow("there is no setting nonsense; there is ")
+    expect(() => object.make({ nonsense: 1 })).toThrow("unknown setting nonsense; expected one of: ")
   })
 
   it("refuses a wrong value", () => {

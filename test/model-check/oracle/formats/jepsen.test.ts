@@ -142,8 +142,8 @@ describe("values of EDN", () => {
 
   it.each([
     ["{:a}", "this map has a key without a value"],
-    ["[1 2", "there is nothing that this } could close"],
-    ["\"\\q\"", "\\q is not known in a text of EDN"],
+    ["[1 2", "unmatched }"],
+    ["\"\\q\"", "unknown escape sequence \\q in an EDN string"],
   ])("%s is refused", (value, reason) => {
     expect(refusal(seen(value, "nil"))).toContain(reason)
   })
@@ -169,18 +169,18 @@ describe("Jepsen's objects", () => {
         "read",
         "nil",
         "3",
-        "line 2, column 35: a grow-only-set cannot answer :read with 3. Expected array",
+        "line 2, column 35: :read of a grow-only-set cannot return 3. Expected array",
       ],
       [
         "counter",
         "read",
         "nil",
         ":many",
-        "line 2, column 35: a counter cannot answer :read with :many. Expected number",
+        "line 2, column 35: :read of a counter cannot return :many. Expected number",
       ],
-      ["bank", "read", "nil", "{0 :much}", "a bank cannot answer :read with Map([[0,:much]]). Expected number"],
-      ["counter", "add", "\"1\"", "nil", "line 1, column 38: this is no value of :add. Expected number"],
-      ["bank", "transfer", "{:from 1, :to 2}", "nil", "this is no value of :transfer. "],
+      ["bank", "read", "nil", "{0 :much}", ":read of a bank cannot return Map([[0,:much]]). Expected number"],
+      ["counter", "add", "\"1\"", "nil", "line 1, column 38: invalid value for :add. Expected number"],
+      ["bank", "transfer", "{:from 1, :to 2}", "nil", "invalid value for :transfer. "],
     ] as const,
   )("give only answers that are some: %s, %s", (as, f, asked, told, reason) => {
     expect(refusal(`${event(0, "invoke", f, asked)}\n${event(0, "ok", f, told)}`, as)).toContain(reason)
@@ -289,10 +289,10 @@ describe("a queue that is drained", () => {
   it("is refused if nobody knows what was taken out", () => {
     const lines = [...put(1), event(1, "invoke", "drain"), event(1, "info", "drain")]
     expect(refusal(lines.join("\n"), "queue")).toContain(
-      "line 3, column 1: it is not known what this :drain has taken out",
+      "line 3, column 1: the outcome of this :drain is unknown",
     )
     expect(refusal([event(1, "invoke", "drain"), event(1, "ok", "drain", 3)].join("\n"), "queue")).toContain(
-      "what :drain has taken out is a list, not 3",
+      "the value of :drain must be a list, not 3",
     )
   })
 })

@@ -85,30 +85,30 @@ describe("lines of JSON", () => {
     [
       "a file that is cut off",
       `[${lines[0]},\n${lines[2]},`,
-      "line 1, column 1: the list that begins here is not closed",
+      "line 1, column 1: the list that starts here is not closed",
     ],
-    ["another list", `[${lines[0]})`, "line 1, column 84: there is nothing that this ) could close"],
+    ["another list", `[${lines[0]})`, "line 1, column 84: unmatched )"],
     ["a table", "process,operation\na,read", "line 1, column 1: Unexpected token 'p'"],
     [
       "quotation marks of a spreadsheet",
       `"${lines[1]?.replaceAll("\"", "\"\"")}"`,
-      "line 1, column 1: an event is an object with a _tag",
+      "line 1, column 1: an event must be an object with a _tag",
     ],
     [
       "quotation marks of a word processor",
       lines[1]?.replaceAll("\"", "”") ?? "",
       "line 1, column 2: Expected property name",
     ],
-    ["a misspelt field", timed[0]?.replace("invoked", "invokd") ?? "", "there is no invokd; is it invoked?"],
+    ["a misspelt field", timed[0]?.replace("invoked", "invokd") ?? "", "unknown field invokd; did you mean invoked?"],
     [
       "a date as a time",
       timed[0]?.replace("1797813596485950789", `"2026-12-21T03:46:00Z"`) ?? "",
-      "line 1, column 65: a time is a number",
+      "line 1, column 65: a time must be a number",
     ],
     [
       "a number without end",
       `{"a":${"1".repeat(2 ** 24)}`,
-      "line 1, column 1: what begins here has more than 16,777,216 characters",
+      "line 1, column 1: the value that starts here has more than 16,777,216 characters",
     ],
   ])("are refused with %s", (_, text, message) => {
     expect(() => read(text)).toThrow(message)

@@ -39,14 +39,14 @@ const replicated = () => {
   }
 }
 
-const STALE = `No order of the operations explains the answers.
-These answers cannot all be right, whatever the others were:
+const STALE = `No order of the operations explains the results.
+These results conflict, whatever the others were:
   a  Write 1 → ok
   b  Read → 0
-No order that was tried explains more answers than this one:
+The longest valid order found:
   a  Write 1 → ok
-Then none of these can come next:
-  b  Read → 0, but it would have been 1`
+None of these can come next:
+  b  Read → 0, but expected 1`
 
 it("what a system did is recorded, and judged by the object that it is", async () => {
   const { copy, store } = replicated()
@@ -78,7 +78,7 @@ it("what is wrong is explained, unless less is promised", async () => {
   expect(store).toBeLinearizable(register(0), { staleness: { versions: 2 } })
   expect(store).toBeConsistent(register(0), { consistency: "sequential" })
   expect(() => expect(store).not.toBeConsistent(register(0), { consistency: "sequential" }))
-    .toThrow("An order of the operations explains all answers.")
+    .toThrow("Some order of the operations explains all results.")
 })
 
 it("of an operation that throws nobody knows whether it took effect", async () => {
@@ -112,7 +112,7 @@ it("where nobody knows, the test fails, whatever it expects", () => {
       outcome: { _tag: "Ok", result: { _tag: "ReadOk", value: 2 }, at: 3 },
     },
   ] as const
-  const said = "There is no verdict: the limit of memory was reached"
+  const said = "No verdict: the memory limit was reached"
   const limits = { bytes: 100_000 }
   expect(() => assertConsistent<any, any>(compareAndSetRegister(0), history, limits)).toThrow(said)
   expect(() => expect(history).toBeLinearizable(compareAndSetRegister(0), limits)).toThrow(said)
@@ -128,18 +128,18 @@ describe("a history that shows nothing fails, whatever is expected of it", () =>
   })
 
   it.each<readonly [string, () => Promise<ReadonlyArray<RecordedOperation<any, any>>>, string]>([
-    ["nothing was recorded", async () => [], "no operations were recorded, which shows nothing"],
+    ["nothing was recorded", async () => [], "no operations were recorded, so the check is vacuous"],
     [
       "nobody was answered",
       async () => {
         for (const key of ["x", "y"]) await down.call("a", { _tag: "Get", key }).catch(() => {})
         return down.operations
       },
-      "none of the 2 operations was answered, which shows nothing",
+      "none of the 2 operations completed, so the check is vacuous",
     ],
   ])("%s", async (_, record, reason) => {
     const history = await record()
-    const said = `${reason}; if that may be, say { allowEmpty: true }`
+    const said = `${reason}; to accept that, pass { allowEmpty: true }`
     expect(() => assertConsistent(keyValueStore(), history)).toThrow(said)
     expect(() => expect(history).toBeLinearizable(keyValueStore())).toThrow(said)
     expect(() => expect(history).not.toBeLinearizable(keyValueStore())).toThrow(said)
@@ -154,28 +154,28 @@ describe("a history that shows nothing fails, whatever is expected of it", () =>
       keyValueStore(),
       { _tag: "Get", key: "a" },
       { _tag: "GetOK", value: null },
-      "there is no GetOK; did you mean GetOk?",
+      "unknown tag GetOK; did you mean GetOk?",
     ],
     [
       "a result without its value",
       keyValueStore(),
       { _tag: "Get", key: "a" },
       { _tag: "GetOk", vaule: 1 },
-      "GetOk has no value, but vaule",
+      "GetOk has no field value (it has vaule)",
     ],
     [
       "a function that returns nothing",
       keyValueStore(),
       { _tag: "Get", key: "a" },
       undefined,
-      "nothing was answered to Get: does its function return the answer?",
+      "Get has no result; does its function return one?",
     ],
     [
       "an answer to something else",
       mutex(),
       { _tag: "TryLock", owner: "a" },
       { _tag: "LockOk" },
-      "LockOk is no answer to TryLock, but TryLockOk is",
+      "LockOk is not a result of TryLock; expected TryLockOk",
     ],
     [
       "a value that cannot be",
@@ -189,19 +189,19 @@ describe("a history that shows nothing fails, whatever is expected of it", () =>
       atomicCommit(["db1", "db2"]),
       { _tag: "Decide", transaction: "t", participant: "coordinator" },
       { _tag: "DecideOk", committed: false },
-      "coordinator is none of db1, db2: a slip in the recording, or a wrong answer",
+      "coordinator is not one of db1, db2; either the recording or the result is wrong",
     ],
     [
       "a backend that nobody knows",
       backendPool(["b1"]),
       { _tag: "Choose" },
       { _tag: "ChooseOk", backend: "b2" },
-      "b2 is none of b1: a slip in the recording, or a wrong answer",
+      "b2 is not one of b1; either the recording or the result is wrong",
     ],
   ])("%s", (_, object, operation, result, said) => {
     const history = [{ process: "a", operation, invoked: 0, outcome: { _tag: "Ok", result, at: 1 } as const }]
     // Who judges it is told the same, and may think that the system is wrong.
-    expect(explain(judge(object, history))).toContain(`What was recorded may be wrong, and not the system:\n  a  `)
+    expect(explain(judge(object, history))).toContain(`The recording may be at fault, rather than the system:\n  a  `)
     expect(judge(object, history).verdict).toBe("inconsistent")
     expect(() => expect(history).toBeLinearizable(object)).toThrow(said)
     expect(() => expect(history).not.toBeLinearizable(object)).toThrow(said)
@@ -213,14 +213,14 @@ describe("a history that shows nothing fails, whatever is expected of it", () =>
       operation: object,
     ) => [{ process: "a", operation, invoked: 0, outcome: { _tag: "Unknown" } as const }]
     const told = (operation: object) => () => judge<any, any>(keyValueStore(), history(operation))
-    expect(told({ _tag: "get", key: "a" })).toThrow("operation 0: there is no get; did you mean Get?")
+    expect(told({ _tag: "get", key: "a" })).toThrow("operation 0: unknown tag get; did you mean Get?")
     expect(told({ _tag: "Get", kye: "a" })).toThrow(
-      "operation 0: Get has no key, but kye: {\"_tag\":\"Get\",\"kye\":\"a\"}",
+      "operation 0: Get has no field key (it has kye): {\"_tag\":\"Get\",\"kye\":\"a\"}",
     )
-    expect(told({ _tag: "Increment" })).toThrow("there is no Increment; there are: Get, Put, Append, Delete")
+    expect(told({ _tag: "Increment" })).toThrow("unknown tag Increment; expected one of: Get, Put, Append, Delete")
     const online = new OnlineJudge<any, any>(register(0))
     expect(() => online.record({ process: "a", _tag: "Invoked", operation: { _tag: "read" } })).toThrow(
-      "event 0: there is no read; did you mean Read?",
+      "event 0: unknown tag read; did you mean Read?",
     )
     // An object of one's own knows what it knows.
     const own = {
@@ -230,7 +230,7 @@ describe("a history that shows nothing fails, whatever is expected of it", () =>
     }
     const asked = { process: "a", operation: { _tag: "read" }, invoked: 0 }
     expect(() => judge(own, [{ ...asked, outcome: { _tag: "Ok", result: 0, at: 1 } }])).toThrow(
-      "apply of the object returns undefined for {\"_tag\":\"read\"}; it must return the next state and the answer",
+      "the object's apply returns undefined for {\"_tag\":\"read\"}; it must return [state, result]",
     )
   })
 })

@@ -110,7 +110,7 @@ describe("balanced", () => {
 
   it("says which backend it would have been", () => {
     const found = judge(balanced(roundRobin, { a: 1, b: 1, c: 1 }), inTurn("abcac"))
-    expect(explain(found)).toContain(`Choose → "c", but it would have been "b"`)
+    expect(explain(found)).toContain(`Choose → "c", but expected "b"`)
   })
 
   it("blames a balancer that refuses requests, or is said to have chosen the dead", () => {

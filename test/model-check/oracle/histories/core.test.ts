@@ -67,7 +67,7 @@ describe("the answers that cannot all be right", () => {
     }))
     const verdict = isWrong(members, history)
     expect(verdict.isCoreMinimal).toBe(false)
-    expect(explain(verdict)).toContain("The answers that cannot all be right are among these; it would take long")
+    expect(explain(verdict)).toContain("The conflicting results are among these (shrinking hit its limit)")
   })
 
   it("are told with the operation for which it is too late", () => {
@@ -81,7 +81,7 @@ describe("the answers that cannot all be right", () => {
       { process: "a", _tag: "Ok", result: { _tag: "AppendOk", offset: 0 } },
     ])
     expect(explain(isWrong(appendLog(), history))).toMatch(
-      /Then none of these can come next:\n {2}a {2}Append 3 → 0, but it would have been 1$/,
+      /None of these can come next:\n {2}a {2}Append 3 → 0, but expected 1$/,
     )
   })
 })

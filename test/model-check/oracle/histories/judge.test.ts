@@ -209,7 +209,7 @@ describe("a history", () => {
     const history = [ok("a", 0, 1, write, { _tag: "WriteOk" }), ok("a", 2, 3, read, { _tag: "ReadOk", value: 0 })]
     const verdict = judge(register(0), history, { consistency: "read-your-writes" })
     expect(verdict).toMatchObject({ verdict: "inconsistent", process: "a", core: history })
-    expect(explain(verdict)).toContain("No order of the operations explains the answers to a.\n")
+    expect(explain(verdict)).toContain("No order of the operations explains the results of a.\n")
     expect(judge(register(0), history, { consistency: "monotonic-reads" }).verdict).toBe("consistent")
   })
 
@@ -350,32 +350,32 @@ describe("is refused", () => {
 
   it("an answer that nobody waits for, and a second operation of one process", () => {
     expect(refusal(() => operationsOf([{ ...a, _tag: "Ok", result: 1 }]))).toBe(
-      "event 0: a gets the answer Ok and waits for none",
+      "event 0: a gets the outcome Ok, but has no pending operation",
     )
     expect(
       refusal(() => operationsOf([{ ...a, _tag: "Invoked", operation: 1 }, { ...a, _tag: "Invoked", operation: 2 }])),
     )
-      .toBe("event 1: a invokes an operation and still waits for another; give each its own process")
+      .toBe("event 1: a invokes an operation while another is pending; use a separate process for each")
     expect(refusal(() =>
       judge(register(0), [
         ok("a", 0, 5, write, { _tag: "WriteOk" }),
         ok("a", 3, 6, read, { _tag: "ReadOk", value: 1 }),
       ])
     )).toBe(
-      "operation 1: a invoked it at 3, when another one was not yet over (it was at 5); give each its own process",
+      "operation 1: a invoked it at 3, while its previous operation was pending (until 5); use a separate process for each",
     )
   })
 
   it("a time that is none, or goes backwards", () => {
     expect(refusal(() => judge(register(0), [ok("a", 3, 2, write, { _tag: "WriteOk" })])))
-      .toBe("operation 0: a invoked it at 3, and it was over at 2, which is earlier")
+      .toBe("operation 0: a invoked it at 3, but it completed earlier, at 2")
     expect(refusal(() => judge(register(0), [ok("a", Number.NaN, 2, write, { _tag: "WriteOk" })])))
-      .toBe("operation 0: a time of a is no number")
+      .toBe("operation 0: a timestamp of a is not a number")
   })
 
   it.each([0, -1, Number.NaN])("a limit of %s", (value) => {
     expect(refusal(() => judge(register(0), [], { milliseconds: value }))).toBe(
-      `the limit milliseconds is ${value}; give a positive number`,
+      `the limit milliseconds is ${value}; expected a positive number`,
     )
   })
 
@@ -386,7 +386,7 @@ describe("is refused", () => {
       `unknown consistency "linearisable"; expected one of: linearizable,`,
     )
     expect(told({ consistancy: "causal" })).toThrow(
-      "unknown key consistancy in how a history is judged; expected one of: ",
+      "unknown key consistancy in the options of judge; expected one of: ",
     )
     expect(told({ staleness: { version: 2 } })).toThrow(
       "unknown key version in staleness; expected one of: versions, time",
@@ -397,13 +397,13 @@ describe("is refused", () => {
     const wrong = { ...sharedCounter(), overwrites: () => true }
     const add = { process: "a", operation: { _tag: "Add", amount: 1 }, invoked: 0 } as const
     const history = [0, 2].map((invoked) => ({ ...add, invoked, outcome: { _tag: "Unknown" } as const }))
-    expect(() => judge(wrong, history)).toThrow(`what {"_tag":"Add","amount":1} leaves and answers does not depend`)
+    expect(() => judge(wrong, history)).toThrow(`{"_tag":"Add","amount":1}, but its result or its next state depends`)
   })
 
   it("a query that changes the state", () => {
     const wrong = { ...register(0), isQuery: () => true }
     expect(() => judge(wrong, [ok("a", 0, 1, write, { _tag: "WriteOk" })])).toThrow(
-      `isQuery says that {"_tag":"Write","value":1} never changes the state of the object, and it does`,
+      `isQuery is true for {"_tag":"Write","value":1}, but it changes the state of the object`,
     )
   })
 })

@@ -274,30 +274,32 @@ describe("leased", () => {
     const others = [asked("c", "Lock", 20, 21), asked("c", "Unlock", 22, 23, { unlocked: true })]
     const history: History = [asked("a", "Lock", 0, 1), asked("b", "Lock", 1, 2), ...others]
     const said = explain(judge(byTime, history), ({ invoked }) => ` (at ${invoked})`)
-    expect(said).toContain(`b  Lock "b" → ok (at 1), but a had it, for 2 ms at most: Lock "a" → ok (at 0)`)
-    expect(explain(judge<any, any>(mutex(), history))).toContain(`b  Lock "b" → ok, but a had it: Lock "a" → ok\n`)
+    expect(said).toContain(`b  Lock "b" → ok (at 1), but a held the lock, for at most 2 ms: Lock "a" → ok (at 0)`)
+    expect(explain(judge<any, any>(mutex(), history))).toContain(
+      `b  Lock "b" → ok, but a held the lock: Lock "a" → ok\n`,
+    )
     // Nobody had it.
     const free = explain(judge<any, any>(mutex(), [asked("a", "TryLock", 0, 1, { locked: false })]))
-    expect(free).not.toContain("had it")
+    expect(free).not.toContain("held the lock")
   })
 
   it("refuses what cannot be leased, and a history that does not say when it was", () => {
     expect(() => leased(consensus() as any, { milliseconds: 1 })).toThrow(
-      "only what one owner has at a time can be leased",
+      "only an exclusive lock can be leased",
     )
-    expect(() => leased(byTime, { milliseconds: 1 })).toThrow("leased already")
-    expect(() => leased(mutex(), { milliseconds: 0 })).toThrow("a lease of 0 milliseconds is none")
+    expect(() => leased(byTime, { milliseconds: 1 })).toThrow("already leased")
+    expect(() => leased(mutex(), { milliseconds: 0 })).toThrow("the duration of a lease is 0 milliseconds")
     expect(() => leased(mutex(), { seconds: 1 } as any)).toThrow(
-      "unknown key seconds in a lease;; expected one of: milliseconds, unit",
+      "unknown key seconds in a lease; expected one of: milliseconds, unit",
     )
     expect(() => leased(mutex(), { milliseconds: 1, unit: "ms" as any })).toThrow(`unknown unit of time "ms"`)
     const history: History = [asked("a", "Lock", 0, 1)]
     expect(() => judge(leased(mutex(), { milliseconds: 1 }), history)).toThrow(
-      "operation 0: it matters how long something takes",
+      "operation 0: the object is timed",
     )
     const events = operationsOf([{ process: "a", _tag: "Invoked", operation: { _tag: "Lock", owner: "a" } }])
-    expect(() => verdict(events)).toThrow("note the `milliseconds` of each event")
-    expect(() => new OnlineJudge(byTime)).toThrow("cannot be judged while it happens")
-    expect(() => judge(byTime, history, { consistency: "sequential" })).toThrow("judge it as linearizable")
+    expect(() => verdict(events)).toThrow("record the `milliseconds` of each event")
+    expect(() => new OnlineJudge(byTime)).toThrow("cannot be checked online")
+    expect(() => judge(byTime, history, { consistency: "sequential" })).toThrow("check it as linearizable")
   })
 })

@@ -67,7 +67,7 @@ describe("judging while it happens", () => {
 
   it("refuses an answer that nobody waits for", () => {
     expect(() => new OnlineJudge(mutex()).record({ process: "a", _tag: "Ok", result: { _tag: "LockOk" } })).toThrow(
-      "event 0: a gets the answer Ok and waits for none",
+      "event 0: a gets the outcome Ok, but has no pending operation",
     )
   })
 })

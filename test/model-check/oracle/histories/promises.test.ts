@@ -208,7 +208,7 @@ describe("fairness", () => {
 
   it("is not told of weights that are none", () => {
     expect(() => unfairness(["a", "a"], { a: NaN, b: 1 })).toThrow(
-      "the weight of a is NaN; give a number, 0 or greater",
+      "the weight of a is NaN; expected a non-negative number",
     )
     expect(() => unfairness(["a", "a"], { a: -1, b: 1 })).toThrow("the weight of a is -1")
   })

@@ -111,12 +111,12 @@ describe("an explanation", () => {
       outcome: { _tag: "Ok" as const, result: { _tag: "ReadOk" as const, value: 0 }, at },
     }))
     const told = explain(judge(register(0), [...right, ...wrong]))
-    expect(told).toContain("ends so, after 8 others:")
+    expect(told).toContain("order found, after 8 other operations:")
     expect(told).toContain("  and 8 others")
   })
 
   it("says what nobody knows, and why", () => {
-    expect(explain({ verdict: "unknown", reached: "time" })).toContain("the limit of time was reached")
-    expect(explain({ verdict: "consistent", witnesses: [] })).toBe("An order of the operations explains all answers.")
+    expect(explain({ verdict: "unknown", reached: "time" })).toContain("the time limit was reached")
+    expect(explain({ verdict: "consistent", witnesses: [] })).toBe("Some order of the operations explains all results.")
   })
 })

@@ -48,7 +48,7 @@ it("shows what a lease does not protect from, and a token does", () => {
   expect(run(true).verdict).toBe("consistent")
   const found = run(false)
   expect(found).toMatchObject({ verdict: "inconsistent", part: "disk" })
-  expect(explain(found)).toContain("No order of the operations on disk explains the answers.")
+  expect(explain(found)).toContain("No order of the operations on disk explains the results.")
 })
 
 it("judges the lock and the work that it guards", () => {
@@ -57,7 +57,7 @@ it("judges the lock and the work that it guards", () => {
   const object = usedTogether({ lock: mutex(), counter: sharedCounter() })
   const found = judge(object, recorded([[0, "ann", ...lock("ann")], [1, "ann", ...add], [2, "bob", ...lock("bob")]]))
   expect(explain(found)).toContain("on lock explains")
-  expect(explain(found)).toContain(`bob  Lock "bob" → ok, but ann had it: Lock "ann" → ok`)
+  expect(explain(found)).toContain(`bob  Lock "bob" → ok, but ann held the lock: Lock "ann" → ok`)
   expect(judge(object, recorded([[0, "ann", ...add], [1, "ann", ...read(1)]])).verdict).toBe("consistent")
   expect(judge(object, recorded([[0, "ann", ...add], [1, "ann", ...read(0)]]))).toMatchObject({ part: "counter" })
 })
@@ -67,7 +67,7 @@ it("keeps the parts of each, and refuses what cannot be told apart", () => {
   expect(object.part?.({ _tag: "Get", key: "x" })).toBe("store x")
   expect(() => usedTogether({ a: mutex(), b: fencedLock() })).toThrow("a and b both have an operation Lock")
   expect(() => usedTogether({ mine: { initial: 0, apply: () => [0, 0] } })).toThrow(
-    "mine does not say which operations",
+    "mine does not declare its operations",
   )
-  expect(() => leased(object as any, { milliseconds: 1 })).toThrow("lease each lock by itself")
+  expect(() => leased(object as any, { milliseconds: 1 })).toThrow("lease each lock separately")
 })

@@ -315,14 +315,16 @@ describe("what clocks have shown", () => {
 
   it("is refused where it says nothing", () => {
     const judging = (model: Model<any>, ...events: ReadonlyArray<TraceEvent>) => () => new Oracle(model).judge(events)
-    expect(judging(match({}), { ...serve, ticks: 3 })).toThrow("nothing says when ann has begun; log that first")
+    expect(judging(match({}), { ...serve, ticks: 3 })).toThrow("the start of ann is not logged; log it first")
     expect(judging(match({}), begin("ann", 1), { ...serve, parameters: {}, ticks: 6 })).toThrow(
-      "nothing says whose clock showed these ticks",
+      "ticks are logged, but not whose clock",
     )
-    expect(judging(match({ jumps: { total: 1, by: [1] } }), begin("ann", 1))).toThrow("the clocks of ping-pong jump")
+    expect(judging(match({ jumps: { total: 1, by: [1] } }), begin("ann", 1))).toThrow(
+      "the clocks of ping-pong can jump",
+    )
     const late = new Oracle(match({}))
     late.record(serve)
-    expect(() => late.record({ ...serve, ticks: 6 })).toThrow("the events before had no ticks")
+    expect(() => late.record({ ...serve, ticks: 6 })).toThrow("the earlier events have no ticks")
   })
 
   it("is passed over by a model whose actions somebody has changed, since nothing is known of its clocks", () => {

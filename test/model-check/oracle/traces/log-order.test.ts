@@ -102,22 +102,22 @@ describe("the order of several logs", () => {
     [
       "that go back",
       [[{ clock: 2 }, { clock: 1 }]],
-      "its clock is 1, and was 2 before in the same log; such a clock only grows",
+      "its clock is 1, but was 2 earlier in the same log; a logical clock never decreases",
     ],
     [
       "that forget",
       [[{ clock: { a: 1, b: 1 } }, { clock: { a: 2 } }]],
-      `its clock is {"a":2}, and was {"a":1,"b":1} before in the same log; such a clock only grows`,
+      `its clock is {"a":2}, but was {"a":1,"b":1} earlier in the same log; a logical clock never decreases`,
     ],
     [
       "of two kinds",
       [[{ clock: 2 }], [{ clock: { b: 1 } }]],
-      `its clock is {"b":1}, and others are of the other kind; give all a number, or all a vector`,
+      `its clock is {"b":1}, but other events use the other kind; use Lamport clocks or vector clocks throughout`,
     ],
     [
       "that do not know of a message",
       [[{ clock: { a: 1 }, sends: ["m"] }], [{ clock: { b: 1 }, receives: ["m"] }]],
-      `m is received when the clock is {"b":1}, which is not after {"a":1}, when it was sent`,
+      `m is received at the clock {"b":1}, which is not after its send at {"a":1}`,
     ],
     [
       "that a message contradicts",

@@ -153,7 +153,7 @@ describe("a door that opens for eight people if they have come in one of 40,320 
     const verdict = new Oracle(door, { bytes: 2 ** 25 }).judge([...times(8, "come"), ...named("open")])
     expect(verdict).toMatchObject({ verdict: "unknown", reached: "memory" })
     expect(explainTrace(door, verdict)).toContain(
-      "These had to be told apart, which takes longer: p1, p2, p3, p4, p5, p6, p7, p8 (action come: it distinguishes too many permutations",
+      "Symmetry reduction is off for these names, which slows the search: p1, p2, p3, p4, p5, p6, p7, p8 (action come: it distinguishes too many permutations",
     )
   })
 })

@@ -142,14 +142,14 @@ describe("what is said of a trace that no behaviour explains", () => {
       return verdict.verdict === "inconsistent" ? verdict.nearest[0]?.next[0]?.reasons : undefined
     }
     expect(reasons(TwoPhase({ rms: 2 }), named("rmPrepare", "tmRcvPrepared", "tmCommit"))).toEqual([
-      "tmCommit is not possible, since tmState = init, tmPrepared has rm1, tmPrepared has no rm2",
+      "tmCommit is not enabled, because tmState = init, tmPrepared has rm1, tmPrepared has no rm2",
     ])
     expect(reasons(TwoPhase({ rms: 2 }), named("tmAbort", "rmRcvCommit"))).toEqual([
-      "rmRcvCommit is not possible, since messages has no Commit",
+      "rmRcvCommit is not enabled, because messages has no Commit",
     ])
     const system = twoPhaseCommit({ participants: 2, maxDecisionRequests: 0, network: unordered() }).model()
     expect(reasons(system, [{ action: "deliver", parameters: { envelope: { from: "p1" } } }])).toEqual([
-      "deliver(envelope: {from: p1}) is not possible, since network has no such envelope",
+      "deliver(envelope: {from: p1}) is not enabled, because network has no such envelope",
     ])
   })
 
@@ -297,7 +297,7 @@ describe("a judge of traces", () => {
 
     it("says what to do where they are all", () => {
       expect(() => new Oracle(shop([dune])).record(order(emma))).toThrow(
-        "if it is no slip, make the model with the values of the trace, or let order be sampled(…)",
+        "if the value is intended, build the model with the values of the trace, or declare order with sampled(…)",
       )
     })
   })
@@ -317,34 +317,34 @@ describe("a judge of traces", () => {
   })
 
   it.each<[TraceEvent, string]>([
-    [{ action: "tmComit" }, "there is no action tmComit; did you mean tmCommit?"],
-    [{ action: "rmPrepare", parameters: { of: "rm1" } }, "there is no parameter of rmPrepare of; there are: rm"],
-    [{ action: "tmCommit", parameters: { rm: "rm1" } }, "there is no parameter of tmCommit rm; there are: none"],
-    [{ acton: "tmCommit" } as TraceEvent, "there is no field of an event acton; did you mean action?"],
+    [{ action: "tmComit" }, "unknown action tmComit; did you mean tmCommit?"],
+    [{ action: "rmPrepare", parameters: { of: "rm1" } }, "unknown parameter of of rmPrepare; expected one of: rm"],
+    [{ action: "tmCommit", parameters: { rm: "rm1" } }, "unknown parameter rm of tmCommit; expected one of: none"],
+    [{ acton: "tmCommit" } as TraceEvent, "unknown field acton of an event; did you mean action?"],
     [
       { action: undefined, time: 5 } as unknown as TraceEvent,
-      "an event says nothing, so anything would explain it; give its action, or something of the state",
+      "the event is empty, so anything would match it; log its action, or part of the state",
     ],
-    [null as unknown as TraceEvent, "an event is null; expected an object with its action or state"],
-    [{ action: 5 } as unknown as TraceEvent, "action of an event is 5; give the name of an action"],
+    [null as unknown as TraceEvent, "an event is null; expected an object with an action or a state"],
+    [{ action: 5 } as unknown as TraceEvent, "action of an event is 5; expected the name of an action"],
     [
       { action: "tmAbort", parameters: null } as unknown as TraceEvent,
       "parameters of an event is null; expected an object with some of the arguments",
     ],
-    [{ sends: "m1" } as unknown as TraceEvent, `sends of an event is "m1"; give a list of identifiers`],
-    [{ parameters: { rm: "rm1" } }, "there are parameters, and no action that they are of"],
-    [{ state: { rmStat: {} } }, "there is no variable rmStat; did you mean rmState?"],
-    [{ state: { rmState: { rm9: "working" } } }, "there is no key of rmState rm9; did you mean rm1 or rm2?"],
-    [{ state: { rmState: "working" } }, "rmState is logged as \"working\"; give an object with some of rm1, rm2"],
-    [{ state: { tmState: "commited" } }, "commited is no value that tmState can have; did you mean committed?"],
-    [{ state: { tmState: 3 } }, "3 is no value that tmState can have; there are: init, committed, aborted"],
-    [{ state: { tmPrepared: ["rm1", "rm9"] } }, "rm9 is no member that tmPrepared can have; did you mean rm1 or rm2?"],
-    [{ state: { messages: [{ _tag: "Comit" }] } }, "Comit is no member that messages can have; did you mean Commit?"],
+    [{ sends: "m1" } as unknown as TraceEvent, `sends of an event is "m1"; expected a list of identifiers`],
+    [{ parameters: { rm: "rm1" } }, "the event has parameters, but no action"],
+    [{ state: { rmStat: {} } }, "unknown variable rmStat; did you mean rmState?"],
+    [{ state: { rmState: { rm9: "working" } } }, "unknown key rm9 of rmState; did you mean rm1 or rm2?"],
+    [{ state: { rmState: "working" } }, "rmState is logged as \"working\"; expected an object with some of rm1, rm2"],
+    [{ state: { tmState: "commited" } }, "commited is not a possible value of tmState; did you mean committed?"],
+    [{ state: { tmState: 3 } }, "3 is not a possible value of tmState; expected one of: init, committed, aborted"],
+    [{ state: { tmPrepared: ["rm1", "rm9"] } }, "rm9 is not a possible member of tmPrepared; did you mean rm1 or rm2?"],
+    [{ state: { messages: [{ _tag: "Comit" }] } }, "Comit is not a possible member of messages; did you mean Commit?"],
     [
       { action: "rmPrepare", parameters: { rm: "rm3" } },
-      "rm3 is no value that rm of rmPrepare can have; did you mean rm1 or rm2?",
+      "rm3 is not a possible value of the parameter rm of rmPrepare; did you mean rm1 or rm2?",
     ],
-    [{ state: { tmPrepared: "rm1" } }, "tmPrepared is a set; give a list of its members, not \"rm1\""],
+    [{ state: { tmPrepared: "rm1" } }, "tmPrepared is a set; expected an array of its members, not \"rm1\""],
   ])("refuses an event that the model has no words for: %j", (event, message) => {
     const oracle = new Oracle(TwoPhase({ rms: 2 }))
     expect(() => oracle.record(event)).toThrow(message)
@@ -354,20 +354,20 @@ describe("a judge of traces", () => {
   it.each<[object, string]>([
     [
       { unloged: 1 },
-      "unknown key unloged in how traces are judged; expected one of: unlogged, unloggedActions, milliseconds, bytes",
+      "unknown key unloged in the options of an Oracle; expected one of: unlogged, unloggedActions, milliseconds, bytes",
     ],
-    [{ unlogged: -1 }, "unlogged is -1; give a whole number from 0"],
-    [{ unlogged: 0.5 }, "unlogged is 0.5; give a whole number from 0"],
-    [{ milliseconds: NaN }, "milliseconds is NaN; give a positive number"],
-    [{ bytes: 0 }, "bytes is 0; give a positive number"],
+    [{ unlogged: -1 }, "unlogged is -1; expected a non-negative integer"],
+    [{ unlogged: 0.5 }, "unlogged is 0.5; expected a non-negative integer"],
+    [{ milliseconds: NaN }, "milliseconds is NaN; expected a positive number"],
+    [{ bytes: 0 }, "bytes is 0; expected a positive number"],
   ])("refuses an option that would be ignored, or have no end: %j", (options, message) => {
     expect(() => new Oracle(counter, options)).toThrow(message)
   })
 
   it("refuses to judge no log at all", () => {
     const oracle = new Oracle(counter)
-    expect(() => oracle.judge()).toThrow("the logs to judge are []; give one list of events, or several")
-    expect(() => oracle.judge({ action: "add" } as never)).toThrow("give one list of events, or several")
+    expect(() => oracle.judge()).toThrow("the logs to judge are []; expected one or more arrays of events")
+    expect(() => oracle.judge({ action: "add" } as never)).toThrow("expected one or more arrays of events")
   })
 
   it.each<[string, ReadonlyArray<ReadonlyArray<TraceEvent>>, Partial<InvalidOrder>]>([
@@ -379,7 +379,7 @@ describe("a judge of traces", () => {
     [
       "a message that is sent twice",
       [[{ sends: ["a"] }], [{ sends: ["a"] }]],
-      { log: 1, event: 0, reason: "a is sent for the second time; give each message an identifier of its own" },
+      { log: 1, event: 0, reason: "a is sent twice; message identifiers must be unique" },
     ],
   ])("refuses logs with %s", (_, logs, expected) => {
     expect(() => new Oracle(counter).judge(...logs)).toThrow(expect.objectContaining(expected))

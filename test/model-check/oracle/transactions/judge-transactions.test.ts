@@ -185,7 +185,7 @@ const examples: ReadonlyArray<Example> = [
     phenomenon: undefined,
     level: "read-uncommitted",
     history: together([read("x", 7)]),
-    explanation: "T0 read 7 from x, and no transaction has ever written it",
+    explanation: "T0 read 7 from x, which no transaction wrote",
   },
   {
     name: "duplicate write",
@@ -199,7 +199,7 @@ const examples: ReadonlyArray<Example> = [
     phenomenon: undefined,
     level: "read-uncommitted",
     history: together([append("x", 1)], [append("x", 2)], [list("x", 1, 2)], [list("x", 2)]),
-    explanation: "T3 read [2] from x, and T2 read [1, …]: neither is the beginning of the other",
+    explanation: "T3 read [2] from x, and T2 read [1, …]: neither is a prefix of the other",
   },
   {
     name: "incompatible orders",
@@ -272,7 +272,7 @@ const examples: ReadonlyArray<Example> = [
     phenomenon: "G-single",
     level: "snapshot-isolation",
     history: together([read("x", null), write("x", 1)], [read("x", null), write("x", 2)]),
-    explanation: "T0 and T1 both read null from x; then T0 wrote 1 to it and T1 2, neither knowing of the other",
+    explanation: "T0 and T1 both read null from x; then T0 wrote 1 to it and T1 2, neither seeing the other's write",
   },
   {
     name: "read skew",
@@ -316,14 +316,14 @@ const examples: ReadonlyArray<Example> = [
     phenomenon: "G-single-realtime",
     level: "strict-serializable-per-key",
     history: inTurn(together([write("x", 1)], [read("x", null)])),
-    explanation: "T0 was over before T1 began; T1 found nothing in x, to which T0 wrote 1, so T1 precedes T0",
+    explanation: "T0 completed before T1 started; T1 found nothing in x, to which T0 wrote 1, so T1 precedes T0",
   },
   {
     name: "real-time violation",
     phenomenon: "G0-realtime",
     level: "strict-serializable-per-key",
     history: inTurn(together([append("x", 1)], [append("x", 2)], [list("x", 2, 1)])),
-    explanation: "T0 was over before T1 began; T1 appended 2 to x before T0 appended 1",
+    explanation: "T0 completed before T1 started; T1 appended 2 to x before T0 appended 1",
   },
   {
     // Who looks at both sees the later one alone. No two that used the same key are in the wrong order.
@@ -335,7 +335,7 @@ const examples: ReadonlyArray<Example> = [
       { process: "p2", steps: [read("x", null), read("y", 2)], invoked: 0, outcome: { _tag: "Ok", at: 9 } },
     ],
     explanation:
-      "T0 was over before T1 began; T1 wrote 2 to y, which T2 read; T2 found nothing in x, to which T0 wrote 1, so T2 precedes T0",
+      "T0 completed before T1 started; T1 wrote 2 to y, which T2 read; T2 found nothing in x, to which T0 wrote 1, so T2 precedes T0",
   },
 ]
 
@@ -404,7 +404,7 @@ describe("revisions of a register", () => {
   it("are one number for each version", () => {
     const history = together([revised(write("x", 1), 5)], [revised(read("x", 1), 6)])
     expect(() => judgeTransactions("serializable", history)).toThrow(
-      "operation 1: 1 was read from x with the revision 6, and its revision is 5",
+      "operation 1: 1 was read from x with the revision 6, but its revision is 5",
     )
   })
 })
@@ -432,7 +432,7 @@ describe("an order that nobody has seen", () => {
           name: "read skew",
           explanation:
             "T1 wrote 2 to x, which T2 read; T2 wrote 3 to y, which T3 read; T3 read 1 from x, which T1 replaced by 2, so T3 " +
-            "precedes T1 (1 was there before 2; otherwise: T0 wrote 1 to x, which T3 read; T3 wrote 4 to z, which T4 read; " +
+            "precedes T1 (1 preceded 2; otherwise: T0 wrote 1 to x, which T3 read; T3 wrote 4 to z, which T4 read; " +
             "T4 read 2 from x, which T0 replaced by 1, so T4 precedes T0)",
         }),
       ],
@@ -480,39 +480,39 @@ describe("a history", () => {
 
   it.each<readonly [string, ReadonlyArray<RecordedTransaction>]>([
     [
-      "operation 1: 1 is written to x, and operation 0 writes it too; write each value once, so that it is known whose it is",
+      "operation 1: 1 is written to x, and operation 0 also writes it; write each value only once, so that a read identifies its writer",
       together([append("x", 1)], [append("x", 1)]),
     ],
     [
-      "operation 0: 1 is written to x, and operation 0 writes it too; write each value once, so that it is known whose it is",
+      "operation 0: 1 is written to x, and operation 0 also writes it; write each value only once, so that a read identifies its writer",
       together([write("x", 1), write("x", 1)]),
     ],
     [
-      "operation 1: x is used as a list and as a register; give each its own key",
+      "operation 1: x is used both as a list and as a register; use separate keys",
       together([append("x", 1)], [read("x", 1)]),
     ],
     [
-      "operation 1: p0 invoked it at 0, when another one was not yet over (it was at 1); give each its own process",
+      "operation 1: p0 invoked it at 0, while its previous operation was pending (until 1); use a separate process for each",
       together([write("x", 1)], [write("x", 2)]).map((transaction) => ({ ...transaction, process: "p0" })),
     ],
     [
-      "operation 0: a value that is neither a string nor a number is written, at the key x",
+      "operation 0: a written value must be a string or a number, at the key x",
       together([write("x", null as unknown as string)]),
     ],
     [
-      "operation 1: what was read is no list of strings and numbers, at the key x",
+      "operation 1: a list read must return an array of strings and numbers, at the key x",
       together([append("x", 1)], [list("x", 1, Number.NaN)]),
     ],
     [
-      "operation 0: what was read is no list of strings and numbers, at the key x",
+      "operation 0: a list read must return an array of strings and numbers, at the key x",
       together([{ _tag: "ReadList", key: "x" } as unknown as TransactionStep]),
     ],
     [
-      "operation 0: what was read is no string, number or null, at the key x",
+      "operation 0: a read must return a string, a number or null, at the key x",
       together([{ _tag: "Read", key: "x" } as unknown as TransactionStep]),
     ],
     [
-      "operation 0: \"Delete\" is no step of a transaction, at the key x",
+      "operation 0: \"Delete\" is not a kind of transaction step, at the key x",
       together([{ _tag: "Delete", key: "x" } as unknown as TransactionStep]),
     ],
   ])("is refused: %s", (message, history) => {
@@ -521,7 +521,7 @@ describe("a history", () => {
 
   it("is refused with a limit that is none", () => {
     expect(refusal(() => judgeTransactions("serializable", [], { milliseconds: 0 }))).toBe(
-      "the limit milliseconds is 0; give a positive number",
+      "the limit milliseconds is 0; expected a positive number",
     )
   })
 })

@@ -23,7 +23,7 @@ describe("a completion", () => {
       event("invoke", "[[:append 1 5] [:r 1 nil]]", 0),
       event("ok", "[[:append 1 5] [:r 1 5]]", 0),
     )
-    expect(() => judgeTransactions("serializable", transactions)).toThrow("1 is used as a list and as a register")
+    expect(() => judgeTransactions("serializable", transactions)).toThrow("1 is used both as a list and as a register")
   })
 
   it("is accepted exactly if it differs from its invocation in nothing but the values read", () => {
@@ -72,7 +72,7 @@ describe("a history of completions alone", () => {
 
   it("cannot be mixed with invocations, which need a process", () => {
     expect(() => read(event("ok", "[]", 0), event("invoke", "[]", 0))).toThrow("is its beginning missing?")
-    expect(() => read(event("invoke", "[]"))).toThrow("an operation has a :process")
-    expect(() => read(event("invoke", "[]", 0), event("ok", "[]"))).toThrow("an operation has a :process")
+    expect(() => read(event("invoke", "[]"))).toThrow("an operation needs a numeric :process")
+    expect(() => read(event("invoke", "[]", 0), event("ok", "[]"))).toThrow("an operation needs a numeric :process")
   })
 })

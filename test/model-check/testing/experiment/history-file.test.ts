@@ -95,7 +95,7 @@ it("what is no history is refused, with the line", () => {
   writeFileSync(path, "hello\n")
   expect(() => readHistory(path)).toThrow("line 1, column 1")
   writeFileSync(path, "{\"process\":\"a\"}\n")
-  expect(() => readHistory(path)).toThrow("line 1, column 1: an event is an object with a _tag")
+  expect(() => readHistory(path)).toThrow("line 1, column 1: an event must be an object with a _tag")
 })
 
 it("an answer that was forgotten is still a line, and the judge says what is wrong", async () => {
@@ -104,7 +104,9 @@ it("an answer that was forgotten is still a line, and the judge says what is wro
   await history.run("a", { _tag: "Read" }, () => undefined)
   history.close()
   const verdict = judge(register(0), readHistory(path).operations)
-  expect(verdict).toMatchObject({ slip: { reason: "an answer is an object with a _tag (ReadOk, WriteOk), not null" } })
+  expect(verdict).toMatchObject({
+    slip: { reason: "a result must be an object with a _tag (ReadOk, WriteOk), not null" },
+  })
 })
 
 it("integers keep their digits, and each event has its time", () => {

@@ -51,9 +51,9 @@ describe("a client that is none", () => {
     [
       "is missing",
       "./nowhere.ts",
-      `./nowhere.ts is no client: there is no ${join(import.meta.dirname, "nowhere.ts")}, and no `,
+      `./nowhere.ts is not a valid client: not found at ${join(import.meta.dirname, "nowhere.ts")} or `,
     ],
-    ["exports no function", client("export const turn = () => {}"), "it has no function as its default export"],
+    ["exports no function", client("export const turn = () => {}"), "its default export is not a function"],
     ["does not load", client("throw new Error(\"no settings\")"), "no settings"],
   ])("since it %s", async (_, file, message) => {
     const refusal = { _tag: "ClientRefused", message: expect.stringContaining(message) }
@@ -73,21 +73,21 @@ describe("a client that fails", () => {
       "nobody catches an error",
       "export default () => new Promise(() => setTimeout(() => { throw new Error(\"lost\") }))",
       0,
-      "listen to \"error\"",
+      "add an \"error\" listener",
     ],
     [
       "it does not say what it was answered",
       `export default ({ call }) => call({ _tag: "Read" }, () => {})`,
       0,
-      "nothing is no answer to Read; let its function give { _tag: \"ReadOk\", … }",
+      "nothing is not a result of Read; its function must return { _tag: \"ReadOk\", … }",
     ],
     ["its process ends", "export default () => process.exit(3)", undefined, "status 3"],
-    ["it goes on without asking", "export default () => new Promise(() => {})", 0, "give a larger answersWithin"],
+    ["it goes on without asking", "export default () => new Promise(() => {})", 0, "raise answersWithin"],
     [
       "it does not await an answer",
       `export default ({ call }) => Promise.all([1, 2].map(() => call({ _tag: "Read" }, () => new Promise((done) => setTimeout(done, 9)))))`,
       0,
-      "await one call before the next",
+      "await each call before the next",
     ],
   ])("since %s", async (_, text, turn, message) => {
     const clients = { file: client(text), count: 1, turns: 2 }
@@ -100,37 +100,39 @@ it("what a lock package gives to whoever has the lock is no answer, which is tol
   const file = client(`class Handle { own = this }
 export default ({ call }) => call({ _tag: "Lock" }, async () => new Handle())`)
   await expect(tried({ object: mutex(), clients: { file, count: 1 } })).rejects.toThrow(
-    "is no answer to Lock; let its function give { _tag: \"LockOk\", … }, or nothing, as \"async () => { await … }\" does",
+    "is not a result of Lock; its function must return { _tag: \"LockOk\", … }, or nothing, like \"async () => { await … }\"",
   )
 })
 
 it("an experiment has an end, also if a client has none", async () => {
   const clients = { file: client("export default () => { for (;;); }"), count: 1 }
-  await expect(tried({ clients, maxSeconds: 1 })).rejects.toThrow("client 0 failed: it has not ended within 1 s")
+  await expect(tried({ clients, maxSeconds: 1 })).rejects.toThrow("client 0 failed: it did not finish within 1 s")
 })
 
 it("an experiment touches no process that the test has not started, and no other host", async () => {
   await using lock = await lockServer()
   const refused = (server: typeof lock, reason: string) =>
-    expect(tried({ servers: { lock: server } })).rejects.toThrow(`the server lock cannot take part: ${reason}`)
-  await refused({ ...lock, pid: process.pid }, `process ${process.pid} is none that this test has started`)
+    expect(tried({ servers: { lock: server } })).rejects.toThrow(`the server lock cannot be used: ${reason}`)
+  await refused({ ...lock, pid: process.pid }, `process ${process.pid} was not started by this test`)
   // Another address of this machine, on which this test listens.
   const elsewhere = createServer().listen(0, "127.0.0.2")
   await once(elsewhere, "listening")
   const { address, port } = elsewhere.address() as AddressInfo
   await refused(
     { ...lock, port, host: address } as typeof lock,
-    "it is on 127.0.0.2, and an experiment touches only what is on 127.0.0.1",
+    "it is on 127.0.0.2, but an experiment only touches 127.0.0.1",
   )
   elsewhere.close()
   await expect(tried({ faults: [kill({ ...lock, pid: process.pid })] })).rejects.toThrow(
-    "is none that this test has started",
+    "was not started by this test",
   )
 })
 
 it("an experiment without an object or a client is refused", async () => {
-  await expect(tried({ object: undefined as never })).rejects.toThrow("Give an object, such as mutex()")
-  await expect(tried({ clients: undefined as never })).rejects.toThrow("give an object with file, count, turns")
+  await expect(tried({ object: undefined as never })).rejects.toThrow(
+    "needs a specification as its object, such as mutex()",
+  )
+  await expect(tried({ clients: undefined as never })).rejects.toThrow("expected an object with file, count, turns")
   await expect(tried({ clients: { file: reading, count: 0 } })).rejects.toThrow("the number of clients is 0")
 })
 
@@ -139,18 +141,18 @@ it("a fault that cannot be is refused before anything starts", async () => {
   const refused = (fault: ReturnType<typeof kill>, message: string) =>
     expect(tried({ object: mutex(), faults: [fault] })).rejects.toThrow(message)
   await refused(kill({ after: "Lokc" }), "unknown step \"Lokc\"; expected one of: Lock, TryLock, Unlock")
-  await refused(kill({ client: 1 }), "kill({ client: 1 }): there is no client 1; they are 0 to 0")
-  await refused(kill({ turn: 2 }), "there is no turn 2; they are 0 to 1")
-  await refused(kill({ before: "Lock", after: "Unlock" }), "give one of before, after and during")
-  await refused(pause({ milliseconds: -1 }), "-1 is no number of milliseconds")
-  await refused(late(server, Number.NaN), "late(redis, NaN): NaN is no number of milliseconds")
-  await refused(cut(server), "cut(redis): redis is none of the `servers` of this experiment; name it there")
+  await refused(kill({ client: 1 }), "kill({ client: 1 }): client 1 does not exist; expected 0 to 0")
+  await refused(kill({ turn: 2 }), "turn 2 does not exist; expected 0 to 1")
+  await refused(kill({ before: "Lock", after: "Unlock" }), "use only one of before, after and during")
+  await refused(pause({ milliseconds: -1 }), "-1 is not a positive number of milliseconds")
+  await refused(late(server, Number.NaN), "late(redis, NaN): NaN is not a positive number of milliseconds")
+  await refused(cut(server), "cut(redis): redis is not one of the `servers` of this experiment; add it there")
 })
 
 it("a fault that never happened is told, and such a run shows nothing", async () => {
   const run = await tried({ faults: [kill({ client: 0, after: "Write" })] })
   expect(run.faults).toEqual([undefined])
-  expect(run.missed).toEqual(["kill({ client: 0, after: \"Write\" }) never happened: no client does Write"])
+  expect(run.missed).toEqual(["kill({ client: 0, after: \"Write\" }) never happened: no client invoked Write"])
   expect(() => expect(run).toBeLinearizable()).toThrow("never happened")
   expect(run.operations).toBeLinearizable(register(0))
 })
@@ -165,6 +167,6 @@ it("what nobody has answered comes with the reason", async () => {
   })
   expect(run.failures).toEqual(["Error: no route"])
   expect(() => expect(run).toBeLinearizable()).toThrow(
-    "none of the 2 operations was answered, which shows nothing (Error: no route)",
+    "none of the 2 operations completed, so the check is vacuous (Error: no route)",
   )
 })

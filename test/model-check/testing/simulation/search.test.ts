@@ -188,7 +188,9 @@ describe("assertions", () => {
   it("exist as a matcher", async () => {
     await expect(counter(2, "atomic")).toHoldInSimulation()
     await expect(expect(counter(2, "racy")).toHoldInSimulation()).rejects.toThrow("violated in execution")
-    await expect(async () => expect(counter(2, "racy")).not.toHoldInSimulation()).rejects.toThrow("there is no `not`")
+    await expect(async () => expect(counter(2, "racy")).not.toHoldInSimulation()).rejects.toThrow(
+      "does not support `not`",
+    )
   })
 
   it("exist as an Effect, which can be interrupted", async () => {
