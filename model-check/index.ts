@@ -1,6 +1,12 @@
 /**
  * The lower-level API of the model checker: suites, random walks, compiled models, reports and diagrams.
  *
+ * @categoryDescription Suites
+ * Named configurations of a model, each with its expected verdict.
+ *
+ * @categoryDescription Compiled models
+ * Stepping through a model by hand.
+ *
  * @module touchstone/model-check
  */
 export { CompiledModel, type CompiledState, type CompiledStep } from "./engine/step/compiled-model.ts"

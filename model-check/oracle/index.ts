@@ -2,6 +2,36 @@
  * Checks the recorded behaviour of a real system: histories for linearizability and weaker consistency models (as
  * Knossos and Porcupine do), and transactions for serializability and other isolation levels (as Elle does).
  *
+ * @categoryDescription Linearizability
+ * Checking a history for linearizability, or for sequential, causal or session consistency.
+ *
+ * @categoryDescription Transactions
+ * Checking transactions for serializability and other isolation levels.
+ *
+ * @categoryDescription Recording histories
+ * Recording the operations of a real system.
+ *
+ * @categoryDescription Reading files
+ * Parsing histories in JSON Lines, and in the formats of Jepsen and Elle.
+ *
+ * @categoryDescription Explanations
+ * Verdicts as text and as timelines.
+ *
+ * @categoryDescription Data types
+ * Specifications of registers, key-value stores, queues, logs, sets, counters and bank accounts.
+ *
+ * @categoryDescription Locks
+ * Specifications of mutexes, semaphores, leases and fencing tokens.
+ *
+ * @categoryDescription Commit and consensus
+ * Specifications of atomic commitment and of consensus.
+ *
+ * @categoryDescription Load balancers
+ * Specifications of load balancers, and a measure of their imbalance.
+ *
+ * @categoryDescription Combining specifications
+ * Checking several objects in one history.
+ *
  * @module touchstone/oracle
  */
 export * from "../../src/history/objects/atomic-commit.ts"

@@ -20,13 +20,21 @@ import { type SeenState, unlike } from "./observation.ts"
 /** The `cloneMethod` of fast-check, which is an optional dependency and cannot be imported here. */
 const CLONE = Symbol.for("fast-check/cloneMethod")
 
-/** The model's side of a fast-check run: the initial state and the steps taken so far. */
+/**
+ * The model's side of a fast-check run: the initial state and the steps taken so far.
+ *
+ * @category Model-based testing
+ */
 export interface ModelRun {
   readonly start: CompiledState
   readonly steps: Array<CompiledStep>
 }
 
-/** A fast-check `AsyncCommand` for a system `S`. */
+/**
+ * A fast-check `AsyncCommand` for a system `S`.
+ *
+ * @category Model-based testing
+ */
 export interface ModelCommand<S> {
   /** Whether any action of the model is enabled. */
   readonly check: (run: Readonly<ModelRun>) => boolean
@@ -36,7 +44,11 @@ export interface ModelCommand<S> {
   readonly toString: () => string
 }
 
-/** The implementation of each action on a system `S`. Each returns the part of the state that it observed, or `{}`. */
+/**
+ * The implementation of each action on a system `S`. Each returns the part of the state that it observed, or `{}`.
+ *
+ * @category Model-based testing
+ */
 export type Acting<V extends Variables, A, S> = {
   readonly [action in keyof A]: (
     system: S,
@@ -44,7 +56,11 @@ export type Acting<V extends Variables, A, S> = {
   ) => SeenState<V> | PromiseLike<SeenState<V>> | Effect.Effect<SeenState<V>, unknown>
 }
 
-/** The result of {@link commandsOf}: the pieces for `fc.commands` and `fc.asyncModelRun`. */
+/**
+ * The result of {@link commandsOf}: the pieces for `fc.commands` and `fc.asyncModelRun`.
+ *
+ * @category Model-based testing
+ */
 export interface ModelCommands<S> {
   /** Creates the model's side of a new run. */
   readonly begin: () => ModelRun
@@ -87,6 +103,8 @@ export interface ModelCommands<S> {
  * const { failed } = await fc.check(run)
  * failed // => false
  * ```
+ *
+ * @category Model-based testing
  */
 export const commandsOf = <V extends Variables, A, S>(
   model: Model<V, A>,

@@ -28,15 +28,27 @@ import { showAction, showValue } from "../report/value.ts"
 import { NotAsExpected, promised } from "./not-as-expected.ts"
 import { isTelling, type SeenState, unlike } from "./observation.ts"
 
-/** A value that is returned directly, as a promise, or as an Effect that requires `R`. */
+/**
+ * A value that is returned directly, as a promise, or as an Effect that requires `R`.
+ *
+ * @category Model-based testing
+ */
 export type Given<A, R = never> = A | PromiseLike<A> | Effect.Effect<A, unknown, R>
 
-/** The implementation of each action on a system `S`. Each may be synchronous, or return a promise or an Effect. */
+/**
+ * The implementation of each action on a system `S`. Each may be synchronous, or return a promise or an Effect.
+ *
+ * @category Model-based testing
+ */
 export type Performing<S, A> = { readonly [action in keyof A]: (system: S, parameters: A[action]) => unknown }
 
 type NeededBy<F> = F extends (...args: any) => infer G ? G extends Effect.Effect<any, any, infer R> ? R : never : never
 
-/** The options of {@link conforms}: how to create, drive and observe the system, and which walks to run. */
+/**
+ * The options of {@link conforms}: how to create, drive and observe the system, and which walks to run.
+ *
+ * @category Model-based testing
+ */
 export interface ConformanceOptions<V extends Variables, A, S, F extends Performing<S, A>, R = never, Q = never> {
   /** Creates the system under test in its initial state, once per walk. An Effect may add finalizers. */
   readonly system: () => Given<S, R>
@@ -78,7 +90,11 @@ const OPTIONS = [
   "unreachable",
 ] as const
 
-/** The statistics of a successful model-based test. */
+/**
+ * The statistics of a successful model-based test.
+ *
+ * @category Model-based testing
+ */
 export interface Conformance {
   readonly walks: number
   readonly steps: number
@@ -263,6 +279,8 @@ const told = Effect.fnUntraced(function*(
  * }))
  * Object.keys(taken) // => ["toggle", "turn"]
  * ```
+ *
+ * @category Model-based testing
  */
 export const conforms = <V extends Variables, A, S, const F extends Performing<S, A>, R = never, Q = never>(
   model: Model<V, A>,
@@ -342,6 +360,8 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
  * //   diagram: node_modules/.cache/touchstone/lamp-0f3e02a7.html
  * //   reproduce with: { replay: [0, 0, 0] }`
  * ```
+ *
+ * @category Model-based testing
  */
 export const assertConforms = <V extends Variables, A, S, const F extends Performing<S, A>>(
   model: Model<V, A>,

@@ -13,12 +13,20 @@ import { CompiledModel, type CompiledState } from "../engine/step/compiled-model
 import { Expected } from "../oracle/traces/expected-event.ts"
 import { type SeenState, unlike } from "./observation.ts"
 
-/** An action and its arguments as an operation: `{ _tag: "arrive", who: "a" }`. */
+/**
+ * An action and its arguments as an operation: `{ _tag: "arrive", who: "a" }`.
+ *
+ * @category Model-based testing
+ */
 export type ActionOperation<A> = {
   readonly [action in keyof A & string]: { readonly _tag: action } & Readonly<A[action]>
 }[keyof A & string]
 
-/** A model as a sequential specification. Its states are opaque numbers. Created by {@link objectOf}. */
+/**
+ * A model as a sequential specification. Its states are opaque numbers. Created by {@link objectOf}.
+ *
+ * @category Model-based testing
+ */
 export interface ModelObject<V extends Variables, A>
   extends NondeterministicObject<number, ActionOperation<A>, SeenState<V>>
 {
@@ -65,6 +73,8 @@ const BEGINNING = 0
  * await Promise.all(["a", "b"].map((client) => system.call(client, { _tag: "book" })))
  * judge(seats, system.operations).verdict // => "inconsistent"
  * ```
+ *
+ * @category Model-based testing
  */
 export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObject<V, A> => {
   const compiled = new CompiledModel({ ...model, properties: {} } as Model<any>)

@@ -5,7 +5,11 @@
  */
 import { Data, Effect, Result } from "effect"
 
-/** An assertion on a model, a system or a trace failed. The message has the reason and the trace. */
+/**
+ * An assertion on a model, a system or a trace failed. The message has the reason and the trace.
+ *
+ * @category Errors
+ */
 export class NotAsExpected extends Data.TaggedError("NotAsExpected")<{ readonly message: string }> {}
 
 /** Runs an Effect test as a promise, for any test runner. */

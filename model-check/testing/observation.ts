@@ -13,7 +13,11 @@ import type { BagOf, ListOf, RecordOf, SetOf, StructOf, Variable, Variables } fr
 import { without } from "../report/trace.ts"
 import { showSet, showValue } from "../report/value.ts"
 
-/** The observed value of a variable. A record or a struct may be partial. */
+/**
+ * The observed value of a variable. A record or a struct may be partial.
+ *
+ * @category Model-based testing
+ */
 export type SeenValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]?: SeenValue<E> }
   : D extends StructOf<infer F> ? SeenState<F>
   : D extends SetOf<infer A> | BagOf<infer A> ? Iterable<A>
@@ -22,7 +26,11 @@ export type SeenValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k 
   : D extends { readonly Type: infer T } ? T
   : never
 
-/** A partial state of the variables `V`. Whatever it omits is not compared. */
+/**
+ * A partial state of the variables `V`. Whatever it omits is not compared.
+ *
+ * @category Model-based testing
+ */
 export type SeenState<V> = { readonly [name in keyof V]?: SeenValue<V[name]> }
 
 type Values = { readonly [name: string]: unknown }

@@ -17,7 +17,11 @@ import { showAction, showValue } from "../report/value.ts"
 import { asItIs, follow, wayIn } from "../report/way.ts"
 import { keptSteps } from "./kept-trace.ts"
 
-/** The result of {@link replay}. */
+/**
+ * The result of {@link replay}.
+ *
+ * @category Replay
+ */
 export interface Replay {
   /** The replayed behaviour, with JSON decoded to real values. It stops early at a violation or a difference. */
   readonly trace: Trace
@@ -110,6 +114,8 @@ const replayWay = (given: Model<any>, way: string): Replay => {
  * replay(purse(1), trace).difference // => { step: 2, reason: "earn is not enabled" }
  * replay(purse(2), "earn/earn").violation?.property // => "light"
  * ```
+ *
+ * @category Replay
  */
 export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {
   if (typeof trace === "string") return replayWay(model, trace)
@@ -198,6 +204,8 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
  * const json = Schema.encodeSync(codec)(trace)
  * Schema.decodeSync(codec)(json) // => trace
  * ```
+ *
+ * @category Replay
  */
 export const traceCodec = (model: Model<any>): Schema.Codec<Trace, TraceJson> =>
   TraceJson.pipe(Schema.decodeTo(

@@ -2,6 +2,21 @@
  * Assertions for any test runner: model checking, fuzzing, model-based testing, trace validation and counterexample
  * replay. A failure's message has the difference from what was expected, and the trace.
  *
+ * @categoryDescription Model checking
+ * Asserting that a model or a suite holds, or that a seeded bug is caught.
+ *
+ * @categoryDescription Fuzzing
+ * Random simulation of models that are too large to check exhaustively.
+ *
+ * @categoryDescription Model-based testing
+ * Driving a real system with a model, and comparing their states.
+ *
+ * @categoryDescription Trace validation
+ * Checking the log of a real system against a model.
+ *
+ * @categoryDescription Replay
+ * Turning a stored counterexample into a regression test.
+ *
  * @module touchstone/testing
  */
 import { Effect } from "effect"
@@ -40,12 +55,18 @@ export { assertRefines, type LoggedTrace, type TraceAssertionOptions } from "./t
 /**
  * The options of {@link touchstone!check | check} that a test may use. Random simulation is excluded, because it proves
  * nothing: use {@link fuzz} for that.
+ *
+ * @category Model checking
  */
 export interface TestOptions extends Omit<CheckOptions, "search" | "walks" | "depth" | "replay"> {
   readonly search?: "bfs" | "dfs" | "dfid"
 }
 
-/** The options of {@link holds}. Each count that is given must match exactly. */
+/**
+ * The options of {@link holds}. Each count that is given must match exactly.
+ *
+ * @category Model checking
+ */
 export interface HoldsOptions extends TestOptions {
   /** The expected number of distinct states. */
   readonly distinct?: number
@@ -57,7 +78,11 @@ export interface HoldsOptions extends TestOptions {
   readonly unreachable?: { readonly [name: string]: string }
 }
 
-/** The options of {@link violates}. */
+/**
+ * The options of {@link violates}.
+ *
+ * @category Model checking
+ */
 export interface ViolatesOptions extends TestOptions {
   /** The expected length of the shortest counterexample. */
   readonly steps?: number
@@ -155,6 +180,8 @@ const silent = (
  * const failure = await Effect.runPromise(Effect.flip(holds(TwoPhase({ rms: 3 }), { distinct: 289 })))
  * failure.message // => "TwoPhase: 288 distinct states, expected 289"
  * ```
+ *
+ * @category Model checking
  */
 export const holds = <M extends Model<any>>(
   model: M,
@@ -194,6 +221,8 @@ export const holds = <M extends Model<any>>(
  * const { properties } = await Effect.runPromise(violates(counter, "low", { steps: 3 }))
  * properties[0]?.trace?.steps.at(-1) // => { action: "increment", parameters: {}, state: { n: 3 } }
  * ```
+ *
+ * @category Model checking
  */
 export const violates = <M extends Model<any>>(
   model: M,
@@ -215,7 +244,11 @@ export const violates = <M extends Model<any>>(
   )
 }
 
-/** The options of {@link fuzz}. */
+/**
+ * The options of {@link fuzz}.
+ *
+ * @category Fuzzing
+ */
 export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "seed" | "replay"> {}
 
 /**
@@ -243,6 +276,8 @@ export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "see
  * const { message } = await Effect.runPromise(Effect.flip(fuzz(counter)))
  * message.split("\n").at(-1) // => "    reproduce with: { replay: [0, 0, 0] }"
  * ```
+ *
+ * @category Fuzzing
  */
 export const fuzz = (model: Model<any>, options: FuzzOptions = {}): Effect.Effect<Report, NotAsExpected> =>
   Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
@@ -278,6 +313,8 @@ export const fuzz = (model: Model<any>, options: FuzzOptions = {}): Effect.Effec
  * const outcomes = await Effect.runPromise(checkSuite(mine))
  * outcomes.map(({ report }) => report.verdict) // => ["holds", "holds"]
  * ```
+ *
+ * @category Model checking
  */
 export const checkSuite = (
   suite: Suite,
@@ -329,6 +366,8 @@ export const checkSuite = (
  *
  * (await assertHolds(TwoPhase({ rms: 3 }))).distinct // => 288
  * ```
+ *
+ * @category Model checking
  */
 export const assertHolds = (model: Model<any>, options?: HoldsOptions): Promise<Report> =>
   promised(holds(model, options))

@@ -13,10 +13,18 @@ import { tracePage } from "../report/page.ts"
 import { spaceTimeOf } from "../report/space-time.ts"
 import { NotAsExpected } from "./not-as-expected.ts"
 
-/** The log of a system: an array of events, or one such array per machine. */
+/**
+ * The log of a system: an array of events, or one such array per machine.
+ *
+ * @category Trace validation
+ */
 export type LoggedTrace = ReadonlyArray<TraceEvent> | ReadonlyArray<ReadonlyArray<TraceEvent>>
 
-/** The options of {@link assertRefines}. */
+/**
+ * The options of {@link assertRefines}.
+ *
+ * @category Trace validation
+ */
 export interface TraceAssertionOptions extends OracleOptions {
   /** Accepts a trace without events. By default that fails, because the check would be vacuous. */
   readonly allowEmpty?: boolean
@@ -74,6 +82,8 @@ export const judgeTrace = (
  * const log = [{ action: "rmPrepare" }, { action: "tmRcvPrepared" }, { action: "tmCommit" }]
  * assertRefines(TwoPhase({ rms: 1 }), log).verdict // => "consistent"
  * ```
+ *
+ * @category Trace validation
  */
 export const assertRefines = (
   model: Model<any>,

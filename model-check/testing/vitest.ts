@@ -21,7 +21,11 @@ import type { Scenario } from "./simulation/scenario.ts"
 import { holds, type HoldsOptions, type NotAsExpected, violates, type ViolatesOptions } from "./testing.ts"
 import { judgeTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
 
-/** The matchers for model checking: `toHold` and `toViolate`. Both must be awaited. */
+/**
+ * The matchers for model checking: `toHold` and `toViolate`. Both must be awaited.
+ *
+ * @category Matchers
+ */
 export interface ModelMatchers {
   /**
    * Asserts that all properties of the model hold, like {@link touchstone/testing!holds | holds}. A failure shows the
@@ -40,7 +44,11 @@ export interface ModelMatchers {
   readonly toViolate: (property: string, options?: ViolatesOptions) => Promise<void>
 }
 
-/** The matchers for linearizability and weaker consistency models. They accept recorded operations, or a recorder. */
+/**
+ * The matchers for linearizability and weaker consistency models. They accept recorded operations, or a recorder.
+ *
+ * @category Matchers
+ */
 export interface HistoryMatchers {
   /**
    * Asserts that a history is linearizable with respect to a sequential specification. A failure shows the explanation.
@@ -71,7 +79,11 @@ export interface HistoryMatchers {
   }
 }
 
-/** The matcher for trace validation. It accepts an array of logged events, or one such array per machine. */
+/**
+ * The matcher for trace validation. It accepts an array of logged events, or one such array per machine.
+ *
+ * @category Matchers
+ */
 export interface TraceMatchers {
   /**
    * Asserts that a trace is a behaviour of a model, like {@link touchstone/testing!assertRefines | assertRefines}. A
@@ -84,7 +96,11 @@ export interface TraceMatchers {
   readonly toRefine: (model: Model<any>, options?: TraceAssertionOptions) => void
 }
 
-/** The matcher for a scenario of `touchstone/simulation`. It must be awaited. */
+/**
+ * The matcher for a scenario of `touchstone/simulation`. It must be awaited.
+ *
+ * @category Matchers
+ */
 export interface SimulationMatchers {
   /**
    * Asserts that the scenario passes under every schedule, like

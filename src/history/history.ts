@@ -12,22 +12,38 @@ import type { SequentialObject } from "./sequential-object.ts"
 import { Transitions } from "./transitions.ts"
 import { type Entry, WitnessSearch } from "./witness.ts"
 
-/** The number of completed operations of each client. */
+/**
+ * The number of completed operations of each client.
+ *
+ * @category Histories
+ */
 export type Answered = { readonly [client: string]: number }
 
-/** An operation that was invoked and has not returned. */
+/**
+ * An operation that was invoked and has not returned.
+ *
+ * @category Histories
+ */
 export interface Pending {
   readonly operation: unknown
   /** Its real-time predecessors: for each other client, the number of operations completed at the invocation. */
   readonly after: Answered
 }
 
-/** An operation that has returned, with its result. */
+/**
+ * An operation that has returned, with its result.
+ *
+ * @category Histories
+ */
 export interface Completed extends Pending {
   readonly result: unknown
 }
 
-/** The operations of one client, which has at most one pending at a time. */
+/**
+ * The operations of one client, which has at most one pending at a time.
+ *
+ * @category Histories
+ */
 export interface ClientHistory {
   readonly completed: ReadonlyArray<Completed>
   readonly pending: Pending | null
@@ -38,10 +54,18 @@ export interface ClientHistory {
   readonly abandoned?: ReadonlyArray<Pending>
 }
 
-/** A concurrent history: the operations of each client. */
+/**
+ * A concurrent history: the operations of each client.
+ *
+ * @category Histories
+ */
 export type History = { readonly [client: string]: ClientHistory }
 
-/** The history without operations. */
+/**
+ * The history without operations.
+ *
+ * @category Histories
+ */
 export const emptyHistory: History = {}
 
 const clientOf = (history: History, client: string): ClientHistory =>
@@ -57,6 +81,8 @@ const clientOf = (history: History, client: string): ClientHistory =>
  *
  * invoked(emptyHistory, "c1", { _tag: "Read" })["c1"]?.pending?.operation // => { _tag: "Read" }
  * ```
+ *
+ * @category Histories
  */
 export const invoked = (history: History, client: string, operation: unknown): History => {
   const { abandoned = [], pending, ...answered } = clientOf(history, client)
@@ -86,6 +112,8 @@ export const invoked = (history: History, client: string, operation: unknown): H
  * const asked = invoked(emptyHistory, "c1", { _tag: "Read" })
  * returned(asked, "c1", { _tag: "ReadOk", value: 0 })["c1"]?.completed.length // => 1
  * ```
+ *
+ * @category Histories
  */
 export const returned = (history: History, client: string, result: unknown): History => {
   const { completed, pending, ...given } = clientOf(history, client)
@@ -190,6 +218,8 @@ const hasWitness = <S>(object: SequentialObject<S, any, any>, history: History, 
  * })
  * isLinearizable(register(0), stale) // => false
  * ```
+ *
+ * @category Histories
  */
 export const isLinearizable = <S>(object: SequentialObject<S, any, any>, history: History): boolean =>
   hasWitness(object, history, true)
@@ -213,18 +243,28 @@ export const isLinearizable = <S>(object: SequentialObject<S, any, any>, history
  * })
  * isSequentiallyConsistent(register(0), stale) // => true
  * ```
+ *
+ * @category Histories
  */
 export const isSequentiallyConsistent = <S>(object: SequentialObject<S, any, any>, history: History): boolean =>
   hasWitness(object, history, false)
 
-/** An event of a system that a {@link Recording} can turn into an invocation or a response. */
+/**
+ * An event of a system that a {@link Recording} can turn into an invocation or a response.
+ *
+ * @category Histories
+ */
 export type Observation =
   | { readonly _tag: "Sent"; readonly from: string; readonly to: string; readonly message: any }
   | { readonly _tag: "Delivered"; readonly from: string; readonly to: string; readonly message: any }
   | { readonly _tag: "Chosen"; readonly process: string; readonly input: string; readonly args: any }
   | { readonly _tag: "Replied"; readonly from: string; readonly value: any }
 
-/** Defines how a system records its history: which observations are invocations, and which are responses. */
+/**
+ * Defines how a system records its history: which observations are invocations, and which are responses.
+ *
+ * @category Histories
+ */
 export interface Recording {
   /** Returns the client and the operation, if the observation is an invocation. */
   readonly invocation: (

@@ -9,6 +9,8 @@ import { withWords } from "./words.ts"
 
 /**
  * A deterministic sequential specification (a *model* in Knossos and Porcupine), against which histories are checked.
+ *
+ * @category Histories
  */
 export interface SequentialObject<S, Operation, Result> {
   readonly initial: S
@@ -42,12 +44,18 @@ export interface SequentialObject<S, Operation, Result> {
   readonly queued?: (operation: Operation, answer: Answer<Result>) => Queued | undefined
 }
 
-/** The result of an operation, or `undefined` if it is unknown. */
+/**
+ * The result of an operation, or `undefined` if it is unknown.
+ *
+ * @category Histories
+ */
 export type Answer<Result> = { readonly result: Result } | undefined
 
 /**
  * The effect of an operation on a queue: it enqueued a value (`Put`), dequeued one (`Taken`), found the queue `Empty`,
  * or is a dequeue with an `Unknown` result.
+ *
+ * @category Histories
  */
 export type Queued =
   | { readonly _tag: "Put"; readonly value: unknown }
@@ -58,6 +66,8 @@ export type Queued =
 /**
  * A sequential specification in which an operation may have several outcomes, or none: for example, a set that returns
  * any member, or a lock that blocks while it is held.
+ *
+ * @category Histories
  */
 export interface NondeterministicObject<S, Operation, Result> {
   readonly initial: S
@@ -91,12 +101,24 @@ export interface NondeterministicObject<S, Operation, Result> {
   readonly timed?: { readonly unit?: TimeUnit }
 }
 
-/** The supported units of a history's timestamps. */
+/**
+ * The supported units of a history's timestamps.
+ *
+ * @category Histories
+ */
 export const TIME_UNITS = ["seconds", "milliseconds", "microseconds", "nanoseconds"] as const
-/** One of the {@link TIME_UNITS}. */
+/**
+ * One of the {@link TIME_UNITS}.
+ *
+ * @category Histories
+ */
 export type TimeUnit = typeof TIME_UNITS[number]
 
-/** The interval in which an operation took effect, from invocation to response, in milliseconds. */
+/**
+ * The interval in which an operation took effect, from invocation to response, in milliseconds.
+ *
+ * @category Histories
+ */
 export interface During {
   readonly from: number
   readonly until: number
@@ -105,24 +127,50 @@ export interface During {
 /**
  * The effect of an operation on a lock. It succeeded (`Locked`, `Unlocked`), or failed because the lock was `Taken` or
  * `NotHeld` by this owner. If the result is missing or does not say, an acquire is `Asked` and a release is `Left`.
+ *
+ * @category Histories
  */
 export interface Locked {
   readonly _tag: "Locked" | "Unlocked" | "Taken" | "NotHeld" | "Asked" | "Left"
   readonly owner: string
 }
 
-/** The Schema of a register's read operation. */
+/**
+ * The Schema of a register's read operation.
+ *
+ * @category Histories
+ */
 export const Read = Schema.TaggedStruct("Read", {})
-/** The Schema of a register's write operation. */
+/**
+ * The Schema of a register's write operation.
+ *
+ * @category Histories
+ */
 export const Write = Schema.TaggedStruct("Write", { value: Schema.Unknown })
-/** The Schema of a read's result. */
+/**
+ * The Schema of a read's result.
+ *
+ * @category Histories
+ */
 export const ReadOk = Schema.TaggedStruct("ReadOk", { value: Schema.Unknown })
-/** The Schema of a write's result. */
+/**
+ * The Schema of a write's result.
+ *
+ * @category Histories
+ */
 export const WriteOk = Schema.TaggedStruct("WriteOk", {})
 
-/** An operation on a {@link register}. */
+/**
+ * An operation on a {@link register}.
+ *
+ * @category Histories
+ */
 export type RegisterOperation = typeof Read.Type | typeof Write.Type
-/** The result of an operation on a {@link register}. */
+/**
+ * The result of an operation on a {@link register}.
+ *
+ * @category Histories
+ */
 export type RegisterResult = typeof ReadOk.Type | typeof WriteOk.Type
 
 /**
@@ -134,6 +182,8 @@ export type RegisterResult = typeof ReadOk.Type | typeof WriteOk.Type
  *
  * register(0).apply(3, { _tag: "Read" }) // => [3, { _tag: "ReadOk", value: 3 }]
  * ```
+ *
+ * @category Histories
  */
 export const register = (initial: unknown): SequentialObject<unknown, RegisterOperation, RegisterResult> =>
   withWords({ operations: { Read, Write }, results: { ReadOk, WriteOk } }, {

@@ -5,10 +5,18 @@
  */
 import type { Schema } from "effect"
 
-/** An untyped state, for code that does not know the model's variables. */
+/**
+ * An untyped state, for code that does not know the model's variables.
+ *
+ * @category Type helpers
+ */
 export type AnyState = any
 
-/** A parameter that ranges over the current members of a set or a bag. Created by {@link Language.each}. */
+/**
+ * A parameter that ranges over the current members of a set or a bag. Created by {@link Language.each}.
+ *
+ * @category Models
+ */
 export interface Each<A> {
   readonly kind: "each"
   readonly variable: string
@@ -19,16 +27,32 @@ export interface Each<A> {
   readonly Type?: A
 }
 
-/** The domain of a parameter: an array of values, a finite Schema, or the members of a set or a bag. */
+/**
+ * The domain of a parameter: an array of values, a finite Schema, or the members of a set or a bag.
+ *
+ * @category Models
+ */
 export type Parameter = ReadonlyArray<unknown> | Schema.Top | Each<any>
 
-/** Independent parameters, by name. */
+/**
+ * Independent parameters, by name.
+ *
+ * @category Models
+ */
 export type Parameters = { readonly [name: string]: Parameter }
 
-/** A dependent parameter: computes its domain from the arguments of the independent parameters. */
+/**
+ * A dependent parameter: computes its domain from the arguments of the independent parameters.
+ *
+ * @category Models
+ */
 export type Dependent = (others: AnyState) => Parameter
 
-/** The parameters of an action or a property, by name. */
+/**
+ * The parameters of an action or a property, by name.
+ *
+ * @category Models
+ */
 export type DependentParameters = { readonly [name: string]: Parameter | Dependent }
 
 /** Whether `A` is known: of a list whose values are not, nothing is. */
@@ -37,6 +61,8 @@ type IsUnknown<A> = unknown extends A ? (0 extends 1 & A ? false : true) : false
 /**
  * Types the parameters of an action, where `E` has the values of the independent ones. A dependent parameter is a
  * function of those values, and cannot refer to another dependent parameter.
+ *
+ * @category Type helpers
  */
 export type ParametersOf<E> = {
   readonly [name in keyof E]:
@@ -53,20 +79,30 @@ type ArgumentOf<P> = P extends ReadonlyArray<infer A> ? A
   : P extends { readonly Type: infer A } ? A
   : never
 
-/** The arguments for the parameters `P`: one value per parameter. */
+/**
+ * The arguments for the parameters `P`: one value per parameter.
+ *
+ * @category Type helpers
+ */
 export type Arguments<P> =
   & {
     readonly [name in keyof P]: P[name] extends (others: any) => infer D ? ArgumentOf<D> : ArgumentOf<P[name]>
   }
   & {}
 
-/** The strength of a fairness assumption. See {@link fair}. */
+/**
+ * The strength of a fairness assumption. See {@link fair}.
+ *
+ * @category Properties
+ */
 export type Fairness = "weak" | "strong"
 
 /**
  * An action of a model with the variables `V`, taking the arguments `P`. Created by {@link Language.action}.
  *
  * `run` must be pure and total. An action whose update changes nothing is still enabled, and takes a *stuttering* step.
+ *
+ * @category Models
  */
 export interface Action<V, P = any> {
   readonly parameters: DependentParameters
@@ -82,10 +118,18 @@ export interface Action<V, P = any> {
   readonly Arguments?: P
 }
 
-/** The actions of a model, by name. */
+/**
+ * The actions of a model, by name.
+ *
+ * @category Models
+ */
 export type Actions<V> = { readonly [name: string]: Action<V> }
 
-/** The argument types of the actions `A`, by action name. */
+/**
+ * The argument types of the actions `A`, by action name.
+ *
+ * @category Type helpers
+ */
 export type ArgumentsByAction<A> =
   & { readonly [name in keyof A]: A[name] extends Action<any, infer P> ? P : never }
   & {}
@@ -118,6 +162,8 @@ export type ArgumentsByAction<A> =
  * const { properties } = Effect.runSync(check(lamp))
  * properties[0]?.trace?.steps[1]?.action // => "switch"
  * ```
+ *
+ * @category Faults
  */
 export const fault = <V, P>(action: Action<V, P>, how: Action<V>["fault"] & string = "alone"): Action<V, P> => ({
   ...action,

@@ -14,7 +14,11 @@ import { show } from "./show.ts"
 /** No domain larger than this is enumerated, unless somebody asks for it. */
 const LIMIT = 65_536
 
-/** The size limit for enumerating a domain. */
+/**
+ * The size limit for enumerating a domain.
+ *
+ * @category Domains
+ */
 export interface Largest {
   /** The maximum number of values; 65,536 by default. A larger domain slows down everything that iterates over it. */
   readonly most?: number
@@ -230,6 +234,8 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
  * Result.getOrThrow(values(Schema.Option(Schema.Boolean))).length // => 3
  * Result.isFailure(values(Schema.String)) // => true
  * ```
+ *
+ * @category Domains
  */
 export const values = <A>(
   schema: Schema.Schema<A>,
@@ -270,6 +276,8 @@ const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> => [
  * enumerate(["yes", "no"], "an answer") // => ["yes", "no"]
  * enumerate(Schema.Boolean, "a flag") // => [false, true]
  * ```
+ *
+ * @category Domains
  */
 export const enumerate = (
   domain: ReadonlyArray<unknown> | Schema.Schema<unknown>,
@@ -297,6 +305,8 @@ export const enumerate = (
  * range(1, 3) // => [1, 2, 3]
  * range(1, 100_000, { most: 100_000 }).length // => 100000
  * ```
+ *
+ * @category Domains
  */
 export const range = (from: number, to: number, largest: Largest = {}): ReadonlyArray<number> => {
   const reason = tooLarge(to - from + 1, limitOf(largest))
@@ -309,6 +319,8 @@ type Counted = 64
 
 /**
  * The type of {@link names}: the tuple `[prefix1, prefix2, …]` if the count is a literal up to 64, otherwise an array.
+ *
+ * @category Type helpers
  */
 export type Names<Prefix extends string, Count extends number, Known extends ReadonlyArray<string> = readonly []> =
   Count extends unknown ? number extends Count ? ReadonlyArray<`${Prefix}${number}`>
@@ -326,6 +338,8 @@ export type Names<Prefix extends string, Count extends number, Known extends Rea
  *
  * names("rm", 3) // => ["rm1", "rm2", "rm3"]
  * ```
+ *
+ * @category Domains
  */
 export const names = <const Prefix extends string, const Count extends number>(
   prefix: Prefix,
@@ -342,6 +356,8 @@ export const names = <const Prefix extends string, const Count extends number>(
  *
  * byName(names("rm", 2), (name) => name.length) // => { rm1: 3, rm2: 3 }
  * ```
+ *
+ * @category Domains
  */
 export const byName = <const N extends string, A>(
   names: ReadonlyArray<N>,
@@ -360,6 +376,8 @@ export const byName = <const N extends string, A>(
  *
  * subsets(["a", "b", "c"], 2) // => [["a", "b"], ["a", "c"], ["b", "c"]]
  * ```
+ *
+ * @category Domains
  */
 export const subsets = <A>(
   members: ReadonlyArray<A>,
@@ -391,6 +409,8 @@ export const subsets = <A>(
  *
  * majorities(["a", "b", "c"]) // => [["a", "b"], ["a", "c"], ["b", "c"]]
  * ```
+ *
+ * @category Domains
  */
 export const majorities = <A>(
   members: ReadonlyArray<A>,
@@ -415,6 +435,8 @@ export const majorities = <A>(
  * functions(["a", "b"], Schema.Boolean).length // => 4
  * functions(["a", "b"], [0, 1])[1] // => { a: 0, b: 1 }
  * ```
+ *
+ * @category Domains
  */
 export const functions = <const K extends string | number, const A>(
   keys: ReadonlyArray<K>,

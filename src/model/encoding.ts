@@ -119,6 +119,8 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
  * encode({ b: 1, a: "x" }) === encode({ a: "x", b: 1 }) // => true
  * encode([[1], []]) === encode([[], [1]]) // => false
  * ```
+ *
+ * @category Domains
  */
 export const encode: (value: unknown) => string = encoder(knownInstances)
 

@@ -8,7 +8,11 @@ import { Data } from "effect"
 import { show } from "./show.ts"
 import type { Trace } from "./trace.ts"
 
-/** Identifies the model function that was running when an error occurred. */
+/**
+ * Identifies the model function that was running when an error occurred.
+ *
+ * @category Errors
+ */
 export interface Asked {
   /** The kind of function. A `mapping` belongs to a refinement; an `expression` is displayed along a trace. */
   readonly kind: "action" | "property" | "initial state" | "mapping" | "constraint" | "expression" | "view"
@@ -35,6 +39,8 @@ const place = (asked: Asked): string => {
 /**
  * A state, message or parameter contains a value that is neither plain data nor an instance that a Schema can encode,
  * such as a function or a symbol.
+ *
+ * @category Errors
  */
 export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
   readonly value: string
@@ -68,6 +74,8 @@ export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
 /**
  * An action or an initial state assigned a value outside a variable's domain, or a function searched a set or a bag for
  * an element outside its domain.
+ *
+ * @category Errors
  */
 export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
   readonly asked: Asked
@@ -94,7 +102,11 @@ export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
   }
 }
 
-/** An action or an initial state assigns to a variable, key or field that the model does not declare. */
+/**
+ * An action or an initial state assigns to a variable, key or field that the model does not declare.
+ *
+ * @category Errors
+ */
 export class UnknownVariable extends Data.TaggedError("UnknownVariable")<{
   readonly asked: Asked
   readonly variable: string
@@ -109,7 +121,11 @@ export class UnknownVariable extends Data.TaggedError("UnknownVariable")<{
   }
 }
 
-/** In a `sequence`, a plain value overwrites the result of an earlier update. */
+/**
+ * In a `sequence`, a plain value overwrites the result of an earlier update.
+ *
+ * @category Errors
+ */
 export class LostUpdate extends Data.TaggedError("LostUpdate")<{
   readonly asked: Asked
   /** The path of the variable, such as `balance.alice`. */
@@ -123,7 +139,11 @@ export class LostUpdate extends Data.TaggedError("LostUpdate")<{
   }
 }
 
-/** A `sequence` was spread into an object, which drops either the sequence or the updates next to it. */
+/**
+ * A `sequence` was spread into an object, which drops either the sequence or the updates next to it.
+ *
+ * @category Errors
+ */
 export class SpreadSequence extends Data.TaggedError("SpreadSequence")<{
   readonly asked: Asked
   readonly trace: Trace
@@ -135,7 +155,11 @@ export class SpreadSequence extends Data.TaggedError("SpreadSequence")<{
   }
 }
 
-/** An initial state omits a variable. */
+/**
+ * An initial state omits a variable.
+ *
+ * @category Errors
+ */
 export class MissingVariable extends Data.TaggedError("MissingVariable")<{
   readonly asked: Asked
   readonly variable: string
@@ -145,7 +169,11 @@ export class MissingVariable extends Data.TaggedError("MissingVariable")<{
   }
 }
 
-/** An action, a property or a refinement mapping threw an exception. */
+/**
+ * An action, a property or a refinement mapping threw an exception.
+ *
+ * @category Errors
+ */
 export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
   readonly asked: Asked
   readonly cause: unknown
@@ -160,7 +188,11 @@ export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
   }
 }
 
-/** A property or a constraint returned a value that is not a boolean. */
+/**
+ * A property or a constraint returned a value that is not a boolean.
+ *
+ * @category Errors
+ */
 export class NotBoolean extends Data.TaggedError("NotBoolean")<{
   readonly asked: Asked
   readonly value: unknown
@@ -171,7 +203,11 @@ export class NotBoolean extends Data.TaggedError("NotBoolean")<{
   }
 }
 
-/** An action, a property or a refinement mapping read an undeclared variable, key or field. */
+/**
+ * An action, a property or a refinement mapping read an undeclared variable, key or field.
+ *
+ * @category Errors
+ */
 export class UndeclaredRead extends Data.TaggedError("UndeclaredRead")<{
   readonly asked: Asked
   readonly variable: string
@@ -191,6 +227,8 @@ export class UndeclaredRead extends Data.TaggedError("UndeclaredRead")<{
 /**
  * An action, a property or a refinement mapping made a comparison that can never be true: it compared a whole set or
  * bag, or compared a part of the state by reference (`===`). A property could otherwise hold by accident.
+ *
+ * @category Errors
  */
 export class NeverEqual extends Data.TaggedError("NeverEqual")<{
   readonly asked: Asked
@@ -207,7 +245,11 @@ export class NeverEqual extends Data.TaggedError("NeverEqual")<{
   }
 }
 
-/** An action, a property or a refinement mapping tried to mutate the state that it received. */
+/**
+ * An action, a property or a refinement mapping tried to mutate the state that it received.
+ *
+ * @category Errors
+ */
 export class InputMutated extends Data.TaggedError("InputMutated")<{
   readonly asked: Asked
   readonly reason: string
@@ -220,7 +262,11 @@ export class InputMutated extends Data.TaggedError("InputMutated")<{
   }
 }
 
-/** An action, a property or a refinement mapping returned different results for the same state. */
+/**
+ * An action, a property or a refinement mapping returned different results for the same state.
+ *
+ * @category Errors
+ */
 export class ImpureFunction extends Data.TaggedError("ImpureFunction")<{
   readonly asked: Asked
   readonly first: string
@@ -234,7 +280,11 @@ export class ImpureFunction extends Data.TaggedError("ImpureFunction")<{
   }
 }
 
-/** A function distinguishes states that the model's {@link view} treats as equivalent. */
+/**
+ * A function distinguishes states that the model's {@link view} treats as equivalent.
+ *
+ * @category Errors
+ */
 export class StatesToldApart extends Data.TaggedError("StatesToldApart")<{
   readonly asked: Asked
   /** How the function behaves differently after renumbering. */
@@ -251,6 +301,8 @@ export class StatesToldApart extends Data.TaggedError("StatesToldApart")<{
 /**
  * An initial state or a function breaks a declared symmetry: it treats one {@link symmetric} name differently from the
  * others.
+ *
+ * @category Errors
  */
 export class NotSymmetric extends Data.TaggedError("NotSymmetric")<{
   readonly asked: Asked
@@ -266,14 +318,22 @@ export class NotSymmetric extends Data.TaggedError("NotSymmetric")<{
   }
 }
 
-/** A model has no initial state. It is rejected because every property would hold vacuously. */
+/**
+ * A model has no initial state. It is rejected because every property would hold vacuously.
+ *
+ * @category Errors
+ */
 export class NoInitialState extends Data.TaggedError("NoInitialState")<{ readonly model: string }> {
   override get message(): string {
     return `the model ${this.model} has no initial state`
   }
 }
 
-/** An initial state violates the model's constraint, so nothing would be explored from it. */
+/**
+ * An initial state violates the model's constraint, so nothing would be explored from it.
+ *
+ * @category Errors
+ */
 export class InitialStateOutside extends Data.TaggedError("InitialStateOutside")<{
   readonly model: string
   /** The 1-based index of the initial state. */
@@ -285,7 +345,11 @@ export class InitialStateOutside extends Data.TaggedError("InitialStateOutside")
   }
 }
 
-/** A domain that must be enumerated, such as that of a parameter or of a record's keys, is infinite or too large. */
+/**
+ * A domain that must be enumerated, such as that of a parameter or of a record's keys, is infinite or too large.
+ *
+ * @category Errors
+ */
 export class DomainNotEnumerable extends Data.TaggedError("DomainNotEnumerable")<{
   /** The owner of the domain, such as `parameter m of action receive`. */
   readonly of: string
@@ -297,14 +361,22 @@ export class DomainNotEnumerable extends Data.TaggedError("DomainNotEnumerable")
   }
 }
 
-/** A definition is malformed: for example, it has a duplicate name, an unknown key or an unknown set variable. */
+/**
+ * A definition is malformed: for example, it has a duplicate name, an unknown key or an unknown set variable.
+ *
+ * @category Errors
+ */
 export class InvalidDefinition extends Data.TaggedError("InvalidDefinition")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
   }
 }
 
-/** A durable or unforced field of a process has a value that cannot be written to a log. */
+/**
+ * A durable or unforced field of a process has a value that cannot be written to a log.
+ *
+ * @category Errors
+ */
 export class DurableNotEncodable extends Data.TaggedError("DurableNotEncodable")<{
   readonly kind: "durable" | "unforced"
   readonly field: string
@@ -315,7 +387,11 @@ export class DurableNotEncodable extends Data.TaggedError("DurableNotEncodable")
   }
 }
 
-/** A process has no valid reaction to a possible event: its handler threw, or did not return a reaction. */
+/**
+ * A process has no valid reaction to a possible event: its handler threw, or did not return a reaction.
+ *
+ * @category Errors
+ */
 export class NotTotal extends Data.TaggedError("NotTotal")<{
   readonly process: string
   readonly state: unknown
@@ -336,6 +412,8 @@ export class NotTotal extends Data.TaggedError("NotTotal")<{
 /**
  * A reaction does not match the declarations of the process or of the receiver: for example, a state with undeclared
  * fields or values, a timer without a handler, or a message outside its Schema.
+ *
+ * @category Errors
  */
 export class InvalidReaction extends Data.TaggedError("InvalidReaction")<{
   readonly process: string
@@ -349,7 +427,11 @@ export class InvalidReaction extends Data.TaggedError("InvalidReaction")<{
   }
 }
 
-/** A ghost variable's update threw, or returned a value outside its Schema. */
+/**
+ * A ghost variable's update threw, or returned a value outside its Schema.
+ *
+ * @category Errors
+ */
 export class InvalidGhost extends Data.TaggedError("InvalidGhost")<{
   readonly ghost: string
   /** The process whose step the ghost was observing. */
@@ -366,7 +448,11 @@ export class InvalidGhost extends Data.TaggedError("InvalidGhost")<{
   }
 }
 
-/** A process sends a message to a process that does not exist. */
+/**
+ * A process sends a message to a process that does not exist.
+ *
+ * @category Errors
+ */
 export class UnknownProcess extends Data.TaggedError("UnknownProcess")<{
   readonly from: string
   readonly to: string
@@ -381,14 +467,22 @@ export class UnknownProcess extends Data.TaggedError("UnknownProcess")<{
   }
 }
 
-/** Two processes of a system have the same name. */
+/**
+ * Two processes of a system have the same name.
+ *
+ * @category Errors
+ */
 export class DuplicateProcess extends Data.TaggedError("DuplicateProcess")<{ readonly process: string }> {
   override get message(): string {
     return `two processes are named ${this.process}; process names must be unique`
   }
 }
 
-/** A budget is neither a non-negative integer nor `unbounded`. */
+/**
+ * A budget is neither a non-negative integer nor `unbounded`.
+ *
+ * @category Errors
+ */
 export class InvalidBudget extends Data.TaggedError("InvalidBudget")<{
   /** The fault that the budget limits, such as `loss` or `crashRecovery`. */
   readonly of: string
@@ -427,7 +521,11 @@ const modelErrors = [
   InvalidBudget,
 ] as const
 
-/** Any error in a model, raised when the model is defined or while it is explored. */
+/**
+ * Any error in a model, raised when the model is defined or while it is explored.
+ *
+ * @category Errors
+ */
 export type ModelError = InstanceType<(typeof modelErrors)[number]>
 
 const tags: ReadonlySet<unknown> = new Set(modelErrors.map(({ name }) => name))
@@ -442,6 +540,8 @@ const tags: ReadonlySet<unknown> = new Set(modelErrors.map(({ name }) => name))
  * isModelError(new InvalidDefinition({ reason: "a name is used twice" })) // => true
  * isModelError(new Error("a name is used twice")) // => false
  * ```
+ *
+ * @category Errors
  */
 export const isModelError = (thrown: unknown): thrown is ModelError =>
   thrown instanceof Error && "_tag" in thrown && tags.has(thrown._tag)

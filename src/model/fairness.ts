@@ -39,6 +39,8 @@ import { InvalidDefinition } from "./errors.ts"
  * Effect.runSync(check(lamp({ switchOn: fair(switchOn, "weak") }))).verdict // => "holds"
  * Effect.runSync(check(lamp({ switchOn }))).verdict // => "violated"
  * ```
+ *
+ * @category Properties
  */
 export const fair = <V, P>(
   action: Action<V, P>,

@@ -44,7 +44,11 @@ type Several<A> = Iterable<A> & { readonly [index: number]: A }
 /** What may stand in a sequence. */
 type InSequence<V, R> = (Exact<V, R> & Update<V>) | Sequence<V>
 
-/** The constructors of actions, properties and models that {@link variables} returns, typed for the variables `V`. */
+/**
+ * The constructors of actions, properties and models that {@link variables} returns, typed for the variables `V`.
+ *
+ * @category Models
+ */
 export interface Language<V extends Variables> extends LivenessLanguage<V> {
   /**
    * Defines an action: an atomic state transition, with its guard and its effect in one pure function.
@@ -64,6 +68,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * const counter = model({ name: "counter", initial: { count: 0 }, actions: { add, reset } })
    * Effect.runSync(check(counter)).distinct // => 4
    * ```
+   *
+   * @category Models
    */
   readonly action: {
     <const R extends Returnable<V>>(run: (state: State<V>) => Returned<V, R>): Action<V, {}>
@@ -100,6 +106,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * const bank = model({ name: "bank", initial: { balance: () => 1 }, actions: { transfer }, properties })
    * Effect.runSync(check(bank)).verdict // => "holds"
    * ```
+   *
+   * @category Updates
    */
   readonly sequence: <
     const A extends InSequence<V, A>,
@@ -127,6 +135,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * const jobs = model({ name: "jobs", initial: { pending: ["a", "b"] }, actions: { finish } })
    * Effect.runSync(check(jobs)).distinct // => 4
    * ```
+   *
+   * @category Models
    */
   readonly each: {
     <const N extends keyof Sets<V> | PathToSet<StructOf<V>>>(of: N): Each<ElementOf<V, N>>
@@ -155,6 +165,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * })
    * Effect.runSync(check(counter)).verdict // => "violated"
    * ```
+   *
+   * @category Properties
    */
   readonly always: {
     (holds: (state: State<V>) => boolean): Always
@@ -184,6 +196,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * })
    * Effect.runSync(check(election)).verdict // => "holds"
    * ```
+   *
+   * @category Properties
    */
   readonly step: {
     (holds: (before: State<V>, after: State<V>) => boolean): Step
@@ -213,6 +227,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * })
    * Effect.runSync(check(counter)).properties[0]?.trace?.steps.length // => 4
    * ```
+   *
+   * @category Properties
    */
   readonly reachable: {
     (holds: (state: State<V>) => boolean): Reachable
@@ -245,6 +261,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * })
    * Effect.runSync(check(worker)).properties[0]?.trace?.steps.at(-1)?.state // => { job: "blocked" }
    * ```
+   *
+   * @category Properties
    */
   readonly deadlockFree: (
     mayEnd?: (state: State<V>) => boolean,
@@ -278,6 +296,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * })
    * Effect.runSync(check(countdown)).verdict // => "holds"
    * ```
+   *
+   * @category Properties
    */
   readonly refines: <W extends Variables>(
     abstract: Model<W>,
@@ -306,6 +326,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * })
    * Effect.runSync(check(counter)).distinct // => 6
    * ```
+   *
+   * @category Models
    */
   readonly model: <A extends Actions<V>>(definition: {
     readonly name: string
@@ -404,6 +426,8 @@ const validate = (name: string, actions: Actions<any>, properties: Properties): 
  * })
  * clock.name // => "clock"
  * ```
+ *
+ * @category Models
  */
 export const variables = <const V extends Variables>(variables: V): Language<V> => ({
   action: (first: DependentParameters | Run, second?: Run): Action<V> => {
@@ -509,6 +533,8 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
  * }))
  * Object.keys(stuck.properties) // => ["dark"]
  * ```
+ *
+ * @category Models
  */
 export const variant = <V extends Variables>(
   model: Model<V>,

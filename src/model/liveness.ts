@@ -18,13 +18,19 @@ import { isEach, isParameter } from "./definition.ts"
 import { InvalidDefinition } from "./errors.ts"
 import type { State, Variables } from "./variable.ts"
 
-/** The kinds of liveness properties. */
+/**
+ * The kinds of liveness properties.
+ *
+ * @category Properties
+ */
 export type LivenessKind = "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways"
 
 type Holds = (state: AnyState, args: any) => boolean
 
 /**
  * A liveness property: a property of infinite behaviours. Its counterexample is a lasso, a trace that ends in a cycle.
+ *
+ * @category Properties
  */
 export interface Liveness {
   readonly kind: LivenessKind
@@ -52,6 +58,8 @@ type Claim<V extends Variables> = {
 /**
  * The constructors of liveness properties over the variables `V`; part of {@link Language}. Their parameters range over
  * arrays and finite Schemas, but not over the members of a set (`each`).
+ *
+ * @category Properties
  */
 export interface LivenessLanguage<V extends Variables> {
   /**
@@ -74,6 +82,8 @@ export interface LivenessLanguage<V extends Variables> {
    * })
    * Effect.runSync(check(countdown)).verdict // => "holds"
    * ```
+   *
+   * @category Properties
    */
   readonly eventually: Claim<V>
   /**
@@ -100,6 +110,8 @@ export interface LivenessLanguage<V extends Variables> {
    * })
    * Effect.runSync(check(service)).verdict // => "holds"
    * ```
+   *
+   * @category Properties
    */
   readonly leadsTo: {
     (after: (state: State<V>) => boolean, holds: (state: State<V>) => boolean): Liveness
@@ -129,6 +141,8 @@ export interface LivenessLanguage<V extends Variables> {
    * })
    * Effect.runSync(check(ring)).verdict // => "holds"
    * ```
+   *
+   * @category Properties
    */
   readonly infinitelyOften: Claim<V>
   /**
@@ -154,6 +168,8 @@ export interface LivenessLanguage<V extends Variables> {
    * })
    * Effect.runSync(check(replicas)).verdict // => "holds"
    * ```
+   *
+   * @category Properties
    */
   readonly eventuallyAlways: Claim<V>
 }

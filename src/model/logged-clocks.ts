@@ -12,7 +12,11 @@ interface Bounds {
   readonly max: number
 }
 
-/** How the clocks of a model may run during trace validation, where time advances only with the logged readings. */
+/**
+ * How the clocks of a model may run during trace validation, where time advances only with the logged readings.
+ *
+ * @category Time
+ */
 export interface LoggedClocks {
   /** Whether processes read their clocks, in addition to setting timers. */
   readonly areRead: boolean

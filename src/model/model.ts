@@ -14,7 +14,11 @@ import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from ".
 import type { Numbers } from "./renumbering.ts"
 import type { Initial, Plain, Variables } from "./variable.ts"
 
-/** A coverage goal: something that at least one behaviour of the model should do. */
+/**
+ * A coverage goal: something that at least one behaviour of the model should do.
+ *
+ * @category Reports
+ */
 export interface Milestone {
   /** The name by which a step's update marks the milestone as reached. */
   readonly name: string
@@ -24,7 +28,11 @@ export interface Milestone {
   readonly needs?: string
 }
 
-/** A refinement property: under the mapping, every behaviour of the model is a behaviour of the abstract model. */
+/**
+ * A refinement property: under the mapping, every behaviour of the model is a behaviour of the abstract model.
+ *
+ * @category Properties
+ */
 export interface Refines {
   readonly kind: "refines"
   readonly about: "behaviours"
@@ -53,7 +61,11 @@ export interface Obligation {
   readonly checked: string
 }
 
-/** An assumption that a verdict depends on. Every report lists the assumptions of its model. */
+/**
+ * An assumption that a verdict depends on. Every report lists the assumptions of its model.
+ *
+ * @category Reports
+ */
 export interface Assumption {
   /**
    * - `fairness`: which infinite behaviours count; only liveness and deadlock freedom depend on it;
@@ -66,15 +78,25 @@ export interface Assumption {
   readonly description: string
 }
 
-/** A property of any kind. */
+/**
+ * A property of any kind.
+ *
+ * @category Properties
+ */
 export type Property = StateProperty | StepProperty | DeadlockFree | Refines | Liveness | GraphProperty
 
-/** The properties of a model, by name. */
+/**
+ * The properties of a model, by name.
+ *
+ * @category Properties
+ */
 export type Properties = { readonly [name: string]: Property }
 
 /**
  * A model: a state machine over the variables `V`, with its properties. `A` has the argument types of its actions, by
  * name. Created by {@link Language.model} or {@link system}.
+ *
+ * @category Models
  */
 export interface Model<V extends Variables, A = any> {
   readonly [ModelTypeId]: true
@@ -160,7 +182,11 @@ export interface Model<V extends Variables, A = any> {
   readonly withProperties?: (properties: Properties) => Model<any>
 }
 
-/** The state type of the model `M` as plain data, as it appears in traces. */
+/**
+ * The state type of the model `M` as plain data, as it appears in traces.
+ *
+ * @category Type helpers
+ */
 export type PlainStateOf<M> = M extends Model<infer V, any> ? Plain<V> : never
 
 /**
@@ -174,6 +200,8 @@ export type PlainStateOf<M> = M extends Model<infer V, any> ? Plain<V> : never
  * isModel(Consensus({ values: 3 })) // => true
  * isModel({ name: "Consensus" }) // => false
  * ```
+ *
+ * @category Models
  */
 export const isModel = (value: unknown): value is Model<any> =>
   typeof value === "object" && value !== null && ModelTypeId in value

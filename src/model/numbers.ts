@@ -189,6 +189,8 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
  * distinct // => 2
  * properties[0]?.trace?.steps.slice(1).map(({ parameters }) => parameters["b"]) // => ["b2", "b1"]
  * ```
+ *
+ * @category State-space reduction
  */
 export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
   const { multiplesOf = 1 } = withKnownKeys("a view", numbers, [...KINDS, "multiplesOf"])

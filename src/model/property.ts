@@ -17,10 +17,18 @@
  */
 import type { AnyState, DependentParameters } from "./action.ts"
 
-/** What the checker searches for: a case in which the predicate is false (`counterexample`) or true (`example`). */
+/**
+ * What the checker searches for: a case in which the predicate is false (`counterexample`) or true (`example`).
+ *
+ * @category Properties
+ */
 export type Sought = "counterexample" | "example"
 
-/** A property given by a predicate on states. */
+/**
+ * A property given by a predicate on states.
+ *
+ * @category Properties
+ */
 export interface StateProperty {
   /** The name of this kind of property in reports. */
   readonly kind: string
@@ -31,7 +39,11 @@ export interface StateProperty {
   readonly holds: (state: AnyState, args: any) => boolean
 }
 
-/** A property given by a predicate on non-stuttering steps. */
+/**
+ * A property given by a predicate on non-stuttering steps.
+ *
+ * @category Properties
+ */
 export interface StepProperty {
   /** The name of this kind of property in reports. */
   readonly kind: string
@@ -42,33 +54,55 @@ export interface StepProperty {
   readonly holds: (before: AnyState, after: AnyState, args: any) => boolean
 }
 
-/** An invariant. Created by {@link Language.always}. */
+/**
+ * An invariant. Created by {@link Language.always}.
+ *
+ * @category Properties
+ */
 export interface Always extends StateProperty {
   readonly kind: "always"
   readonly sought: "counterexample"
 }
 
-/** A step property (action property). Created by {@link Language.step}. */
+/**
+ * A step property (action property). Created by {@link Language.step}.
+ *
+ * @category Properties
+ */
 export interface Step extends StepProperty {
   readonly kind: "step"
   readonly sought: "counterexample"
 }
 
-/** A reachability property. Created by {@link Language.reachable}. */
+/**
+ * A reachability property. Created by {@link Language.reachable}.
+ *
+ * @category Properties
+ */
 export interface Reachable extends StateProperty {
   readonly kind: "reachable"
   readonly sought: "example"
 }
 
-/** Whether `deadlockFree` treats a state with only stuttering steps as a deadlock (`stuck`) or not (`allowed`). */
+/**
+ * Whether `deadlockFree` treats a state with only stuttering steps as a deadlock (`stuck`) or not (`allowed`).
+ *
+ * @category Properties
+ */
 export type Stutters = "stuck" | "allowed"
 
-/** Whether `deadlockFree` treats a state that only a fault can leave as a deadlock (`stuck`) or not (`allowed`). */
+/**
+ * Whether `deadlockFree` treats a state that only a fault can leave as a deadlock (`stuck`) or not (`allowed`).
+ *
+ * @category Properties
+ */
 export type FaultsOnly = "stuck" | "allowed"
 
 /**
  * Deadlock freedom: every reachable state is final, or can be left without a fault. Created by
  * {@link Language.deadlockFree}.
+ *
+ * @category Properties
  */
 export interface DeadlockFree {
   readonly kind: "deadlockFree"
@@ -81,7 +115,11 @@ export interface DeadlockFree {
   readonly mayEnd: (state: AnyState) => boolean
 }
 
-/** Observes a search on behalf of a {@link GraphProperty}. States are numbered from 0, in order of discovery. */
+/**
+ * Observes a search on behalf of a {@link GraphProperty}. States are numbered from 0, in order of discovery.
+ *
+ * @category Properties
+ */
 export interface Follower {
   /** Called for each new state, with the values of the property's `labels` in it. */
   readonly state: (state: number, labels: ReadonlyArray<boolean>) => void
@@ -154,6 +192,8 @@ export interface Follower {
  * const { properties } = await Effect.runPromise(check(lamp))
  * properties[0]?.trace?.steps.map(({ action }) => action) // => [null, "fall"]
  * ```
+ *
+ * @category Properties
  */
 export interface GraphProperty {
   /** The name of this kind of property in reports. */
@@ -166,7 +206,11 @@ export interface GraphProperty {
   readonly follow: () => Follower
 }
 
-/** The key under which an {@link implies} predicate stores its premise, for vacuity detection. */
+/**
+ * The key under which an {@link implies} predicate stores its premise, for vacuity detection.
+ *
+ * @category Properties
+ */
 export const PREMISE: unique symbol = Symbol.for("touchstone/premise")
 
 /**
@@ -185,6 +229,8 @@ export const PREMISE: unique symbol = Symbol.for("touchstone/premise")
  * bright.holds({ on: true, level: 0 }, {}) // => false
  * bright.holds({ on: false, level: 0 }, {}) // => true
  * ```
+ *
+ * @category Properties
  */
 export const implies = <F extends (...asked: any) => boolean>(left: NoInfer<F>, right: NoInfer<F>): F => {
   const holds = (...asked: ReadonlyArray<unknown>): boolean => {

@@ -9,7 +9,11 @@ import { isPlain } from "./plain.ts"
 import type { FiniteSet, Variable, Variables } from "./variable.ts"
 import { isView, VIEW } from "./view.ts"
 
-/** The abstraction that a {@link view} applies to counters. Each name matches variables and fields at any depth. */
+/**
+ * The abstraction that a {@link view} applies to counters. Each name matches variables and fields at any depth.
+ *
+ * @category State-space reduction
+ */
 export interface Numbers {
   /** Counters of which only the relative order matters. Zero and negative numbers are not renumbered. */
   readonly order?: ReadonlyArray<string>

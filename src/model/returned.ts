@@ -30,7 +30,11 @@ type ExactSetUpdate<A, R> = R extends Iterable<unknown> ? Iterable<A>
       readonly [k in keyof R]: k extends keyof SetUpdate<A> ? ReadonlyArray<A> : Missing<keyof SetUpdate<A>, k, R[k]>
     }
 
-/** The update `R`, with every variable, key or field that `V` lacks turned into a compile error. */
+/**
+ * The update `R`, with every variable, key or field that `V` lacks turned into a compile error.
+ *
+ * @category Type helpers
+ */
 export type Exact<V, R> =
   & object
   & {
@@ -112,7 +116,11 @@ type Wrong<V, R, Path extends string = ""> = {
 /** What a function of the state may return that is no update: nothing, if the action is not enabled, or several. */
 type Other<V> = Sequence<V> | false | undefined
 
-/** The contextual return type of an action, which drives editor completion. {@link Returned} does the checking. */
+/**
+ * The contextual return type of an action, which drives editor completion. {@link Returned} does the checking.
+ *
+ * @category Type helpers
+ */
 export type Returnable<V> = Update<V> | Other<V> | object
 
 /**
@@ -120,6 +128,8 @@ export type Returnable<V> = Update<V> | Other<V> | object
  *
  * The compiler pinpoints a wrong key in a plain update, but behind a guard (`s.on && { … }`) it prints a long
  * comparison of whole types. In that case this type is a one-line message instead.
+ *
+ * @category Type helpers
  */
 export type Returned<V, R> = [Exclude<R, Other<V>>] extends [Exact<V, Exclude<R, Other<V>>>] ? R
   : IsOne<R> extends true ? Exact<V, R>

@@ -23,6 +23,8 @@ const DOMAIN = Symbol("the domain of the samples")
  * const names = sampled(Schema.String, ["Ann", "Bob"])
  * names.length // => 2
  * ```
+ *
+ * @category Domains
  */
 export const sampled = <const A>(schema: Schema.Schema<A>, samples: ReadonlyArray<NoInfer<A>>): ReadonlyArray<A> => {
   refuseForeign(schema, "the domain of sampled(…)")

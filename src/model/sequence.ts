@@ -35,6 +35,8 @@ export const SEQUENCE: unique symbol = Symbol.for("touchstone/sequence")
  * })
  * Effect.runSync(check(bank)).verdict // => "holds"
  * ```
+ *
+ * @category Updates
  */
 export interface Sequence<V> {
   readonly [SEQUENCE]: ReadonlyArray<Update<V> | Sequence<V>>
@@ -68,6 +70,8 @@ export const appended = (update: unknown): ReadonlyArray<unknown> | undefined =>
  *
  * append(3, 4)([1, 2]) // => [1, 2, 3, 4]
  * ```
+ *
+ * @category Updates
  */
 export const append = <const A extends ReadonlyArray<unknown>>(...items: A) =>
   Object.assign(<B>(array: ReadonlyArray<B>): ReadonlyArray<A[number] | B> => [...array, ...items], {
@@ -83,6 +87,8 @@ export const append = <const A extends ReadonlyArray<unknown>>(...items: A) =>
  *
  * tail([1, 2, 3]) // => [2, 3]
  * ```
+ *
+ * @category Updates
  */
 export const tail = <A>(array: ReadonlyArray<A>): ReadonlyArray<A> => array.slice(1)
 
@@ -95,5 +101,7 @@ export const tail = <A>(array: ReadonlyArray<A>): ReadonlyArray<A> => array.slic
  *
  * head([1, 2, 3]) // => 1
  * ```
+ *
+ * @category Updates
  */
 export const head = <A>(array: ReadonlyArray<A>): A | undefined => array[0]

@@ -57,6 +57,8 @@ export const distinctTexts = (of: string, names: ReadonlyArray<string>): Readonl
  * Effect.runSync(check(audience)).distinct // => 11
  * Effect.runSync(check(audience, { symmetry: false })).distinct // => 1024
  * ```
+ *
+ * @category State-space reduction
  */
 export const symmetric = <const N extends ReadonlyArray<string>>(names: N): N => {
   const list = [...distinctTexts("the symmetric names", names)]

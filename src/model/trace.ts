@@ -4,13 +4,19 @@
  * @module
  */
 
-/** A state as plain data, with one entry per variable. A record is an object, and a set is an array of its members. */
+/**
+ * A state as plain data, with one entry per variable. A record is an object, and a set is an array of its members.
+ *
+ * @category Reports
+ */
 export type PlainState = { readonly [variable: string]: unknown }
 
 /**
  * One state of a {@link Trace}, and the step that led to it.
  *
  * @typeParam S - the state type, if the model's variables are known.
+ *
+ * @category Reports
  */
 export interface TraceStep<S = PlainState> {
   /** The action taken, or `null` for the initial state. */
@@ -28,6 +34,8 @@ export interface TraceStep<S = PlainState> {
  * `steps.length - 1`.
  *
  * @typeParam S - the state type, if the model's variables are known.
+ *
+ * @category Reports
  */
 export interface Trace<S = PlainState> {
   readonly steps: ReadonlyArray<TraceStep<S>>

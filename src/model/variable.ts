@@ -15,6 +15,8 @@ import type { PlainState } from "./trace.ts"
 
 /**
  * The domain of a {@link record} variable: a total function from a finite set of keys. Each key is stored separately.
+ *
+ * @category Domains
  */
 export interface RecordOf<K extends string | number, D> {
   readonly kind: "record"
@@ -22,20 +24,32 @@ export interface RecordOf<K extends string | number, D> {
   readonly of: D
 }
 
-/** The domain of a {@link struct} variable. Each field has its own domain, and is stored separately. */
+/**
+ * The domain of a {@link struct} variable. Each field has its own domain, and is stored separately.
+ *
+ * @category Domains
+ */
 export interface StructOf<F> {
   readonly kind: "struct"
   readonly fields: F
 }
 
-/** The domain of a {@link set} variable. Each element gets one bit when it is first seen. */
+/**
+ * The domain of a {@link set} variable. Each element gets one bit when it is first seen.
+ *
+ * @category Domains
+ */
 export interface SetOf<A> {
   readonly kind: "set"
   /** The Schema of an element, or an array of all possible elements. */
   readonly elements: Schema.Schema<A> | ReadonlyArray<A>
 }
 
-/** The domain of a {@link bag} (multiset) variable. Each element gets a counter when it is first seen. */
+/**
+ * The domain of a {@link bag} (multiset) variable. Each element gets a counter when it is first seen.
+ *
+ * @category Domains
+ */
 export interface BagOf<A> {
   readonly kind: "bag"
   /** The Schema of an element, or an array of all possible elements. */
@@ -45,7 +59,11 @@ export interface BagOf<A> {
 /** No list has more places than this, each of which is a small variable. */
 const MOST_ITEMS = 65_536
 
-/** The domain of a {@link list} variable with at most `most` items. The length and each item are stored separately. */
+/**
+ * The domain of a {@link list} variable with at most `most` items. The length and each item are stored separately.
+ *
+ * @category Domains
+ */
 export interface ListOf<A> {
   readonly kind: "list"
   /** The Schema of an item, or an array of all possible items. */
@@ -56,6 +74,8 @@ export interface ListOf<A> {
 /**
  * The domain of a variable. A Schema may be infinite: its values are interned as they appear. An array lists all
  * possible values, which must be plain data.
+ *
+ * @category Domains
  */
 export type Variable =
   | Schema.Top
@@ -71,20 +91,36 @@ type Single<D> = D extends ReadonlyArray<infer A> ? A
   : D extends { readonly Type: infer T } ? T
   : never
 
-/** The variables of a model, by name. */
+/**
+ * The variables of a model, by name.
+ *
+ * @category Models
+ */
 export type Variables = { readonly [name: string]: Variable }
 
-/** A pattern for searching a set: the tag of an element, and any of its fields. */
+/**
+ * A pattern for searching a set: the tag of an element, and any of its fields.
+ *
+ * @category Domains
+ */
 export type Pattern<A> = A extends { readonly _tag: infer Tag } ? { readonly _tag: Tag } & Partial<Omit<A, "_tag">>
   : A extends object ? Partial<A>
   : A
 
-/** The members of the union `A` that have the tag of the pattern `P`. */
+/**
+ * The members of the union `A` that have the tag of the pattern `P`.
+ *
+ * @category Type helpers
+ */
 export type Matching<A, P> = P extends { readonly _tag: infer Tag } ? Extract<A, { readonly _tag: Tag }> : A
 
 type KeyOf<A> = A extends unknown ? keyof A : never
 
-/** The pattern `P`, with every field that no matching element has turned into a compile error. */
+/**
+ * The pattern `P`, with every field that no matching element has turned into a compile error.
+ *
+ * @category Type helpers
+ */
 export type Matched<A, P> = {
   readonly [k in keyof P]: k extends KeyOf<Matching<A, P>> ? P[k] : Missing<KeyOf<Matching<A, P>>, k, P[k]>
 }
@@ -94,6 +130,8 @@ export type Matched<A, P> = {
  *
  * Narrow queries check faster: `has` depends on one element, `where` and `some` on the matching elements, and iteration
  * and `size` on all of them.
+ *
+ * @category Domains
  */
 export interface FiniteSet<A> extends Iterable<A> {
   /** Whether `element` is a member. */
@@ -108,10 +146,18 @@ export interface FiniteSet<A> extends Iterable<A> {
   readonly size: number
 }
 
-/** The read-only view of a bag (multiset) variable in actions and properties. `size` counts every copy. */
+/**
+ * The read-only view of a bag (multiset) variable in actions and properties. `size` counts every copy.
+ *
+ * @category Domains
+ */
 export interface FiniteBag<A> extends FiniteSet<A> {}
 
-/** The type that actions and properties read for a variable with the domain `D`. */
+/**
+ * The type that actions and properties read for a variable with the domain `D`.
+ *
+ * @category Type helpers
+ */
 export type Value<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]: Value<E> }
   : D extends StructOf<infer F> ? { readonly [k in keyof F]: Value<F[k]> }
   : D extends SetOf<infer A> ? FiniteSet<A>
@@ -119,31 +165,55 @@ export type Value<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K
   : D extends ListOf<infer A> ? ReadonlyArray<A>
   : Single<D>
 
-/** The read-only state that actions and properties receive. */
+/**
+ * The read-only state that actions and properties receive.
+ *
+ * @category Models
+ */
 export type State<V> = { readonly [name in keyof V]: Value<V[name]> } & {}
 
-/** A value of the domain `D` as plain data. */
+/**
+ * A value of the domain `D` as plain data.
+ *
+ * @category Type helpers
+ */
 export type PlainValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]: PlainValue<E> }
   : D extends StructOf<infer F> ? { readonly [k in keyof F]: PlainValue<F[k]> }
   : D extends SetOf<infer A> | BagOf<infer A> | ListOf<infer A> ? ReadonlyArray<A>
   : Single<D>
 
-/** A state as plain data, as it appears in traces. A set or a bag is an array of its members. */
+/**
+ * A state as plain data, as it appears in traces. A set or a bag is an array of its members.
+ *
+ * @category Models
+ */
 export type Plain<V> = 0 extends 1 & V ? PlainState : { readonly [name in keyof V]: PlainValue<V[name]> } & {}
 
-/** The element type of each set or bag variable in `V`. */
+/**
+ * The element type of each set or bag variable in `V`.
+ *
+ * @category Type helpers
+ */
 export type Sets<V> = {
   readonly [name in keyof V as V[name] extends SetOf<any> | BagOf<any> ? name : never]: V[name] extends
     SetOf<infer A> | BagOf<infer A> ? A : never
 }
 
-/** The paths to the sets and bags nested in `D`. */
+/**
+ * The paths to the sets and bags nested in `D`.
+ *
+ * @category Type helpers
+ */
 export type PathToSet<D> = D extends SetOf<any> | BagOf<any> ? readonly []
   : D extends RecordOf<infer K, infer E> ? readonly [K, ...PathToSet<E>]
   : D extends StructOf<infer F> ? { readonly [k in keyof F]: readonly [k, ...PathToSet<F[k]>] }[keyof F]
   : never
 
-/** The element type of the set or bag at the path `P` in `D`. */
+/**
+ * The element type of the set or bag at the path `P` in `D`.
+ *
+ * @category Type helpers
+ */
 export type ElementAt<D, P> = P extends readonly [infer K, ...infer Rest] ?
   D extends RecordOf<any, infer E> ? ElementAt<E, Rest>
   : D extends StructOf<infer F> ? K extends keyof F ? ElementAt<F[K], Rest> : never
@@ -151,7 +221,11 @@ export type ElementAt<D, P> = P extends readonly [infer K, ...infer Rest] ?
   : D extends SetOf<infer A> | BagOf<infer A> ? A
   : never
 
-/** The element type of the set or bag `N`, which is a variable name or a path. */
+/**
+ * The element type of the set or bag `N`, which is a variable name or a path.
+ *
+ * @category Type helpers
+ */
 export type ElementOf<V, N> = N extends ReadonlyArray<unknown> ? ElementAt<StructOf<V>, N>
   : N extends keyof Sets<V> ? Sets<V>[N]
   : never
@@ -159,19 +233,27 @@ export type ElementOf<V, N> = N extends ReadonlyArray<unknown> ? ElementAt<Struc
 /**
  * An update of a set or a bag. Removals apply first, so an element in both lists is a member afterwards. In a bag, each
  * occurrence adds or removes one copy. Removing an absent element has no effect.
+ *
+ * @category Updates
  */
 export interface SetUpdate<A> {
   readonly add?: ReadonlyArray<A>
   readonly remove?: ReadonlyArray<A>
 }
 
-/** A new value, or an updater function that computes it from the current value. */
+/**
+ * A new value, or an updater function that computes it from the current value.
+ *
+ * @category Type helpers
+ */
 export type Written<A, W> = W | ((current: A) => W)
 
 /**
  * The update of one variable. A record or a struct takes only the keys that change. A set or a bag takes a
  * {@link SetUpdate} or its complete new contents. Other variables take a new value. Sets, bags and values also accept
  * an updater function, which in a sequence sees the earlier updates.
+ *
+ * @category Type helpers
  */
 export type UpdateOf<D> = D extends RecordOf<infer K, infer E>
   ? { readonly [k in K as Own<k>]?: UpdateOf<E> } | { readonly [computed: string]: UpdateOf<E> }
@@ -180,7 +262,11 @@ export type UpdateOf<D> = D extends RecordOf<infer K, infer E>
   : D extends ListOf<infer A> ? Written<ReadonlyArray<A>, ReadonlyArray<A>>
   : Written<Single<D>, Single<D>>
 
-/** The result of an enabled action: the variables that change. */
+/**
+ * The result of an enabled action: the variables that change.
+ *
+ * @category Updates
+ */
 export type Update<V> = { readonly [name in keyof V as Own<name>]?: UpdateOf<V[name]> } & {}
 
 /** A name that an object has only where it was given: to TypeScript, `{}` has a `valueOf`. Of the others, {@link Exact} knows. */
@@ -188,6 +274,8 @@ type Own<name> = Exclude<name, keyof typeof Object.prototype>
 
 /**
  * The initial value of a variable. A record takes an object or a function of the key; a set or a bag takes an iterable.
+ *
+ * @category Type helpers
  */
 export type InitialOf<D> = D extends RecordOf<infer K, infer E>
   ? ((key: K) => InitialOf<E>) | { readonly [k in K]: InitialOf<E> }
@@ -196,7 +284,11 @@ export type InitialOf<D> = D extends RecordOf<infer K, infer E>
   : D extends ListOf<infer A> ? ReadonlyArray<A>
   : Single<D>
 
-/** An initial state, with a value for every variable. */
+/**
+ * An initial state, with a value for every variable.
+ *
+ * @category Models
+ */
 export type Initial<V> = { readonly [name in keyof V]: InitialOf<V[name]> } & {}
 
 /**
@@ -212,6 +304,8 @@ export type Initial<V> = { readonly [name in keyof V]: InitialOf<V[name]> } & {}
  * const rmState = record(names("rm", 3), Schema.Literals(["working", "prepared"]))
  * rmState.keys // => ["rm1", "rm2", "rm3"]
  * ```
+ *
+ * @category Domains
  */
 export const record = <const K extends string | number, const D extends Variable>(
   keys: ReadonlyArray<K>,
@@ -243,6 +337,8 @@ export const record = <const K extends string | number, const D extends Variable
  * const vote = struct({ ballot: Schema.Int, value: Schema.String })
  * Object.keys(vote.fields) // => ["ballot", "value"]
  * ```
+ *
+ * @category Domains
  */
 export const struct = <const F extends Variables>(fields: F): StructOf<F> => {
   if (Object.keys(fields).length === 0) {
@@ -280,6 +376,8 @@ export const struct = <const F extends Variables>(fields: F): StructOf<F> => {
  * })
  * Effect.runSync(check(desk)).distinct // => 45
  * ```
+ *
+ * @category Domains
  */
 export const list: {
   <S extends Schema.Top>(items: S, most: number): ListOf<S["Type"]>
@@ -306,6 +404,8 @@ export const list: {
  * const prepared = set(names("rm", 3))
  * prepared.kind // => "set"
  * ```
+ *
+ * @category Domains
  */
 export const set: {
   <S extends Schema.Top>(elements: S): SetOf<S["Type"]>
@@ -328,6 +428,8 @@ export const set: {
  * const coins = bag([1, 2, 5])
  * coins.kind // => "bag"
  * ```
+ *
+ * @category Domains
  */
 export const bag: {
   <S extends Schema.Top>(elements: S): BagOf<S["Type"]>
@@ -346,6 +448,8 @@ export const bag: {
  *
  * add("rm1") // => { add: ["rm1"] }
  * ```
+ *
+ * @category Updates
  */
 export const add = <const A extends ReadonlyArray<unknown>>(
   ...elements: A
@@ -363,6 +467,8 @@ export const add = <const A extends ReadonlyArray<unknown>>(
  *
  * remove("rm1") // => { remove: ["rm1"] }
  * ```
+ *
+ * @category Updates
  */
 export const remove = <const A extends ReadonlyArray<unknown>>(
   ...elements: A

@@ -21,6 +21,8 @@ import { type Ticks, ticks } from "./ticks.ts"
  * wait(3) // => 40
  * wait(4) // => 60
  * ```
+ *
+ * @category Time
  */
 export const backOff = (of: string, bounds: Ticks = { min: 1, max: 1 }): (attempt: number) => number => {
   const { max, min } = ticks(`the back-off of ${of}`, bounds, { min: 1, max: 1 })

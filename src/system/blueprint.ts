@@ -22,7 +22,11 @@ import type { AnyNetwork } from "./network.ts"
 import { type AnyProcess, type Event, type MessageContext, type Reaction } from "./process.ts"
 import { react } from "./reaction.ts"
 
-/** A process and its name in a system. Created by {@link named}. */
+/**
+ * A process and its name in a system. Created by {@link named}.
+ *
+ * @category Systems
+ */
 export interface Named<N extends string, P extends AnyProcess> {
   readonly name: N
   readonly process: P
@@ -39,16 +43,26 @@ export interface Named<N extends string, P extends AnyProcess> {
  * const { process } = machine({ messages: Schema.TaggedStruct("Ping", {}) })
  * named("p1", process({ initial: {} })).name // => "p1"
  * ```
+ *
+ * @category Systems
  */
 export const named = <const N extends string, P extends AnyProcess>(name: N, process: P): Named<N, P> => ({
   name,
   process,
 })
 
-/** The named processes of a system. */
+/**
+ * The named processes of a system.
+ *
+ * @category Systems
+ */
 export type Processes = ReadonlyArray<Named<string, AnyProcess>>
 
-/** The definition of a distributed system: its processes, network and fault model. Passed to {@link system}. */
+/**
+ * The definition of a distributed system: its processes, network and fault model. Passed to {@link system}.
+ *
+ * @category Systems
+ */
 export interface SystemDefinition<
   L extends Processes,
   N extends AnyNetwork = AnyNetwork,

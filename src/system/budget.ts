@@ -5,7 +5,11 @@
  */
 import { InvalidBudget } from "../model/errors.ts"
 
-/** The maximum number of times that a fault may occur, or `unbounded`. */
+/**
+ * The maximum number of times that a fault may occur, or `unbounded`.
+ *
+ * @category Faults
+ */
 export type Budget = number | "unbounded"
 
 /**
@@ -20,6 +24,8 @@ export type Budget = number | "unbounded"
  *
  * budget("loss", 2) // => 2
  * ```
+ *
+ * @category Faults
  */
 export const budget = (of: string, value: Budget): Budget => {
   if (value !== "unbounded" && !(Number.isSafeInteger(value) && value >= 0)) throw new InvalidBudget({ of, value })

@@ -31,7 +31,11 @@ import { InvalidDefinition } from "../model/errors.ts"
 import { type Budget, budget } from "./budget.ts"
 import { type Ticks, ticks, wholeTicks } from "./ticks.ts"
 
-/** The model of time in a system: clock drift, skew, jumps and late timers. */
+/**
+ * The model of time in a system: clock drift, skew, jumps and late timers.
+ *
+ * @category Time
+ */
 export interface Clock {
   /** The last tick of the global clock. Without it, time is unbounded and processes cannot read their clocks. */
   readonly horizon?: number
@@ -45,7 +49,11 @@ export interface Clock {
   readonly jumps?: { readonly total: Budget; readonly by: ReadonlyArray<number> }
 }
 
-/** A {@link Clock} with its defaults filled in. */
+/**
+ * A {@link Clock} with its defaults filled in.
+ *
+ * @category Time
+ */
 export interface PlannedClock extends Required<Omit<Clock, "horizon">> {
   readonly horizon: number | undefined
 }
@@ -65,6 +73,8 @@ export interface PlannedClock extends Required<Omit<Clock, "horizon">> {
  * // => { horizon: 5, skew: 0, rate: { min: 1, max: 1 }, late: 0, jumps: { total: 0, by: [] } }
  * clock({ rate: { min: 9, max: 10 }, late: 2 }).horizon // => undefined
  * ```
+ *
+ * @category Time
  */
 export const clock = (definition: Clock): PlannedClock => {
   const { horizon, jumps = { total: 0, by: [] }, late = 0, rate, skew = 0 } = withKnownKeys("a clock", definition, [
@@ -104,13 +114,19 @@ export const clock = (definition: Clock): PlannedClock => {
  *
  * `at` is when it is due. With a horizon, that is a reading of its process's clock. Without one, it is the number of
  * local ticks from now: negative if the timer is overdue, but never below `-late`. Without a clock it is `null`.
+ *
+ * @category Time
  */
 export const Timer = Schema.TaggedStruct("Timer", {
   process: Schema.String,
   timer: Schema.String,
   at: Schema.NullOr(Schema.Int),
 })
-/** The type of {@link Timer}. */
+/**
+ * The type of {@link Timer}.
+ *
+ * @category Time
+ */
 export interface Timer<N extends string = string, T extends string = string> {
   readonly _tag: "Timer"
   readonly process: N

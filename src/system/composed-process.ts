@@ -36,7 +36,11 @@ import {
 import { react } from "./reaction.ts"
 import { inTurn as each } from "./role.ts"
 
-/** The roles of a {@link composedProcess}: one process per role name. */
+/**
+ * The roles of a {@link composedProcess}: one process per role name.
+ *
+ * @category Composition
+ */
 export type ProcessRoles = { readonly [role: string]: AnyProcess }
 
 /** What each role has, named after it. */
@@ -48,7 +52,11 @@ type KeysOf<S> = S extends unknown ? keyof S : never
 
 type ValueOf<S, F> = S extends unknown ? F extends keyof S ? S[F] : never : never
 
-/** The state of a composed process: the fields of all roles, prefixed with the role names. */
+/**
+ * The state of a composed process: the fields of all roles, prefixed with the role names.
+ *
+ * @category Type helpers
+ */
 export type ComposedState<R extends ProcessRoles> = {
   readonly [name in NamedAfter<R, { readonly [role in keyof R]: KeysOf<StateOf<R[role]>> }>]: name extends
     `${infer role}.${infer field}` ? ValueOf<StateOf<R[role]>, field> : never
@@ -59,7 +67,11 @@ type ComposedUnforced<R extends ProcessRoles> = {
     `${infer role}.${infer field}` ? ValueOf<UnforcedOf<R[role]>, field> & Schema.Top : never
 }
 
-/** The process type that {@link composedProcess} returns for the roles `R`. */
+/**
+ * The process type that {@link composedProcess} returns for the roles `R`.
+ *
+ * @category Type helpers
+ */
 export type ComposedProcess<R extends ProcessRoles> = Process<
   ComposedState<R>,
   MessageOf<R[keyof R]>,
@@ -72,6 +84,8 @@ export type ComposedProcess<R extends ProcessRoles> = Process<
 /**
  * Connects replies to one input. For each source role, a function maps a reply and the current state to the input's
  * arguments, or returns `undefined` to let the reply pass.
+ *
+ * @category Composition
  */
 export type Wire<R extends ProcessRoles> = {
   readonly [role in keyof R]?: (
@@ -80,10 +94,18 @@ export type Wire<R extends ProcessRoles> = {
   ) => { readonly [parameter: string]: unknown } | undefined
 }
 
-/** The wires of a composed process, by target input, such as `"commit.begin"`. */
+/**
+ * The wires of a composed process, by target input, such as `"commit.begin"`.
+ *
+ * @category Composition
+ */
 export type Wires<R extends ProcessRoles> = { readonly [input in `${keyof R & string}.${string}`]: Wire<R> }
 
-/** Two roles of a composed process handle the same message from the same sender, so its recipient is ambiguous. */
+/**
+ * Two roles of a composed process handle the same message from the same sender, so its recipient is ambiguous.
+ *
+ * @category Errors
+ */
 export class SharedMessage extends Data.TaggedError("SharedMessage")<{
   /** The tag of the message. */
   readonly tag: string
@@ -190,6 +212,8 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
  * react("clerk", clerk, clerk.start.state, order, { now: 0, from: "ann" })
  * // => { _tag: "Next", state: { "taking.taken": true, "paying.charged": 2 }, commands: [{ _tag: "Send", to: "bank", message: { _tag: "Charge", price: 2 } }] }
  * ```
+ *
+ * @category Composition
  */
 export const composedProcess = <const R extends ProcessRoles>(
   roles: R,

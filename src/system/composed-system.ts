@@ -145,7 +145,11 @@ const recordingOf = (subsystems: ReadonlyArray<Subsystem>): Recording | undefine
   return first.recording
 }
 
-/** All processes of a composed system. */
+/**
+ * All processes of a composed system.
+ *
+ * @category Type helpers
+ */
 export type ComposedProcesses<L extends Processes, S extends ReadonlyArray<Subsystem>> = ReadonlyArray<
   L[number] | S[number]["processes"][number]
 >
@@ -172,6 +176,8 @@ export type ComposedProcesses<L extends Processes, S extends ReadonlyArray<Subsy
  * const rooms = model({ dark: always((s) => !s.state["hall.lamp"].lit || !s.state["kitchen.lamp"].lit) })
  * Effect.runSync(check(rooms)).verdict // => "violated"
  * ```
+ *
+ * @category Composition
  */
 export const composedSystem = <
   const S extends ReadonlyArray<Subsystem<string, any, any>>,

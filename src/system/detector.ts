@@ -37,10 +37,18 @@ import { type AnyProcess, awaitedBy } from "./process.ts"
 /** The kinds of detectors. */
 const DETECTORS = ["failStop", "perfect", "eventuallyPerfect", "unreliable"] as const
 const RECOVERED: ReadonlySet<unknown> = new Set(["trusted", "suspected"])
-/** The class of a failure detector: fail-stop, perfect (P), eventually perfect (◇P) or unreliable. */
+/**
+ * The class of a failure detector: fail-stop, perfect (P), eventually perfect (◇P) or unreliable.
+ *
+ * @category Faults
+ */
 export type DetectorKind = (typeof DETECTORS)[number]
 
-/** A failure detector. It restricts when a timer that is named after another process may fire. */
+/**
+ * A failure detector. It restricts when a timer that is named after another process may fire.
+ *
+ * @category Faults
+ */
 export interface Detector {
   readonly kind: DetectorKind
   /** The total number of wrong suspicions. Required for `eventuallyPerfect`, and not allowed otherwise. */

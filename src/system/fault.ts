@@ -22,7 +22,11 @@ import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition, UnknownProcess } from "../model/errors.ts"
 import { type Budget, budget } from "./budget.ts"
 
-/** Limits a fault within a group of processes: how many may be affected concurrently, and how often in total. */
+/**
+ * Limits a fault within a group of processes: how many may be affected concurrently, and how often in total.
+ *
+ * @category Faults
+ */
 export interface FaultGroup {
   readonly of: ReadonlyArray<string>
   readonly atOnce: number
@@ -30,7 +34,11 @@ export interface FaultGroup {
   readonly total?: Budget
 }
 
-/** The budget of a process fault: how often it may occur, which processes it may hit, and how many concurrently. */
+/**
+ * The budget of a process fault: how often it may occur, which processes it may hit, and how many concurrently.
+ *
+ * @category Faults
+ */
 export interface FaultBudget {
   /** The maximum number of occurrences in the whole system. */
   readonly total: Budget
@@ -47,7 +55,11 @@ export interface FaultBudget {
   readonly groups?: ReadonlyArray<FaultGroup>
 }
 
-/** The process faults to inject, each with its budget. A number is the total; an omitted fault never occurs. */
+/**
+ * The process faults to inject, each with its budget. A number is the total; an omitted fault never occurs.
+ *
+ * @category Faults
+ */
 export interface Faults {
   /** Crash-stop: the process stops forever. */
   readonly crashStop?: Budget | FaultBudget
@@ -59,12 +71,24 @@ export interface Faults {
   readonly pause?: Budget | FaultBudget
 }
 
-/** The names of all process faults. */
+/**
+ * The names of all process faults.
+ *
+ * @category Faults
+ */
 export const FAULTS = ["crashStop", "crashRecovery", "replacement", "pause"] as const
-/** The name of a process fault. */
+/**
+ * The name of a process fault.
+ *
+ * @category Faults
+ */
 export type Fault = (typeof FAULTS)[number]
 
-/** The name of a fault budget: of the network, the processes, the clocks or the failure detector. */
+/**
+ * The name of a fault budget: of the network, the processes, the clocks or the failure detector.
+ *
+ * @category Faults
+ */
 export type BudgetName =
   | "loss"
   | "duplication"
@@ -75,7 +99,11 @@ export type BudgetName =
   | "jumps"
   | "wrongSuspicions"
 
-/** A process fault with its defaults filled in. Its `atOnce` is an extra group of all the processes that it may hit. */
+/**
+ * A process fault with its defaults filled in. Its `atOnce` is an extra group of all the processes that it may hit.
+ *
+ * @category Faults
+ */
 export interface PlannedFault extends Required<Omit<FaultBudget, "atOnce">> {
   readonly kind: Fault
 }
@@ -107,6 +135,8 @@ const refuseIdle = (kind: Fault, of: ReadonlyArray<string>, group: FaultGroup): 
  * // => [{ kind: "crashStop", total: 1, each: "unbounded", of: ["a", "b"], groups: [] }]
  * plan({ pause: { total: "unbounded", atOnce: 1 } }, ["a", "b"])[0]?.groups // => [{ of: ["a", "b"], atOnce: 1 }]
  * ```
+ *
+ * @category Faults
  */
 export const plan = (faults: Faults, processes: ReadonlyArray<string>): ReadonlyArray<PlannedFault> => {
   withKnownKeys("the faults of a system", faults, FAULTS)
@@ -137,12 +167,22 @@ export const plan = (faults: Faults, processes: ReadonlyArray<string>): Readonly
 /**
  * The Schema of a process's status. It is `down` until it restarts, `stopped` forever, and `wiped` until it is
  * replaced.
+ *
+ * @category Systems
  */
 export const Status = Schema.Literals(["up", "paused", "down", "stopped", "wiped"])
-/** The type of {@link Status}. */
+/**
+ * The type of {@link Status}.
+ *
+ * @category Systems
+ */
 export type Status = typeof Status.Type
 
-/** The status of a process after each fault. */
+/**
+ * The status of a process after each fault.
+ *
+ * @category Faults
+ */
 export const STATUS_AFTER: { readonly [kind in Fault]: Status } = {
   crashStop: "stopped",
   crashRecovery: "down",

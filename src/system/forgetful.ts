@@ -28,6 +28,8 @@ const Life = Schema.Literals(["unopened", "open", "forgotten"])
 /**
  * The state `S` of a {@link forgetful} process, with its life cycle. Only the model distinguishes `unopened` from
  * `forgotten`.
+ *
+ * @category Processes
  */
 export type ForgetfulState<S> = S & { readonly life: "unopened" | "open" | "forgotten" }
 
@@ -70,6 +72,8 @@ const withLife = (life: typeof Life.Type, reaction: Reaction<any>): Reaction<any
  * const opened = react("shop", invoice, invoice.start.state, { _tag: "Input", input: "open", args: {} }, { now: 0 })
  * opened._tag === "Next" && opened.state // => { isPaid: false, life: "open" }
  * ```
+ *
+ * @category Processes
  */
 export const forgetful = <S extends object, M extends Tagged, O extends keyof S, R, T extends string, U extends Fields>(
   process: Process<S, M, O, R, T, U>,

@@ -20,7 +20,11 @@ import { placeOf } from "../model/user-code.ts"
 import { objectionTo } from "./conformance.ts"
 import { type AnyProcess, type Event, fieldsOf, type Next } from "./process.ts"
 
-/** A step of a process with the state `S`, as a ghost variable observes it. */
+/**
+ * A step of a process with the state `S`, as a ghost variable observes it.
+ *
+ * @category Systems
+ */
 export interface GhostStep<S> {
   /** The state before the step. */
   readonly before: S
@@ -30,7 +34,11 @@ export interface GhostStep<S> {
   readonly reaction: Next<S>
 }
 
-/** A ghost variable with the Schema `V`, for the processes named `N` with the state `S`. See {@link ghost}. */
+/**
+ * A ghost variable with the Schema `V`, for the processes named `N` with the state `S`. See {@link ghost}.
+ *
+ * @category Systems
+ */
 export interface Ghost<S, V extends Schema.Top, N extends string = string> {
   /** The processes that have the variable. Each has its own copy. */
   readonly of: ReadonlyArray<N>
@@ -40,7 +48,11 @@ export interface Ghost<S, V extends Schema.Top, N extends string = string> {
   readonly next: (ghost: V["Type"], step: GhostStep<S>) => V["Type"]
 }
 
-/** The ghost variables of a system, by name. */
+/**
+ * The ghost variables of a system, by name.
+ *
+ * @category Systems
+ */
 export type Ghosts<S = any> = { readonly [name: string]: Ghost<S, any, string> }
 
 /**
@@ -72,6 +84,8 @@ export type Ghosts<S = any> = { readonly [name: string]: Ghost<S, any, string> }
  * })
  * Object.keys(model({ remembered: always((s) => !s.state.lamp.lit || s.everLit.lamp) }).variables).includes("everLit") // => true
  * ```
+ *
+ * @category Systems
  */
 export const ghost = <S, V extends Schema.Top, const N extends string>(
   definition: Ghost<S, V, N>,

@@ -7,7 +7,11 @@
 import type { AnyNetwork } from "./network.ts"
 import type { Event } from "./process.ts"
 
-/** An action of a system's model, with the arguments that a single process knows. */
+/**
+ * An action of a system's model, with the arguments that a single process knows.
+ *
+ * @category Systems
+ */
 export interface LoggedAction {
   readonly action: string
   readonly parameters: { readonly [name: string]: unknown }
@@ -33,6 +37,8 @@ export interface LoggedAction {
  * //   parameters: { envelope: { _tag: "Envelope", from: "coordinator", to: "p1", message: { _tag: "Commit" } } },
  * // }
  * ```
+ *
+ * @category Systems
  */
 export const loggedAction = (
   { order }: Pick<AnyNetwork, "order">,

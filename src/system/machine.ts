@@ -36,6 +36,8 @@ import {
 /**
  * The initial state and the event handlers of a process, with the state `S`, messages `M` from peers `N`, timers `T`
  * and observed fields `O`. Passed to {@link Machine.process}.
+ *
+ * @category Processes
  */
 export type Behaviour<S, M extends Tagged, T extends string, O extends keyof S, N extends string = string> =
   & {
@@ -83,6 +85,8 @@ export type Behaviour<S, M extends Tagged, T extends string, O extends keyof S, 
 /**
  * The constructors of processes, reactions and commands that {@link machine} returns, typed for the state `S`, messages
  * `M`, timers `T`, replies `R`, unforced fields `U` and peers `N`.
+ *
+ * @category Processes
  */
 export interface Machine<
   S,
@@ -111,6 +115,8 @@ export interface Machine<
    * })
    * counter.start.state // => { count: 0 }
    * ```
+   *
+   * @category Processes
    */
   readonly process: <const O extends keyof S = never>(behaviour: Behaviour<S, M, T, O, N>) => Process<S, M, O, R, T, U>
 
@@ -130,6 +136,8 @@ export interface Machine<
    * reaction.state // => { voted: true }
    * reaction.commands.length // => 1
    * ```
+   *
+   * @category Processes
    */
   readonly next: (
     state: S,
@@ -148,6 +156,8 @@ export interface Machine<
    * const { send } = machine({ messages: Schema.TaggedStruct("Ping", {}) })
    * send("server", { _tag: "Ping" }) // => { _tag: "Send", to: "server", message: { _tag: "Ping" } }
    * ```
+   *
+   * @category Processes
    */
   readonly send: (to: string, message: M) => Send<M>
 
@@ -163,6 +173,8 @@ export interface Machine<
    * const { broadcast } = machine({ messages: Schema.TaggedStruct("Commit", {}) })
    * broadcast(["p1", "p2"], { _tag: "Commit" }).map(({ to }) => to) // => ["p1", "p2"]
    * ```
+   *
+   * @category Processes
    */
   readonly broadcast: (to: ReadonlyArray<string>, message: M) => ReadonlyArray<Send<M>>
 
@@ -181,6 +193,8 @@ export interface Machine<
    * const { setTimer } = machine({ messages: Schema.Never, timers: ["retry"] })
    * setTimer("retry", 5) // => { _tag: "SetTimer", timer: "retry", after: 5 }
    * ```
+   *
+   * @category Processes
    */
   readonly setTimer: (timer: T, after?: number) => SetTimer<T>
 
@@ -195,6 +209,8 @@ export interface Machine<
    * const { cancelTimer } = machine({ messages: Schema.Never, timers: ["retry"] })
    * cancelTimer("retry") // => { _tag: "CancelTimer", timer: "retry" }
    * ```
+   *
+   * @category Processes
    */
   readonly cancelTimer: (timer: T) => CancelTimer<T>
 
@@ -213,6 +229,8 @@ export interface Machine<
    * const { reply } = machine({ messages: Schema.Never, replies: Schema.String })
    * reply("committed") // => { _tag: "SendReply", value: "committed" }
    * ```
+   *
+   * @category Processes
    */
   readonly reply: (value: R, request?: string | number) => SendReply<R>
 
@@ -236,6 +254,8 @@ export interface Machine<
    * const { model } = system({ name: "vote", processes: [named("voter", voter)], network: unordered() })
    * Effect.runSync(check(model())).distinct // => 3
    * ```
+   *
+   * @category Processes
    */
   readonly input: {
     (on: (state: S, args: {}, context: Context) => Reaction<S>): Input<S>
@@ -259,16 +279,26 @@ export interface Machine<
    * const { eventually, model } = system({ name: "work", processes: [named("worker", worker)], network: unordered() })
    * Effect.runSync(check(model({ finishes: eventually((s) => s.state.worker.done) }))).verdict // => "holds"
    * ```
+   *
+   * @category Processes
    */
   readonly due: (input: Input<S>) => Input<S>
 }
 
 type Constructor<C> = C extends Record<"next", infer N> ? N : never
 
-/** The state type of a machine's processes: `MachineState<typeof myMachine>`. */
+/**
+ * The state type of a machine's processes: `MachineState<typeof myMachine>`.
+ *
+ * @category Type helpers
+ */
 export type MachineState<C> = Constructor<C> extends (state: infer S, ...commands: any) => unknown ? S : never
 
-/** The command type of a machine's processes. */
+/**
+ * The command type of a machine's processes.
+ *
+ * @category Type helpers
+ */
 export type MachineCommand<C> = Constructor<C> extends (...args: any) => Next<any, infer X> ? X : never
 
 /** What is written to a log can be encoded. */
@@ -381,6 +411,8 @@ export const untyped: Omit<Machine<any, any, any, any, any, any>, "process"> = {
  * })
  * echo.start.state // => { answered: 0 }
  * ```
+ *
+ * @category Processes
  */
 export const machine = <
   M extends Schema.Top & { readonly Type: Tagged },

@@ -20,7 +20,11 @@ import { type Budget, budget } from "./budget.ts"
 import type { Tagged } from "./process.ts"
 import { type Ticks, ticks } from "./ticks.ts"
 
-/** The budgets for network partitions. Each is 0 by default. */
+/**
+ * The budgets for network partitions. Each is 0 by default.
+ *
+ * @category Networks
+ */
 export interface ConnectivityFaults {
   /** How often the network may split in two. It may heal at any time, and messages across the partition wait. */
   readonly partitions?: Budget
@@ -28,7 +32,11 @@ export interface ConnectivityFaults {
   readonly links?: Budget
 }
 
-/** The budgets for message loss, duplication and partitions. Each is 0 by default. */
+/**
+ * The budgets for message loss, duplication and partitions. Each is 0 by default.
+ *
+ * @category Networks
+ */
 export interface NetworkFaults extends ConnectivityFaults {
   /** How many messages may be lost, in addition to those that a crashed process had not yet sent. */
   readonly loss?: Budget
@@ -36,25 +44,45 @@ export interface NetworkFaults extends ConnectivityFaults {
   readonly duplication?: Budget
 }
 
-/** The budgets for broken connections and partitions. Each is 0 by default. */
+/**
+ * The budgets for broken connections and partitions. Each is 0 by default.
+ *
+ * @category Networks
+ */
 export interface ConnectionFaults extends ConnectivityFaults {
   /** How often a connection may break while both ends are up. */
   readonly disconnects?: Budget
 }
 
-/** What happens to a message that its receiver ignores: it is `dropped`, or `kept` in flight as if it were deferred. */
+/**
+ * What happens to a message that its receiver ignores: it is `dropped`, or `kept` in flight as if it were deferred.
+ *
+ * @category Networks
+ */
 export type IgnoredMessages = "dropped" | "kept"
 
-/** The ordering guarantee of a network. */
+/**
+ * The ordering guarantee of a network.
+ *
+ * @category Networks
+ */
 export type Order = "unordered" | "fifo" | "connections"
 
-/** The message delay of a network, in a system with a clock. */
+/**
+ * The message delay of a network, in a system with a clock.
+ *
+ * @category Networks
+ */
 export interface Delay<D extends Ticks | undefined> {
   /** The minimum and maximum ticks of the global clock in flight, unless delivery is blocked. Unbounded by default. */
   readonly delay?: D
 }
 
-/** A network model. Created by {@link unordered}, {@link fifo} or {@link connections}. */
+/**
+ * A network model. Created by {@link unordered}, {@link fifo} or {@link connections}.
+ *
+ * @category Networks
+ */
 export interface Network<O extends Order = Order, D extends Ticks | undefined = undefined>
   extends Required<NetworkFaults & ConnectionFaults>
 {
@@ -63,7 +91,11 @@ export interface Network<O extends Order = Order, D extends Ticks | undefined = 
   readonly delay: D
 }
 
-/** Any network, with or without a bounded delay. */
+/**
+ * Any network, with or without a bounded delay.
+ *
+ * @category Type helpers
+ */
 export type AnyNetwork = Network<Order, Ticks | undefined>
 
 type Options = NetworkFaults & ConnectionFaults & Delay<Ticks | undefined>
@@ -116,6 +148,8 @@ const MESSAGE_FAULTS = ["loss", "duplication", "partitions", "links"] as const
  *
  * unordered({ loss: 2 }).ignored // => "dropped"
  * ```
+ *
+ * @category Networks
  */
 export const unordered = <const D extends Ticks | undefined = undefined>(
   { ignored = "dropped", ...faults }: NetworkFaults & Delay<D> & { readonly ignored?: IgnoredMessages } = {},
@@ -139,6 +173,8 @@ export const unordered = <const D extends Ticks | undefined = undefined>(
  *
  * fifo().order // => "fifo"
  * ```
+ *
+ * @category Networks
  */
 export const fifo = <const D extends Ticks | undefined = undefined>(
   faults: NetworkFaults & Delay<D> = {},
@@ -162,12 +198,18 @@ export const fifo = <const D extends Ticks | undefined = undefined>(
  *
  * connections({ disconnects: 1 }).order // => "connections"
  * ```
+ *
+ * @category Networks
  */
 export const connections = <const D extends Ticks | undefined = undefined>(
   faults: ConnectionFaults & Delay<D> = {},
 ): Network<"connections", D> => network("connections", faults, ["disconnects", "partitions", "links"], "dropped")
 
-/** A message in flight, with its sender and receiver. */
+/**
+ * A message in flight, with its sender and receiver.
+ *
+ * @category Networks
+ */
 export interface Envelope<M extends Tagged = Tagged, N extends string = string> {
   readonly _tag: "Envelope"
   readonly from: N
@@ -178,12 +220,18 @@ export interface Envelope<M extends Tagged = Tagged, N extends string = string> 
 /**
  * A message in flight in a network with a bounded delay. Its `age` is in ticks of the global clock, and is capped at
  * the delay's `max`.
+ *
+ * @category Networks
  */
 export interface AgedEnvelope<M extends Tagged = Tagged, N extends string = string> extends Envelope<M, N> {
   readonly age: number
 }
 
-/** A message in a channel of a network with a bounded delay, with its age in ticks. */
+/**
+ * A message in a channel of a network with a bounded delay, with its age in ticks.
+ *
+ * @category Networks
+ */
 export interface Aged<M extends Tagged = Tagged> {
   readonly _tag: "Aged"
   readonly message: M
@@ -201,11 +249,17 @@ export interface Aged<M extends Tagged = Tagged> {
  * const Ping = Schema.TaggedStruct("Ping", {})
  * Schema.is(envelopeOf(Ping))({ _tag: "Envelope", from: "a", to: "b", message: { _tag: "Ping" } }) // => true
  * ```
+ *
+ * @category Networks
  */
 export const envelopeOf = (message: Schema.Top): Schema.Schema<Envelope> =>
   Schema.TaggedStruct("Envelope", { from: Schema.String, to: Schema.String, message }) as Schema.Schema<any>
 
-/** The variables that hold a system's messages in flight. Which of them exist depends on the network's ordering. */
+/**
+ * The variables that hold a system's messages in flight. Which of them exist depends on the network's ordering.
+ *
+ * @category Networks
+ */
 export interface Traffic {
   readonly network?: Iterable<unknown>
   readonly channels?: { readonly [channel: string]: ReadonlyArray<unknown> }
@@ -235,15 +289,25 @@ const isEmpty = (all: Iterable<unknown> = []): boolean => all[Symbol.iterator]()
  *
  * isQuiet({ channels: { "a → b": [], "b → a": [Hello.make({})] }, broken: [] }) // => false
  * ```
+ *
+ * @category Networks
  */
 export const isQuiet = (state: Traffic): boolean =>
   (!("network" in state) || isEmpty(state.network)) &&
   (!("channels" in state) || Object.values(state.channels ?? {}).every((messages) => messages.length === 0)) &&
   (!("broken" in state) || isEmpty(state.broken))
 
-/** The Schema of a channel: the one-way link from one process to another. */
+/**
+ * The Schema of a channel: the one-way link from one process to another.
+ *
+ * @category Networks
+ */
 export const Channel = Schema.TaggedStruct("Channel", { from: Schema.String, to: Schema.String })
-/** The type of {@link Channel}. */
+/**
+ * The type of {@link Channel}.
+ *
+ * @category Networks
+ */
 export interface Channel<N extends string = string> {
   readonly _tag: "Channel"
   readonly from: N
@@ -259,5 +323,7 @@ export interface Channel<N extends string = string> {
  *
  * channelName({ from: "tm", to: "rm1" }) // => "tm → rm1"
  * ```
+ *
+ * @category Networks
  */
 export const channelName = ({ from, to }: { readonly from: string; readonly to: string }): string => `${from} → ${to}`

@@ -47,21 +47,33 @@ export interface SendReply<R = unknown> {
   readonly request?: string | number
 }
 
-/** A reply to the environment, with the process that gave it. */
+/**
+ * A reply to the environment, with the process that gave it.
+ *
+ * @category Processes
+ */
 export interface Reply<N extends string = string, R = unknown> {
   readonly _tag: "Reply"
   readonly from: N
   readonly value: R
 }
 
-/** A side effect that a process requests: send a message, set or cancel a timer, or reply. */
+/**
+ * A side effect that a process requests: send a message, set or cancel a timer, or reply.
+ *
+ * @category Processes
+ */
 export type Command<M extends Tagged = Tagged, T extends string = string, R = unknown> =
   | Send<M>
   | SetTimer<T>
   | CancelTimer<T>
   | SendReply<R>
 
-/** A step of a process: its next state, and its commands in order. Created by {@link Machine.next}. */
+/**
+ * A step of a process: its next state, and its commands in order. Created by {@link Machine.next}.
+ *
+ * @category Processes
+ */
 export interface Next<S, C extends Command = Command> {
   readonly _tag: "Next"
   readonly state: S
@@ -73,23 +85,35 @@ export interface Ignored {
   readonly _tag: "Ignored"
 }
 
-/** The type of {@link defer}. */
+/**
+ * The type of {@link defer}.
+ *
+ * @category Processes
+ */
 export interface Deferred {
   readonly _tag: "Deferred"
 }
 
-/** The result of an event handler: take a step, ignore the event, or defer the message. */
+/**
+ * The result of an event handler: take a step, ignore the event, or defer the message.
+ *
+ * @category Processes
+ */
 export type Reaction<S> = Next<S> | Ignored | Deferred
 
 /**
  * The reaction that ignores an event: the process takes no step. An ignored message is dropped, an ignored timer is
  * consumed, and an ignored input is disabled.
+ *
+ * @category Processes
  */
 export const ignore: Ignored = { _tag: "Ignored" }
 
 /**
  * The reaction that postpones a message: it stays in flight, to be delivered in a later state. In an ordered network it
  * blocks the messages behind it. Only messages can be deferred.
+ *
+ * @category Processes
  */
 export const defer: Deferred = { _tag: "Deferred" }
 
@@ -112,6 +136,8 @@ export const defer: Deferred = { _tag: "Deferred" }
  * const choose = (state: { readonly votes: number }) => state.votes === 2 ? next(state, reply("chosen")) : next(state)
  * andThen(next({ votes: 2 }), choose).commands // => [{ _tag: "SendReply", value: "chosen" }]
  * ```
+ *
+ * @category Processes
  */
 export const andThen: {
   <S, C extends Command>(step: Next<S, C>, ...then: ReadonlyArray<(state: S) => Next<S, C>>): Next<S, C>
@@ -142,7 +168,11 @@ export interface MessageContext<N extends string = string> extends Context {
   readonly from: N
 }
 
-/** An input of a process: an event that the environment chooses. Created by {@link Machine.input}. */
+/**
+ * An input of a process: an event that the environment chooses. Created by {@link Machine.input}.
+ *
+ * @category Processes
+ */
 export interface Input<S> {
   readonly parameters: Parameters
   /** The handler. */
@@ -151,10 +181,18 @@ export interface Input<S> {
   readonly isDue?: boolean
 }
 
-/** The fields of a process's state, each with its Schema. */
+/**
+ * The fields of a process's state, each with its Schema.
+ *
+ * @category Processes
+ */
 export type Fields = { readonly [name: string]: Schema.Top }
 
-/** The value types of {@link Fields}. */
+/**
+ * The value types of {@link Fields}.
+ *
+ * @category Type helpers
+ */
 export type FieldValues<F> =
   & { readonly [name in keyof F as F[name] extends OptionalField ? never : name]: ValueOf<F[name]> }
   & { readonly [name in keyof F as F[name] extends OptionalField ? name : never]?: ValueOf<F[name]> }
@@ -165,13 +203,21 @@ type ValueOf<S> = S extends { readonly Type: infer T } ? T : never
 /** Whether a field is a `Schema.optionalKey`. A state may omit it, so logs and traces that predate it stay valid. */
 export const isOptionalField = ({ ast }: Schema.Top): boolean => SchemaAST.isOptional(SchemaAST.toType(ast))
 
-/** The state of a process: its durable, unforced and volatile fields in one object. */
+/**
+ * The state of a process: its durable, unforced and volatile fields in one object.
+ *
+ * @category Type helpers
+ */
 export type ProcessState<D, U, V> = {
   readonly [k in keyof (FieldValues<D> & FieldValues<U> & FieldValues<V>)]:
     (FieldValues<D> & FieldValues<U> & FieldValues<V>)[k]
 }
 
-/** An event that a process handles: a message, a timer, an input, a closed connection or a restart. */
+/**
+ * An event that a process handles: a message, a timer, an input, a closed connection or a restart.
+ *
+ * @category Processes
+ */
 export type Event =
   | { readonly _tag: "Message"; readonly message: Tagged }
   | { readonly _tag: "Timer"; readonly timer: string }
@@ -182,6 +228,8 @@ export type Event =
 /**
  * A process: a pure state machine with the state `S`, messages `M`, observed fields `O`, replies `R`, timers `T` and
  * unforced fields `U`. Created by {@link Machine.process}.
+ *
+ * @category Processes
  */
 export interface Process<
   S,
@@ -230,7 +278,11 @@ export interface Process<
   }
 }
 
-/** A process of any type. */
+/**
+ * A process of any type.
+ *
+ * @category Type helpers
+ */
 export type AnyProcess = Process<any, any, any, any, any, any>
 
 /** The name of the process that a timer monitors, if there is such a process. */
@@ -244,22 +296,46 @@ export const fieldsOf = (
   { durable, unforced, volatile }: Pick<AnyProcess, "durable" | "unforced" | "volatile">,
 ): Fields => ({ ...durable, ...unforced, ...volatile })
 
-/** The state type of the process `P`. */
+/**
+ * The state type of the process `P`.
+ *
+ * @category Type helpers
+ */
 export type StateOf<P> = P extends Process<infer S, any, any, any, any, any> ? S : never
 
-/** The message type of the process `P`. */
+/**
+ * The message type of the process `P`.
+ *
+ * @category Type helpers
+ */
 export type MessageOf<P> = P extends Process<any, infer M, any, any, any, any> ? M : never
 
-/** The names of the observed fields of the process `P`. */
+/**
+ * The names of the observed fields of the process `P`.
+ *
+ * @category Type helpers
+ */
 export type ObservedOf<P> = P extends Process<any, any, infer O, any, any, any> ? O : never
 
-/** The reply type of the process `P`. */
+/**
+ * The reply type of the process `P`.
+ *
+ * @category Type helpers
+ */
 export type ReplyOf<P> = P extends Process<any, any, any, infer R, any, any> ? R : never
 
-/** The unforced fields of the process `P`. */
+/**
+ * The unforced fields of the process `P`.
+ *
+ * @category Type helpers
+ */
 export type UnforcedOf<P> = P extends Process<any, any, any, any, any, infer U> ? U : never
 
-/** The timer names of the process `P`. */
+/**
+ * The timer names of the process `P`.
+ *
+ * @category Type helpers
+ */
 export type TimerOf<P> = P extends Process<any, any, any, any, infer T, any> ? T : never
 
 /** The fields of a state that survive a crash that loses no writes: the durable and unforced ones. */
@@ -288,6 +364,8 @@ export const surviving = <S extends object>(
  * const acceptor = process({ initial: { promised: 0, seen: 0 } })
  * recovered(acceptor, { promised: 3, seen: 7 }) // => { promised: 3, seen: 0 }
  * ```
+ *
+ * @category Processes
  */
 export const recovered = <S extends object>(process: Process<S, any, any, any, any, any>, state: S): S => ({
   ...process.start.state,

@@ -52,6 +52,8 @@ const isReaction = (value: unknown): value is Reaction<unknown> =>
  * const deaf = process({ initial: {}, receive: { Ping: () => ignore } })
  * react("p", deaf, {}, { _tag: "Message", message: { _tag: "Ping" } }, { now: 0, from: "q" }) // => { _tag: "Ignored" }
  * ```
+ *
+ * @category Processes
  */
 export const react = <S>(
   name: string,

@@ -7,7 +7,11 @@ import { InvalidDefinition } from "../model/errors.ts"
 import type { Behaviour, Machine } from "./machine.ts"
 import { andThen, type Context, ignore, type Reaction, type Tagged } from "./process.ts"
 
-/** The handlers of one role of a process. All roles share its state `S`, messages `M`, timers `T` and peers `N`. */
+/**
+ * The handlers of one role of a process. All roles share its state `S`, messages `M`, timers `T` and peers `N`.
+ *
+ * @category Composition
+ */
 export interface Role<S, M extends Tagged, T extends string, N extends string = string>
   extends Pick<Behaviour<S, M, never, never, N>, "start" | "receive" | "inputs" | "closed" | "restart">
 {
@@ -15,7 +19,11 @@ export interface Role<S, M extends Tagged, T extends string, N extends string = 
   readonly timers?: { readonly [timer in T]?: (state: S, context: Context) => Reaction<S> }
 }
 
-/** The {@link Role} type of a machine: `MachineRole<typeof myMachine>`. */
+/**
+ * The {@link Role} type of a machine: `MachineRole<typeof myMachine>`.
+ *
+ * @category Type helpers
+ */
 export type MachineRole<C> = C extends Machine<infer S, infer M, infer T, infer _R, infer _U, infer N> ?
   Role<S, M, T, N>
   : never
@@ -73,6 +81,8 @@ const together = (all: ReadonlyArray<Handlers>): Handlers =>
  * react("s2", s2, { log: [] }, append, { now: 0, from: "s1" })
  * // => { _tag: "Next", state: { log: ["x"] }, commands: [{ _tag: "SetTimer", timer: "election", after: 0 }] }
  * ```
+ *
+ * @category Composition
  */
 export const roles = <S, M extends Tagged, T extends string, N extends string>(
   ...all: ReadonlyArray<Role<S, M, T, N>>

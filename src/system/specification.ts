@@ -25,6 +25,8 @@ export const implyingRefinement = <P extends Property>(specification: Specificat
 /**
  * A reference to properties of a suite's configuration, as evidence for {@link standsFor}. Created by `shown` of
  * `touchstone/model-check`.
+ *
+ * @category Composition
  */
 export class Shown {
   readonly #by: string
@@ -46,7 +48,11 @@ export class Shown {
   }
 }
 
-/** A family of abstract systems that can replace a subsystem that refines them. Created by {@link specification}. */
+/**
+ * A family of abstract systems that can replace a subsystem that refines them. Created by {@link specification}.
+ *
+ * @category Composition
+ */
 export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinition<any>> {
   readonly #definition: (...given: A) => D
 
@@ -103,6 +109,8 @@ export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinit
  *   system({ name: "a lamp", processes: [named(name, lamp)], network: unordered() }).definition)
  * "definition" in lamps // => false
  * ```
+ *
+ * @category Composition
  */
 export const specification = <const A extends ReadonlyArray<any>, D extends SystemDefinition<any>>(
   definition: (...given: A) => D,
@@ -130,6 +138,8 @@ export const specification = <const A extends ReadonlyArray<any>, D extends Syst
  * const { processes } = subsystem("stock", store({ object: register(0), clients: [], network: fifo() }))
  * processes.map(({ name }) => name) // => ["stock.server"]
  * ```
+ *
+ * @category Composition
  */
 export const standsFor = <A extends ReadonlyArray<any>, D extends SystemDefinition<any>>(
   specification: Specification<A, D>,

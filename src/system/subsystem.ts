@@ -17,7 +17,11 @@ import type { PlannedFault } from "./fault.ts"
 import type { Ghost, Ghosts, GhostStep } from "./ghost.ts"
 import { type AnyProcess, awaitedBy, type Command, ignore, type MessageContext, type Reaction } from "./process.ts"
 
-/** Maps processes of a subsystem, by their inner names, to the outer processes that play them. */
+/**
+ * Maps processes of a subsystem, by their inner names, to the outer processes that play them.
+ *
+ * @category Composition
+ */
 export type Players = { readonly [process: string]: string }
 
 /** The process of this name. */
@@ -30,7 +34,11 @@ type NamedAfter<L extends Processes, N extends string> = L[number] extends infer
   ? E extends Named<infer M, infer P> ? Named<`${N}.${M}`, P> : never
   : never
 
-/** A system prepared for embedding in another. Created by {@link subsystem}. */
+/**
+ * A system prepared for embedding in another. Created by {@link subsystem}.
+ *
+ * @category Composition
+ */
 export interface Subsystem<N extends string = string, L extends Processes = Processes, P extends Players = Players> {
   readonly name: N
   /** The processes that no outer process plays, under their prefixed names. */
@@ -71,6 +79,8 @@ export interface Subsystem<N extends string = string, L extends Processes = Proc
  * inventory.processes.map(({ name }) => name) // => ["inventory.views", "inventory.s1", "inventory.s2"]
  * Object.keys(inventory.roles.c1.inputs) // => ["ask"]
  * ```
+ *
+ * @category Composition
  */
 export const subsystem = <const N extends string, const L extends Processes, const P extends Players = {}>(
   name: N,

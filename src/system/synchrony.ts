@@ -46,6 +46,8 @@ const assuming = (model: Model<any>, assumes: string): Model<any> => {
  * Effect.runSync(check(letter)).verdict // => "violated"
  * Effect.runSync(check(faultsEnd(letter))).verdict // => "holds"
  * ```
+ *
+ * @category Time
  */
 export const faultsEnd = <M extends Model<any>>(model: M): M => assuming(model, FAULTS_END) as M
 
@@ -95,6 +97,8 @@ export const faultsEnd = <M extends Model<any>>(model: M): M => assuming(model, 
  * Effect.runSync(check(asked)).verdict // => "violated"
  * Effect.runSync(check(eventuallySynchronous(asked))).verdict // => "holds"
  * ```
+ *
+ * @category Time
  */
 export const eventuallySynchronous = <M extends Model<any>>(model: M): M => {
   if (model.patient === undefined) {

@@ -123,7 +123,11 @@ type ChannelName<L extends Processes> = `${ProcessNames<L>} → ${ProcessNames<L
 
 type Messages<L extends Processes> = MessageOf<L[number]["process"]>
 
-/** The variables that every system has. */
+/**
+ * The variables that every system has.
+ *
+ * @category Systems
+ */
 export type CommonVariables<L extends Processes> = {
   /** The state of each process. */
   readonly state: StructOf<{ readonly [E in L[number] as E["name"]]: Schema.Schema<StateOf<E["process"]>> }>
@@ -183,6 +187,8 @@ type HistoryVariables = {
 /**
  * The variables of the model that a system compiles into. If the network's ordering is not known statically, the type
  * has the variables of every ordering, and reading one that does not exist is an error during the check.
+ *
+ * @category Type helpers
  */
 export type SystemVariables<
   L extends Processes,
@@ -209,7 +215,11 @@ export type SystemVariables<
   }
   & { readonly [F in keyof G & string]: RecordOf<G[F]["of"][number], G[F]["schema"]> }
 
-/** The result of {@link system}: the property constructors for the system's variables, and its model. */
+/**
+ * The result of {@link system}: the property constructors for the system's variables, and its model.
+ *
+ * @category Systems
+ */
 export interface System<
   L extends Processes,
   N extends AnyNetwork = AnyNetwork,
@@ -301,6 +311,8 @@ const compile = <V extends Variables>(plan: Blueprint) => {
  * const pingPong = model({ oneBall: always((s) => s.network.size === 1), few: always((s) => s.hits.ann <= 2) })
  * Object.keys(pingPong.actions) // => ["deliver"]
  * ```
+ *
+ * @category Systems
  */
 export const system = <
   const L extends Processes,

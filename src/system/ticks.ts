@@ -7,7 +7,11 @@ import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { show } from "../model/show.ts"
 
-/** An inclusive range of clock ticks. */
+/**
+ * An inclusive range of clock ticks.
+ *
+ * @category Time
+ */
 export interface Ticks {
   readonly min: number
   readonly max: number

@@ -83,6 +83,8 @@ const refuseWithoutTimers = (caller: string, model: Model<any>): void => {
  * Effect.runSync(check(waits)).verdict // => "violated"
  * Effect.runSync(check(timersWhen(waits, "timers fire only on a quiet network", isQuiet))).verdict // => "holds"
  * ```
+ *
+ * @category Time
  */
 export const timersWhen = <M extends Model<any>>(
   model: M,
@@ -122,6 +124,8 @@ export const timersWhen = <M extends Model<any>>(
  * const ballots = { difference: ["ballot", "highest", "promised"], multiplesOf: 2, nothing: ["begun"] }
  * Effect.runSync(check(view(longTimeouts(decides), ballots))).verdict // => "holds"
  * ```
+ *
+ * @category Time
  */
 export const longTimeouts = <M extends Model<any>>(
   model: M,

@@ -17,7 +17,11 @@ import { instancesOf } from "../model/instance.ts"
 import type { Update } from "../model/update.ts"
 import type { AnyProcess, Fields } from "./process.ts"
 
-/** A write that was not fsynced, so a crash may lose it. `before` has the previous values of the unforced fields. */
+/**
+ * A write that was not fsynced, so a crash may lose it. `before` has the previous values of the unforced fields.
+ *
+ * @category Faults
+ */
 export interface Unforced<N extends string = string, F = { readonly [field: string]: unknown }> {
   readonly _tag: "Unforced"
   readonly process: N

@@ -24,6 +24,8 @@ import { UnreadableHistory } from "./unreadable-history.ts"
  * - `json-lines`: Touchstone's format, with events or operations as JSON, one per line or in an array;
  * - `jepsen`: Jepsen's operation maps, in sequence or in a vector, as EDN (`history.edn`) or JSON;
  * - `jepsen-log`: Jepsen's log lines, such as `INFO  jepsen.util - 0 :invoke :read nil`, or its `history.txt`.
+ *
+ * @category Reading files
  */
 export type HistoryFormat = "json-lines" | "jepsen" | "jepsen-log"
 
@@ -37,7 +39,11 @@ export const jepsenReader = (
 ): (written: WrittenValue, mayBeAnonymous?: boolean) => JepsenOperation | undefined =>
   format === "jepsen" ? jepsenMap : jepsenLogLine
 
-/** The options of a {@link HistoryReader}. */
+/**
+ * The options of a {@link HistoryReader}.
+ *
+ * @category Reading files
+ */
 export interface ReadingOptions extends JepsenSettings {
   /** The format of the text; `json-lines` by default. */
   readonly format?: HistoryFormat
@@ -55,6 +61,8 @@ export interface ReadingOptions extends JepsenSettings {
  * reader.read("{:process 0, :type :ok, :f :write, :value 3}")
  * reader.end()[0]?.operation // => { _tag: "Write", value: 3 }
  * ```
+ *
+ * @category Reading files
  */
 export class HistoryReader extends RecordingReader {
   /** For each operation its line, where some were done in one go. */

@@ -13,7 +13,11 @@ import { byTag, JsonText } from "./json-text.ts"
 import { placesIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
-/** How to interpret the parts of a Jepsen history that are ambiguous. */
+/**
+ * How to interpret the parts of a Jepsen history that are ambiguous.
+ *
+ * @category Reading files
+ */
 export interface JepsenSettings {
   /**
    * The meaning of a read that returned `nil`: there was no value (`absent`, the default), or the value is `unknown`.

@@ -66,6 +66,8 @@ const HistoryLine = Schema.Union([...Object.values(events), Recorded]).annotate(
  *
  * "$schema" in historyLineJsonSchema() // => true
  * ```
+ *
+ * @category Reading files
  */
 export const historyLineJsonSchema = (): object => jsonSchemaOf(HistoryLine)
 

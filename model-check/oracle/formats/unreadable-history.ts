@@ -5,7 +5,11 @@
  */
 import { Data } from "effect"
 
-/** A history or trace file has a syntax error or a malformed entry at this position. */
+/**
+ * A history or trace file has a syntax error or a malformed entry at this position.
+ *
+ * @category Errors
+ */
 export class UnreadableHistory extends Data.TaggedError("UnreadableHistory")<{
   /** Lines and columns are 1-based. */
   readonly line: number

@@ -12,7 +12,11 @@ import { type ConsistentHistory, type HistoryVerdict, judge, type JudgeOptions }
 import type { RecordedOperation } from "./recorded-operation.ts"
 import { timeLinePage } from "./time-line.ts"
 
-/** A recorded history: an array of operations, or a recorder that has them. */
+/**
+ * A recorded history: an array of operations, or a recorder that has them.
+ *
+ * @category Recording histories
+ */
 export type RecordedHistory<Operation = unknown, Result = unknown> =
   | ReadonlyArray<RecordedOperation<Operation, Result>>
   | {
@@ -23,7 +27,11 @@ export type RecordedHistory<Operation = unknown, Result = unknown> =
     readonly failures?: ReadonlyArray<string>
   }
 
-/** The options of {@link assertConsistent}. */
+/**
+ * The options of {@link assertConsistent}.
+ *
+ * @category Linearizability
+ */
 export interface AssertionOptions extends JudgeOptions {
   /** Accepts a history in which no operation completed. By default that fails, because it is vacuously consistent. */
   readonly allowEmpty?: boolean
@@ -78,7 +86,11 @@ export const messageOf = <Operation, Result>(
   return [said, ...drawnIn("history", said, () => timeLinePage("A history", operations, verdict))].join("\n")
 }
 
-/** A history is inconsistent, or the check was inconclusive. The message is the explanation. */
+/**
+ * A history is inconsistent, or the check was inconclusive. The message is the explanation.
+ *
+ * @category Errors
+ */
 export class NotConsistent extends Data.TaggedError("NotConsistent")<{
   readonly verdict: Exclude<HistoryVerdict<any, any>["verdict"], "consistent">
   readonly message: string
@@ -105,6 +117,8 @@ export class NotConsistent extends Data.TaggedError("NotConsistent")<{
  * await history.run("b", { _tag: "Read" }, () => ({ _tag: "ReadOk", value: 0 }))
  * assertConsistent(register(0), history, { consistency: "sequential" }).verdict // => "consistent"
  * ```
+ *
+ * @category Linearizability
  */
 export const assertConsistent = <Operation, Result>(
   object: JudgedObject<Operation, Result>,

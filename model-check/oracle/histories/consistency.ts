@@ -48,10 +48,16 @@ export const CONSISTENCIES = [
  *
  * `convergent` is eventual consistency: one order of all updates explains every query invoked after the last update
  * completed. If there is no such query, the verdict is `unknown`.
+ *
+ * @category Linearizability
  */
 export type Consistency = typeof CONSISTENCIES[number]
 
-/** A sequential specification of either kind, deterministic or not. */
+/**
+ * A sequential specification of either kind, deterministic or not.
+ *
+ * @category Linearizability
+ */
 export type JudgedObject<Operation = any, Result = any> =
   | SequentialObject<any, Operation, Result>
   | NondeterministicObject<any, Operation, Result>

@@ -4,7 +4,11 @@
  * @module
  */
 
-/** How much evidence a verdict rests on. */
+/**
+ * How much evidence a verdict rests on.
+ *
+ * @category Linearizability
+ */
 export interface Evidence {
   /** The number of operations that completed successfully. If it is 0, the history is vacuously consistent. */
   readonly answered: number

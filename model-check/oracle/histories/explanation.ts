@@ -45,6 +45,8 @@ const lines = (
  * // None of these can be the first operation:
  * //   a  Read → 7, but expected 0`
  * ```
+ *
+ * @category Explanations
  */
 export const explain = <Operation, Result>(
   verdict: HistoryVerdict<Operation, Result>,

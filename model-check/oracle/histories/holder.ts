@@ -10,6 +10,8 @@ import type { RecordedOperation } from "./recorded-operation.ts"
 /**
  * A violation of mutual exclusion: the operation `recorded` is impossible because another process held the lock, which
  * it acquired with the operation `by`.
+ *
+ * @category Linearizability
  */
 export interface Held<Operation, Result> {
   readonly recorded: RecordedOperation<Operation, Result>

@@ -26,7 +26,11 @@ import { InvalidHistory, isAnswered, overAt, type RecordedOperation, validateHis
 import { timesOf } from "./recorded-times.ts"
 import { twoHolders } from "./two-holders.ts"
 
-/** The options of {@link judge}. */
+/**
+ * The options of {@link judge}.
+ *
+ * @category Linearizability
+ */
 export interface JudgeOptions {
   /** The consistency model; `linearizable` by default. */
   readonly consistency?: Consistency
@@ -48,20 +52,32 @@ export interface JudgeOptions {
   readonly bytes?: number
 }
 
-/** The verdict on a history that meets the consistency model. */
+/**
+ * The verdict on a history that meets the consistency model.
+ *
+ * @category Linearizability
+ */
 export interface ConsistentHistory<Operation, Result> {
   readonly verdict: "consistent"
   /** A valid order of operations for each partition. Operations with an unknown outcome may be omitted. */
   readonly witnesses: ReadonlyArray<ReadonlyArray<RecordedOperation<Operation, Result>>>
 }
 
-/** An operation that cannot come next, and the result that the specification expected, if there is exactly one. */
+/**
+ * An operation that cannot come next, and the result that the specification expected, if there is exactly one.
+ *
+ * @category Linearizability
+ */
 export interface StuckOperation<Operation, Result> {
   readonly recorded: RecordedOperation<Operation, Result>
   readonly expected: Result | undefined
 }
 
-/** The verdict on a history that violates the consistency model, with the evidence. */
+/**
+ * The verdict on a history that violates the consistency model, with the evidence.
+ *
+ * @category Linearizability
+ */
 export interface InconsistentHistory<Operation, Result> {
   readonly verdict: "inconsistent"
   /** The partition with the violation, if the object has partitions. */
@@ -93,7 +109,11 @@ export interface InconsistentHistory<Operation, Result> {
   readonly isCoreMinimal?: boolean
 }
 
-/** The verdict if a limit was reached, or if a convergence check found no query after the last update. */
+/**
+ * The verdict if a limit was reached, or if a convergence check found no query after the last update.
+ *
+ * @category Linearizability
+ */
 export interface UndecidedHistory {
   readonly verdict: "unknown"
   readonly reached: "time" | "memory" | "end"
@@ -101,13 +121,21 @@ export interface UndecidedHistory {
   readonly explained?: number
 }
 
-/** The result of {@link judge}: `consistent`, `inconsistent` or `unknown`. */
+/**
+ * The result of {@link judge}: `consistent`, `inconsistent` or `unknown`.
+ *
+ * @category Linearizability
+ */
 export type HistoryVerdict<Operation, Result> =
   | ConsistentHistory<Operation, Result>
   | InconsistentHistory<Operation, Result>
   | UndecidedHistory
 
-/** A limit of a check is not a positive number. */
+/**
+ * A limit of a check is not a positive number.
+ *
+ * @category Errors
+ */
 export class InvalidLimit extends Data.TaggedError("InvalidLimit")<{ readonly limit: string; readonly value: number }> {
   override get message(): string {
     return `the limit ${this.limit} is ${this.value}; expected a positive number`
@@ -203,6 +231,8 @@ const inTurn = <Part extends { readonly search: Search | undefined }>(
  * judge(register(0), operations).verdict // => "inconsistent"
  * judge(register(0), operations, { consistency: "sequential" }).verdict // => "consistent"
  * ```
+ *
+ * @category Linearizability
  */
 export const judge = <Operation, Result>(
   object: SequentialObject<any, Operation, Result> | NondeterministicObject<any, Operation, Result>,

@@ -21,6 +21,8 @@ import { type HistoryEvent, InvalidHistory, OpenOperations } from "./recorded-op
 /**
  * An operation's effect depends on its result, which arrived after the {@link OnlineJudge} had dropped the events
  * needed to check it.
+ *
+ * @category Errors
  */
 export class AnswerTooLate extends Data.TaggedError("AnswerTooLate")<{ readonly operation: unknown }> {
   override get message(): string {
@@ -30,7 +32,11 @@ export class AnswerTooLate extends Data.TaggedError("AnswerTooLate")<{ readonly 
   }
 }
 
-/** The verdict of an {@link OnlineJudge} so far. `inconsistent` and `unknown` are final. */
+/**
+ * The verdict of an {@link OnlineJudge} so far. `inconsistent` and `unknown` are final.
+ *
+ * @category Linearizability
+ */
 export type OnlineVerdict<Operation, Result> =
   | { readonly verdict: "consistent" }
   | {
@@ -324,6 +330,8 @@ class Frontier {
  * judge.record({ process: "a", _tag: "Invoked", operation: { _tag: "Read" } }).verdict // => "consistent"
  * judge.record({ process: "a", _tag: "Ok", result: { _tag: "ReadOk", value: 7 } }).verdict // => "inconsistent"
  * ```
+ *
+ * @category Linearizability
  */
 export class OnlineJudge<Operation, Result> {
   readonly #object: JudgedObject<Operation, Result>

@@ -46,14 +46,22 @@ import {
 /** Schemas by the `_tag` of what they describe. */
 type Cases = { readonly [tag: string]: Schema.Codec<unknown, unknown> }
 
-/** A setting of a built-in specification is unknown, or has an invalid value. */
+/**
+ * A setting of a built-in specification is unknown, or has an invalid value.
+ *
+ * @category Errors
+ */
 export class InvalidSetting extends Data.TaggedError("InvalidSetting")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
   }
 }
 
-/** A specification whose histories can be read from a file. */
+/**
+ * A specification whose histories can be read from a file.
+ *
+ * @category Reading files
+ */
 export interface RecordableObject {
   readonly operations: Cases
   readonly results: Cases
@@ -101,7 +109,11 @@ const reentrance = { reentrant: Schema.optionalKey(Schema.Boolean) }
 const firstToken = { token: Schema.optionalKey(Schema.Int) }
 const lease = { milliseconds: Schema.Number, unit: Schema.optionalKey(Schema.Literals(TIME_UNITS)) }
 
-/** The built-in specifications, by the names that `touchstone judge --as` and {@link HistoryReader} accept. */
+/**
+ * The built-in specifications, by the names that `touchstone judge --as` and {@link HistoryReader} accept.
+ *
+ * @category Reading files
+ */
 export const recordableObjects = {
   register: recordable(
     { Read, Write },
@@ -191,5 +203,9 @@ export const recordableObjects = {
   ),
 } satisfies { readonly [name: string]: RecordableObject }
 
-/** The name of a built-in specification: a key of {@link recordableObjects}. */
+/**
+ * The name of a built-in specification: a key of {@link recordableObjects}.
+ *
+ * @category Reading files
+ */
 export type RecordableName = keyof typeof recordableObjects

@@ -12,6 +12,8 @@ import { Data, Effect } from "effect"
  * - `Failed`: it did not take effect, and never will;
  * - `Unknown`: it is indeterminate, for example after a timeout or a broken connection. It may have taken effect, may
  *   do so at any later time, or never.
+ *
+ * @category Recording histories
  */
 export type OperationOutcome<Result> =
   | { readonly _tag: "Ok"; readonly result: Result; readonly at: number }
@@ -21,6 +23,8 @@ export type OperationOutcome<Result> =
 /**
  * One operation of a history. A process runs its operations sequentially. Times are numbers in any unit, from one
  * clock; an operation that returns at the very time that another is invoked counts as concurrent with it.
+ *
+ * @category Recording histories
  */
 export interface RecordedOperation<Operation = unknown, Result = unknown> {
   readonly process: string
@@ -42,6 +46,8 @@ export interface RecordedOperation<Operation = unknown, Result = unknown> {
 /**
  * An event of a history: the invocation of an operation, or the outcome of the process's pending one. `milliseconds` is
  * its time on a clock that all processes share, for timed objects.
+ *
+ * @category Recording histories
  */
 export type HistoryEvent<Operation = unknown, Result = unknown> =
   & { readonly process: string; readonly milliseconds?: number }
@@ -55,6 +61,8 @@ export type HistoryEvent<Operation = unknown, Result = unknown> =
 /**
  * A history is malformed: for example, a response without an invocation, overlapping operations of one process, or
  * times that go backwards.
+ *
+ * @category Errors
  */
 export class InvalidHistory extends Data.TaggedError("InvalidHistory")<{
   /** Whether `index` counts events or operations. */
@@ -132,6 +140,8 @@ export const isCounted = (recorded: RecordedOperation): boolean => counted.has(r
  * await history.run("b", { _tag: "Read" }, async () => ({ _tag: "ReadOk", value: stored }))
  * judge(register(0), history.operations).verdict // => "consistent"
  * ```
+ *
+ * @category Recording histories
  */
 export class HistoryRecorder<Operation = unknown, Result = unknown> {
   readonly #clock: (() => number) | undefined
@@ -243,6 +253,8 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
  * ])
  * write?.outcome // => { _tag: "Ok", result: { _tag: "WriteOk" }, at: 1 }
  * ```
+ *
+ * @category Recording histories
  */
 export const operationsOf = <const Operation, const Result>(
   events: Iterable<HistoryEvent<Operation, Result>>,

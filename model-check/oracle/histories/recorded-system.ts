@@ -8,14 +8,22 @@ import type { Effect } from "effect"
 import type { JudgedObject } from "./consistency.ts"
 import { HistoryRecorder, type RecordedOperation } from "./recorded-operation.ts"
 
-/** The implementation of each operation, by tag. It returns the result directly, as a promise, or as an Effect. */
+/**
+ * The implementation of each operation, by tag. It returns the result directly, as a promise, or as an Effect.
+ *
+ * @category Recording histories
+ */
 export type Serving<Operation extends { readonly _tag: string }, Result> = {
   readonly [Tag in Operation["_tag"]]?: (
     operation: Extract<Operation, { readonly _tag: Tag }>,
   ) => Result | PromiseLike<Result> | Effect.Effect<Result, unknown>
 }
 
-/** A real system whose calls are recorded. Created by {@link recorded}. */
+/**
+ * A real system whose calls are recorded. Created by {@link recorded}.
+ *
+ * @category Recording histories
+ */
 export interface RecordedSystem<Operation, Result, Judge = unknown> {
   /** The specification to check the history against. */
   readonly object: Judge
@@ -54,6 +62,8 @@ export interface RecordedSystem<Operation, Result, Judge = unknown> {
  *
  * judge(counter.object, counter.operations).verdict // => "inconsistent"
  * ```
+ *
+ * @category Recording histories
  */
 export const recorded = <
   Operation extends { readonly _tag: string },

@@ -87,6 +87,8 @@ const STYLE = withColours(`
  * ])
  * timeLine(operations, judge(register(0), operations)).startsWith("<svg") // => true
  * ```
+ *
+ * @category Explanations
  */
 export const timeLine = <Operation, Result>(
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
@@ -181,6 +183,8 @@ export const timeLine = <Operation, Result>(
  * ])
  * timeLinePage("My store", operations, judge(register(0), operations)).includes("<title>My store</title>") // => true
  * ```
+ *
+ * @category Explanations
  */
 export const timeLinePage = <Operation, Result>(
   title: string,

@@ -6,7 +6,11 @@
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 
-/** The window of requests in which a backend deviated most from its fair share. */
+/**
+ * The window of requests in which a backend deviated most from its fair share.
+ *
+ * @category Load balancers
+ */
 export interface Unfairness {
   readonly backend: string
   /** The number of requests that it got beyond its share; negative if it got too few. */
@@ -35,6 +39,8 @@ export interface Unfairness {
  * unfairness(["a", "b", "a", "b"], { a: 1, b: 1 }).excess // => 0.5
  * unfairness(["a", "b", "b", "b", "a"], { a: 1, b: 1 }) // => { backend: "a", excess: -1.5, from: 1, to: 4 }
  * ```
+ *
+ * @category Load balancers
  */
 export const unfairness = (
   choices: ReadonlyArray<string>,

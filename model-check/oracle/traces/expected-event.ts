@@ -24,7 +24,11 @@ type Values = { readonly [name: string]: unknown }
 
 const FIELDS = ["action", "parameters", "state", "sends", "receives", "clock", "time", "ticks", "waited"] as const
 
-/** A logged event is malformed: it has a name that the model does not declare, or a value outside its domain. */
+/**
+ * A logged event is malformed: it has a name that the model does not declare, or a value outside its domain.
+ *
+ * @category Errors
+ */
 export class InvalidEvent extends Data.TaggedError("InvalidEvent")<{
   /** The path within the event, such as `["state", "rmState", "rm9"]`. */
   readonly path: ReadonlyArray<string>
@@ -35,7 +39,11 @@ export class InvalidEvent extends Data.TaggedError("InvalidEvent")<{
   }
 }
 
-/** A part of the model's state that differs from the logged state. */
+/**
+ * A part of the model's state that differs from the logged state.
+ *
+ * @category Trace validation
+ */
 export interface Difference {
   /** The path of the variable, such as `rmState.rm1`. */
   readonly variable: string

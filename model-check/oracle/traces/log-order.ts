@@ -12,7 +12,11 @@ import { Data } from "effect"
 import { show } from "../../../src/model/show.ts"
 import type { LogicalClock, TraceEvent } from "./trace-event.ts"
 
-/** The logs of a trace contradict each other: no order of their events is possible. */
+/**
+ * The logs of a trace contradict each other: no order of their events is possible.
+ *
+ * @category Errors
+ */
 export class InvalidOrder extends Data.TaggedError("InvalidOrder")<{
   /** The 0-based indices of the log and the event at which the contradiction shows. */
   readonly log: number

@@ -58,6 +58,8 @@ const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks
  * const resource = [{ action: "rmPrepare" }, { action: "rmRcvCommit", state: { rmState: { rm1: "committed" } } }]
  * new Oracle(TwoPhase({ rms: 1 })).judge(manager, resource).verdict // => "consistent"
  * ```
+ *
+ * @category Trace validation
  */
 export class Oracle {
   readonly #model: Model<any>

@@ -8,7 +8,11 @@ import { CompiledModel, type CompiledState } from "../../engine/step/compiled-mo
 import type { ExplainedStep } from "./explanation.ts"
 import { whereRead } from "./logged-state.ts"
 
-/** The coverage gaps of the validated traces: the parts of the model that the traced tests do not exercise. */
+/**
+ * The coverage gaps of the validated traces: the parts of the model that the traced tests do not exercise.
+ *
+ * @category Trace validation
+ */
 export interface Unseen {
   readonly actions: ReadonlyArray<string>
   /**

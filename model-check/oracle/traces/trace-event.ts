@@ -6,10 +6,18 @@
 
 type Values = { readonly [name: string]: unknown }
 
-/** A logical clock: a Lamport timestamp, or a vector clock with the number of known events of each process. */
+/**
+ * A logical clock: a Lamport timestamp, or a vector clock with the number of known events of each process.
+ *
+ * @category Trace validation
+ */
 export type LogicalClock = number | bigint | { readonly [process: string]: number }
 
-/** One event of a logged trace. All fields are optional, and anything omitted is unconstrained. */
+/**
+ * One event of a logged trace. All fields are optional, and anything omitted is unconstrained.
+ *
+ * @category Trace validation
+ */
 export interface TraceEvent {
   /** The action that was taken. If it is absent or `null`, the event only observes the state. */
   readonly action?: string | null

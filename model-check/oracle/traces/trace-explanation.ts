@@ -55,6 +55,8 @@ const bounded = (unlogged: number): string =>
  * //   tmRcvPrepared(rm: rm1)
  * //   tmAbort`
  * ```
+ *
+ * @category Trace validation
  */
 export const explainTrace = (
   model: Model<any>,

@@ -19,6 +19,8 @@ import type { TraceEvent } from "./trace-event.ts"
  *
  * - `json-lines`: Touchstone's format, with one event per line;
  * - `itf`: Apalache's *Informal Trace Format*, which Quint also writes: a sequence of states.
+ *
+ * @category Trace validation
  */
 export type TraceFormat = "json-lines" | "itf"
 
@@ -67,6 +69,8 @@ const TraceLine = Schema.Struct({
  *
  * "$schema" in traceLineJsonSchema() // => true
  * ```
+ *
+ * @category Trace validation
  */
 export const traceLineJsonSchema = (): object => jsonSchemaOf(TraceLine)
 
@@ -104,6 +108,8 @@ const LONGEST_ITF = 2 ** 28
  * const reader = new TraceReader(model)
  * reader.read("{\"action\":\"rmPrepare\"}").map((event) => oracle.record(event).verdict) // => ["consistent"]
  * ```
+ *
+ * @category Trace validation
  */
 export class TraceReader {
   readonly #model: Model<any>

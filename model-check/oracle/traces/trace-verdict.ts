@@ -10,7 +10,11 @@ import type { Trace } from "../../../src/model/trace.ts"
 import type { Difference } from "./expected-event.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
-/** The options of trace validation. */
+/**
+ * The options of trace validation.
+ *
+ * @category Trace validation
+ */
 export interface OracleOptions {
   /** The maximum number of unlogged steps before each event; 0 by default. It may be `Infinity`. */
   readonly unlogged?: number
@@ -40,7 +44,11 @@ export const validate = (options: OracleOptions): void => {
 /** The number of final steps of an explanation that are reported. */
 export const STEPS = 12
 
-/** A step that the model allows instead of a rejected event. */
+/**
+ * A step that the model allows instead of a rejected event.
+ *
+ * @category Trace validation
+ */
 export interface Instead {
   /** The action; `null` if the event only observes the state. */
   readonly action: string | null
@@ -49,7 +57,11 @@ export interface Instead {
   readonly differences: ReadonlyArray<Difference>
 }
 
-/** A behaviour that explains the most events of a rejected trace, and what the model allows next. */
+/**
+ * A behaviour that explains the most events of a rejected trace, and what the model allows next.
+ *
+ * @category Trace validation
+ */
 export interface NearestExplanation {
   /** Its last steps. */
   readonly trace: Trace
@@ -65,7 +77,11 @@ export interface NearestExplanation {
   }>
 }
 
-/** The result of trace validation: `consistent`, `inconsistent` or `unknown`. */
+/**
+ * The result of trace validation: `consistent`, `inconsistent` or `unknown`.
+ *
+ * @category Trace validation
+ */
 export type TraceVerdict =
   | {
     readonly verdict: "consistent"

@@ -9,6 +9,8 @@ import type { RecordedTransaction } from "./recorded-transaction.ts"
  * An isolation phenomenon as named by Adya (1999) and by Adya, Liskov and O'Neil (2000): G0, G1a, G1b, G1c, G-single or
  * G2. `G-nonadjacent` is from Kingsbury and Alvaro, *Elle: Inferring Isolation Anomalies from Experimental
  * Observations* (VLDB 2020). A `-realtime` cycle includes a real-time dependency.
+ *
+ * @category Transactions
  */
 export type Phenomenon =
   | "G1a"
@@ -16,10 +18,18 @@ export type Phenomenon =
   | CyclePhenomenon
   | `${CyclePhenomenon}-realtime`
 
-/** The phenomena that are cycles in the dependency graph. */
+/**
+ * The phenomena that are cycles in the dependency graph.
+ *
+ * @category Transactions
+ */
 export type CyclePhenomenon = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2"
 
-/** The common name of a transaction anomaly, such as `lost update` or `write skew`. */
+/**
+ * The common name of a transaction anomaly, such as `lost update` or `write skew`.
+ *
+ * @category Transactions
+ */
 export type AnomalyName =
   | "garbage read"
   | "duplicate write"
@@ -39,7 +49,11 @@ export type AnomalyName =
   | "stale read"
   | "real-time violation"
 
-/** A violation of an isolation level, with the transactions that show it. */
+/**
+ * A violation of an isolation level, with the transactions that show it.
+ *
+ * @category Transactions
+ */
 export interface Anomaly {
   readonly name: AnomalyName
   /** Its name in Adya's or Elle's classification, if it has one. */

@@ -31,6 +31,8 @@ export const levels = [
  *
  * Repeatable read (Adya's PL-2.99) differs from `serializable` only in predicate reads. All reads here are by key, so
  * the two coincide.
+ *
+ * @category Transactions
  */
 export type IsolationLevel = typeof levels[number]
 

@@ -29,13 +29,21 @@ const latestFirst = (transactions: ReadonlyArray<RecordedTransaction>): Readonly
   return Array.from(ends.keys()).toSorted((one, other) => (ends[other] as number) - (ends[one] as number))
 }
 
-/** The options of {@link judgeTransactions}. */
+/**
+ * The options of {@link judgeTransactions}.
+ *
+ * @category Transactions
+ */
 export interface JudgeTransactionsOptions {
   /** The time limit in milliseconds; none by default. */
   readonly milliseconds?: number
 }
 
-/** The result of {@link judgeTransactions}: `consistent`, `inconsistent` or `unknown`. */
+/**
+ * The result of {@link judgeTransactions}: `consistent`, `inconsistent` or `unknown`.
+ *
+ * @category Transactions
+ */
 export type IsolationVerdict =
   /** The history satisfies the isolation level. */
   | { readonly verdict: "consistent" }
@@ -136,6 +144,8 @@ const verdictOn = (
  * const verdict = judgeTransactions("serializable", history)
  * verdict.verdict === "inconsistent" && verdict.anomalies.map(({ name }) => name) // => ["write skew"]
  * ```
+ *
+ * @category Transactions
  */
 export const judgeTransactions = (
   level: IsolationLevel,

@@ -5,7 +5,11 @@
  */
 import { InvalidHistory, validateHistory } from "../histories/recorded-operation.ts"
 
-/** A value that a transaction writes. */
+/**
+ * A value that a transaction writes.
+ *
+ * @category Transactions
+ */
 export type TransactionValue = string | number
 
 /**
@@ -14,6 +18,8 @@ export type TransactionValue = string | number
  * A key is either a list, to which values are appended, or a register, which is overwritten. Lists reveal more, because
  * a read shows the order of the writes. For a register, the database may report a `revision` that increases with each
  * version, like etcd's `mod_revision`; if all revisions are known, so is the version order.
+ *
+ * @category Transactions
  */
 export type TransactionStep =
   | { readonly _tag: "Append"; readonly key: string; readonly value: TransactionValue }
@@ -33,6 +39,8 @@ export type TransactionStep =
  * - `Unknown`: it may have committed, may commit at any later time, or never.
  *
  * Only the reads of `Ok` transactions are checked; the others may omit theirs.
+ *
+ * @category Transactions
  */
 export interface RecordedTransaction {
   readonly process: string

@@ -55,6 +55,8 @@ const Transaction = Schema.Struct({
  *
  * "$schema" in transactionLineJsonSchema() // => true
  * ```
+ *
+ * @category Reading files
  */
 export const transactionLineJsonSchema = (): object => jsonSchemaOf(Transaction)
 

@@ -34,6 +34,8 @@ const stepText = (step: TransactionStep): string => {
  * const steps = [{ _tag: "Read", key: "x", value: null }, { _tag: "Write", key: "x", value: 1 }] as const
  * transactionText({ process: "a", steps, invoked: 0, outcome: { _tag: "Unknown" } }) // => "read null from x, write 1 to x"
  * ```
+ *
+ * @category Explanations
  */
 export const transactionText = ({ steps }: RecordedTransaction): string => steps.map(stepText).join(", ")
 
@@ -54,6 +56,8 @@ export const transactionText = ({ steps }: RecordedTransaction): string => steps
  * const verdict = judgeTransactions("serializable", transactions)
  * transactionPage("My database", transactions, verdict, "1 comes from nowhere").includes("<svg") // => true
  * ```
+ *
+ * @category Explanations
  */
 export const transactionPage = (
   title: string,

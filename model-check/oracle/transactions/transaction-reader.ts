@@ -149,6 +149,8 @@ class ElleSteps {
  * reader.read("{:process 0, :type :ok, :f :txn, :value [[:append :x 1] [:r :x [1]]]}")
  * judgeTransactions("serializable", reader.end()).verdict // => "consistent"
  * ```
+ *
+ * @category Reading files
  */
 export class TransactionReader {
   readonly #recording: RecordingReader

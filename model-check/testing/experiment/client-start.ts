@@ -10,7 +10,11 @@ import type { ClientMessage, ClientSettings, FaultHappened } from "./client.ts"
 import { HistoryFile } from "./history-file.ts"
 import { killTree, whenThisEnds } from "./process-tree.ts"
 
-/** A client file is missing, fails to load, or has no function as its default export. */
+/**
+ * A client file is missing, fails to load, or has no function as its default export.
+ *
+ * @category Errors
+ */
 export class ClientRefused extends Data.TaggedError("ClientRefused")<{
   readonly file: string
   readonly reason: string
@@ -20,7 +24,11 @@ export class ClientRefused extends Data.TaggedError("ClientRefused")<{
   }
 }
 
-/** A client failed for a reason other than a failed operation: it threw, made no call for too long, or exited. */
+/**
+ * A client failed for a reason other than a failed operation: it threw, made no call for too long, or exited.
+ *
+ * @category Errors
+ */
 export class ClientFailed extends Data.TaggedError("ClientFailed")<{
   readonly client: number
   /** The 0-based turn, if known. */

@@ -8,6 +8,8 @@ import type { Due } from "./fault-plan.ts"
 /**
  * The address at which a client reaches a server. It is a proxy of the experiment if a network fault targets that
  * server.
+ *
+ * @category Experiments
  */
 export interface Address {
   readonly host: string
@@ -25,6 +27,8 @@ export interface Address {
  *   await call({ _tag: "Unlock" }, async () => { … })
  * }
  * ```
+ *
+ * @category Experiments
  */
 export interface Client<Operation = any, Result = any> {
   /**

@@ -25,7 +25,11 @@ import { eventsIn } from "./read-history.ts"
 import { type Run, runOf } from "./run.ts"
 import { checkServer, type Server } from "./server.ts"
 
-/** The workload of an experiment. */
+/**
+ * The workload of an experiment.
+ *
+ * @category Experiments
+ */
 export interface Clients {
   /**
    * The file whose default export runs one turn: see {@link Client}. A relative path is resolved against the file that
@@ -38,7 +42,11 @@ export interface Clients {
   readonly turns?: number
 }
 
-/** The options of {@link experiment}. */
+/**
+ * The options of {@link experiment}.
+ *
+ * @category Experiments
+ */
 export interface ExperimentOptions<Operation = any, Result = any> {
   /** The sequential specification that the system should meet, such as `mutex()`. */
   readonly object: JudgedObject<Operation, Result>
@@ -192,6 +200,8 @@ const conducted = Effect.fnUntraced(function*<Operation, Result>(
  * const run = await experiment({ object: register(0), clients: { file, count: 2, turns: 3 } })
  * run.operations.length // => 6
  * ```
+ *
+ * @category Experiments
  */
 export const experiment = async <Operation, Result>(
   options: ExperimentOptions<Operation, Result>,

@@ -9,6 +9,8 @@ import type { Server } from "./server.ts"
 /**
  * The trigger of a fault: a point in a client's workload. Operations are named by `_tag`; without one, the trigger is
  * the start of a turn.
+ *
+ * @category Faults
  */
 export interface Moment {
   /** The 0-based client; by default, the first to get there. A network fault then affects only this client's link. */
@@ -26,13 +28,21 @@ export interface Moment {
   readonly during?: string
 }
 
-/** The trigger and the duration of a fault. */
+/**
+ * The trigger and the duration of a fault.
+ *
+ * @category Faults
+ */
 export interface Period extends Moment {
   /** The duration; until the end of the experiment by default. */
   readonly milliseconds?: number
 }
 
-/** A fault to inject. Created by {@link pause}, {@link kill}, {@link late}, {@link cut} or {@link silent}. */
+/**
+ * A fault to inject. Created by {@link pause}, {@link kill}, {@link late}, {@link cut} or {@link silent}.
+ *
+ * @category Faults
+ */
 export interface InjectedFault extends Period {
   readonly _tag: "Pause" | "Kill" | "Late" | "Cut" | "Silent"
   /** The server that it targets, directly or through its links. Without one, it targets the client. */
@@ -53,7 +63,11 @@ export const faultText = ({ _tag, by, server, ...others }: InjectedFault): strin
 
 const isServer = (given: object): given is Server => "pid" in given
 
-/** The trigger and the duration of a {@link pause}. */
+/**
+ * The trigger and the duration of a {@link pause}.
+ *
+ * @category Faults
+ */
 export type PauseOptions = Moment & { readonly milliseconds: number }
 
 /**
@@ -67,6 +81,8 @@ export type PauseOptions = Moment & { readonly milliseconds: number }
  * const fault = pause({ client: 0, during: "Lock..Unlock", milliseconds: 2_500 })
  * fault._tag // => "Pause"
  * ```
+ *
+ * @category Faults
  */
 export const pause: {
   (client: PauseOptions): InjectedFault
@@ -74,7 +90,11 @@ export const pause: {
 } = (given: Server | PauseOptions, when?: PauseOptions): InjectedFault =>
   isServer(given) ? { ...when, _tag: "Pause", server: given } : { ...given, _tag: "Pause" }
 
-/** The trigger of a {@link kill}, and how to restart the server. */
+/**
+ * The trigger of a {@link kill}, and how to restart the server.
+ *
+ * @category Faults
+ */
 export interface KillOptions extends Period {
   /**
    * Restarts the server after `milliseconds`, and returns its new process and port. Without it, the server stays down.
@@ -92,6 +112,8 @@ export interface KillOptions extends Period {
  *
  * kill({ client: 1, after: "Lock" }) // => { _tag: "Kill", client: 1, after: "Lock" }
  * ```
+ *
+ * @category Faults
  */
 export const kill: {
   (client?: Moment): InjectedFault
@@ -112,6 +134,8 @@ export const kill: {
  * const fault = late({ name: "redis", pid: 4711, port: 6379 }, 15)
  * fault.by // => 15
  * ```
+ *
+ * @category Faults
  */
 export const late = (server: Server, by: number, when?: Period): InjectedFault => ({
   ...when,
@@ -130,6 +154,8 @@ export const late = (server: Server, by: number, when?: Period): InjectedFault =
  * const fault = cut({ name: "redis", pid: 4711, port: 6379 }, { client: 0, after: "Lock", milliseconds: 500 })
  * fault.after // => "Lock"
  * ```
+ *
+ * @category Faults
  */
 export const cut = (server: Server, when?: Period): InjectedFault => ({ ...when, _tag: "Cut", server })
 
@@ -144,5 +170,7 @@ export const cut = (server: Server, when?: Period): InjectedFault => ({ ...when,
  * const fault = silent({ name: "redis", pid: 4711, port: 6379 }, { during: "Lock", milliseconds: 500 })
  * fault.during // => "Lock"
  * ```
+ *
+ * @category Faults
  */
 export const silent = (server: Server, when?: Period): InjectedFault => ({ ...when, _tag: "Silent", server })

@@ -42,6 +42,8 @@ export const now = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_00
  * history.close()
  * readHistory(path).operations.map(({ operation }) => operation) // => [{ _tag: "Write", value: 1 }]
  * ```
+ *
+ * @category History files
  */
 export class HistoryFile<Operation = unknown, Result = unknown> {
   readonly #file: number

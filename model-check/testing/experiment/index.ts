@@ -2,6 +2,15 @@
  * Jepsen-style fault injection for your own system: client processes use it while servers are paused, killed or
  * partitioned, and their history is recorded for linearizability checking.
  *
+ * @categoryDescription Experiments
+ * The workload, the servers and the result of a test.
+ *
+ * @categoryDescription Faults
+ * Pauses, crashes, latency and partitions, and their triggers.
+ *
+ * @categoryDescription History files
+ * Recording a history from processes that you start yourself.
+ *
  * @module touchstone/experiment
  */
 export { ClientFailed, ClientRefused } from "./client-start.ts"

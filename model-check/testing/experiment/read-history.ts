@@ -9,7 +9,11 @@ import { JsonText } from "../../oracle/formats/json-text.ts"
 import { type HistoryEvent, operationsOf, type RecordedOperation } from "../../oracle/histories/recorded-operation.ts"
 import { LINE_START } from "./history-file.ts"
 
-/** The contents of a history file. */
+/**
+ * The contents of a history file.
+ *
+ * @category History files
+ */
 export interface ReadHistory<Operation = unknown, Result = unknown> {
   /** The operations in invocation order. Those without a response are `Unknown`. */
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
@@ -89,6 +93,8 @@ export const eventsIn = (
  * //   torn: 1,
  * // }
  * ```
+ *
+ * @category History files
  */
 export const readHistory = <Operation = any, Result = any>(path: string): ReadHistory<Operation, Result> => {
   const { events, torn } = eventsIn(path)

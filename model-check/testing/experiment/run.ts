@@ -10,7 +10,11 @@ import type { PlannedFault } from "./fault-plan.ts"
 import { faultText } from "./fault.ts"
 import { exact } from "./history-file.ts"
 
-/** The history and statistics of an experiment. Check it with `expect(run).toBeLinearizable()`. */
+/**
+ * The history and statistics of an experiment. Check it with `expect(run).toBeLinearizable()`.
+ *
+ * @category Experiments
+ */
 export interface Run<Operation = unknown, Result = unknown> {
   /** The sequential specification that the system should meet. */
   readonly object: JudgedObject<Operation, Result>

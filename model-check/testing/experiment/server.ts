@@ -7,7 +7,11 @@ import { Data, Effect, Schedule } from "effect"
 import { connect } from "node:net"
 import { isStartedHere } from "./process-tree.ts"
 
-/** A server under test. The test must have started it, on 127.0.0.1. */
+/**
+ * A server under test. The test must have started it, on 127.0.0.1.
+ *
+ * @category Experiments
+ */
 export interface Server {
   readonly name: string
   /** Its OS process ID. */
@@ -17,6 +21,8 @@ export interface Server {
 
 /**
  * A server cannot be used in an experiment: for example, it is remote, was not started by the test, or does not listen.
+ *
+ * @category Errors
  */
 export class ServerRefused extends Data.TaggedError("ServerRefused")<{
   readonly server: string

@@ -12,7 +12,11 @@ import type { Scenario } from "./scenario.ts"
 import { explore, type SimulationResult } from "./simulate.ts"
 import { checkKeys, invalid, SimulationError } from "./simulation-error.ts"
 
-/** How to simulate in a test. */
+/**
+ * How to simulate in a test.
+ *
+ * @category Running simulations
+ */
 export interface SimulationAssertionOptions extends SimulationOptions {
   /** Accepts `incomplete`, as a bounded or random search needs, if at least one execution ran to its end. */
   readonly allowIncomplete?: boolean
@@ -56,6 +60,8 @@ export const judgeSimulation = async (
  * })
  * result.executions // => 20
  * ```
+ *
+ * @category Running simulations
  */
 export const assertSimulation = async (
   scenario: Scenario,
@@ -84,6 +90,8 @@ export const assertSimulation = async (
  * const failure = await Effect.runPromise(Effect.flip(test))
  * failure._tag // => "NotAsExpected"
  * ```
+ *
+ * @category Running simulations
  */
 export const holdsInSimulation = (
   scenario: Scenario,

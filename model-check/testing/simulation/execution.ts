@@ -32,7 +32,11 @@ export interface Session {
 /** Returns the index of a choice, or nothing to abandon the execution. Index 0 is the plain schedule. */
 export type Strategy = (choices: ReadonlyArray<Choice>, execution: Execution) => number | undefined
 
-/** Why an execution is wrong. */
+/**
+ * Why an execution is wrong.
+ *
+ * @category Running simulations
+ */
 export interface SimulatedViolation {
   /**
    * - `error`: a process, a timer or a callback threw, an assertion failed, or a rejection was not handled;

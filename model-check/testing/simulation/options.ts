@@ -6,7 +6,11 @@
 import { inspect } from "node:util"
 import { checkKeys, invalid } from "./simulation-error.ts"
 
-/** How many faults of each kind one execution may have. There are none by default. */
+/**
+ * How many faults of each kind one execution may have. There are none by default.
+ *
+ * @category Running simulations
+ */
 export interface FaultBudgets {
   /** A request or reply is delayed by up to `maxDelay`, while timers fire. */
   readonly late?: number
@@ -20,7 +24,11 @@ export interface FaultBudgets {
   readonly maxDelay?: number
 }
 
-/** How to search. Reaching any limit makes the verdict `incomplete`. */
+/**
+ * How to search. Reaching any limit makes the verdict `incomplete`.
+ *
+ * @category Running simulations
+ */
 export interface SimulationOptions {
   readonly faults?: FaultBudgets
   /** Explores only the schedules with at most this many deviations from the plain schedule. */

@@ -24,6 +24,8 @@ type WithOptionalOwner<Operation> = Operation extends { readonly owner: infer Ow
  * @param operation - if it has an `owner`, the default is the calling process.
  * @param perform - returns the result in the object's terms, such as `{ _tag: "ReadOk", value }`, or nothing if the
  *   result only says that the operation is done. If it throws, the outcome of the operation is unknown.
+ *
+ * @category Scenarios
  */
 export type RecordedCall<Operation, Result> = (
   operation: WithOptionalOwner<Operation>,

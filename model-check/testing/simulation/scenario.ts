@@ -8,13 +8,21 @@ import type { JudgedObject } from "../../oracle/histories/consistency.ts"
 import type { RecordedCall } from "./recording.ts"
 import type { RemoteOptions } from "./remote/connection.ts"
 
-/** How a process behaves. */
+/**
+ * How a process behaves.
+ *
+ * @category Scenarios
+ */
 export interface ProcessOptions {
   /** Whether the process runs again from the start after a crash. The default is `false`. */
   readonly restart?: boolean
 }
 
-/** One execution, as its scenario sees it. */
+/**
+ * One execution, as its scenario sees it.
+ *
+ * @category Scenarios
+ */
 export interface World {
   /**
    * Adds a process, which starts after the scenario has returned. If it throws or fails, that is a violation.
@@ -40,5 +48,7 @@ export interface World {
 /**
  * Sets up one execution, and runs again for each: it must create all state afresh. It may return a check, which runs
  * after all processes have ended and throws, or returns `false`, if the outcome is wrong.
+ *
+ * @category Scenarios
  */
 export type Scenario = (world: World) => void | (() => unknown) | PromiseLike<void | (() => unknown)>

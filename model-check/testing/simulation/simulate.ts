@@ -19,7 +19,11 @@ import { checksumOf, parseToken, type Replay, tokenOf } from "./search/replay-to
 import { execute, following, type Run, unrepeatable } from "./search/schedule.ts"
 import { invalid } from "./simulation-error.ts"
 
-/** What a simulation found. */
+/**
+ * What a simulation found.
+ *
+ * @category Running simulations
+ */
 export interface SimulationResult {
   /**
    * - `holds`: every schedule within the fault budgets ran to its end without a violation;
@@ -164,6 +168,8 @@ export const explore = async (
  * })
  * result.verdict // => "violated"
  * ```
+ *
+ * @category Running simulations
  */
 export const simulate = async (scenario: Scenario, options: SimulationOptions = {}): Promise<SimulationResult> =>
   (await explore(scenario, options)).result

@@ -5,7 +5,11 @@
  */
 import { Data } from "effect"
 
-/** A scenario cannot be simulated. The message names the place and says what to do. */
+/**
+ * A scenario cannot be simulated. The message names the place and says what to do.
+ *
+ * @category Errors
+ */
 export class SimulationError extends Data.TaggedError("SimulationError")<{
   /**
    * - `invalid`: the options or the scenario use the API incorrectly;

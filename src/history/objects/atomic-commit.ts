@@ -7,25 +7,45 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** The operations of an {@link atomicCommit}. */
+/**
+ * The operations of an {@link atomicCommit}.
+ *
+ * @category Commit and consensus
+ */
 export const AtomicCommitOperation = Schema.TaggedUnion({
   /** A participant votes on whether it can commit. */
   Vote: { transaction: Schema.String, participant: Schema.String, yes: Schema.Boolean },
   /** A participant learns the decision, and applies it. */
   Decide: { transaction: Schema.String, participant: Schema.String },
 })
-/** The type of {@link AtomicCommitOperation}. */
+/**
+ * The type of {@link AtomicCommitOperation}.
+ *
+ * @category Commit and consensus
+ */
 export type AtomicCommitOperation = typeof AtomicCommitOperation.Type
 
-/** The results of an {@link atomicCommit}. */
+/**
+ * The results of an {@link atomicCommit}.
+ *
+ * @category Commit and consensus
+ */
 export const AtomicCommitResult = Schema.TaggedUnion({
   VoteOk: {},
   DecideOk: { committed: Schema.Boolean },
 })
-/** The type of {@link AtomicCommitResult}. */
+/**
+ * The type of {@link AtomicCommitResult}.
+ *
+ * @category Commit and consensus
+ */
 export type AtomicCommitResult = typeof AtomicCommitResult.Type
 
-/** The state of one transaction: the sorted yes and no voters, and the decision if there is one. */
+/**
+ * The state of one transaction: the sorted yes and no voters, and the decision if there is one.
+ *
+ * @category Commit and consensus
+ */
 export interface AtomicCommitState {
   readonly yes: ReadonlyArray<string>
   readonly no: ReadonlyArray<string>
@@ -50,6 +70,8 @@ export interface AtomicCommitState {
  * step(initial, decide, commit) // => []
  * step({ ...initial, yes: ["db1", "db2"] }, decide, commit) // => [{ yes: ["db1", "db2"], no: [], committed: true }]
  * ```
+ *
+ * @category Commit and consensus
  */
 export const atomicCommit = (
   participants: ReadonlyArray<string>,

@@ -7,23 +7,39 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** The operations of a {@link backendPool}. */
+/**
+ * The operations of a {@link backendPool}.
+ *
+ * @category Load balancers
+ */
 export const BackendPoolOperation = Schema.TaggedUnion({
   /** Marks a backend as healthy or unhealthy. */
   SetHealth: { backend: Schema.String, healthy: Schema.Boolean },
   /** Chooses a backend for a request. */
   Choose: {},
 })
-/** The type of {@link BackendPoolOperation}. */
+/**
+ * The type of {@link BackendPoolOperation}.
+ *
+ * @category Load balancers
+ */
 export type BackendPoolOperation = typeof BackendPoolOperation.Type
 
-/** The results of a {@link backendPool}. */
+/**
+ * The results of a {@link backendPool}.
+ *
+ * @category Load balancers
+ */
 export const BackendPoolResult = Schema.TaggedUnion({
   SetHealthOk: {},
   /** The backend that gets the request; `null` if none does. */
   ChooseOk: { backend: Schema.NullOr(Schema.String) },
 })
-/** The type of {@link BackendPoolResult}. */
+/**
+ * The type of {@link BackendPoolResult}.
+ *
+ * @category Load balancers
+ */
 export type BackendPoolResult = typeof BackendPoolResult.Type
 
 /**
@@ -45,6 +61,8 @@ export type BackendPoolResult = typeof BackendPoolResult.Type
  * step(["a"], { _tag: "Choose" }, { result: { _tag: "ChooseOk", backend: "b" } }) // => []
  * step(["a"], { _tag: "SetHealth", backend: "b", healthy: true }, undefined) // => [["a", "b"]]
  * ```
+ *
+ * @category Load balancers
  */
 export const backendPool = (
   healthy: ReadonlyArray<string> = [],

@@ -7,7 +7,11 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** The operations of a {@link balanced} load balancer. */
+/**
+ * The operations of a {@link balanced} load balancer.
+ *
+ * @category Load balancers
+ */
 export const BalancedOperation = Schema.TaggedUnion({
   /** A backend fails or recovers. The balancer may notice at any later time. */
   SetHealth: { backend: Schema.String, healthy: Schema.Boolean },
@@ -16,20 +20,36 @@ export const BalancedOperation = Schema.TaggedUnion({
   /** A request to this backend has finished. It matters to algorithms that count active requests. */
   Release: { backend: Schema.String },
 })
-/** The type of {@link BalancedOperation}. */
+/**
+ * The type of {@link BalancedOperation}.
+ *
+ * @category Load balancers
+ */
 export type BalancedOperation = typeof BalancedOperation.Type
 
-/** The results of a {@link balanced} load balancer. */
+/**
+ * The results of a {@link balanced} load balancer.
+ *
+ * @category Load balancers
+ */
 export const BalancedResult = Schema.TaggedUnion({
   SetHealthOk: {},
   /** The backend that has served the request; `null` if none has. */
   ChooseOk: { backend: Schema.NullOr(Schema.String) },
   ReleaseOk: {},
 })
-/** The type of {@link BalancedResult}. */
+/**
+ * The type of {@link BalancedResult}.
+ *
+ * @category Load balancers
+ */
 export type BalancedResult = typeof BalancedResult.Type
 
-/** A load-balancing algorithm, as {@link balanced} needs it. Those of `touchstone/balance` have this shape. */
+/**
+ * A load-balancing algorithm, as {@link balanced} needs it. Those of `touchstone/balance` have this shape.
+ *
+ * @category Load balancers
+ */
 export interface Choosing<S, C> {
   /** The state before the first request. */
   readonly start: (backends: ReadonlyArray<WeightedBackend>) => S
@@ -45,13 +65,21 @@ export interface Choosing<S, C> {
   readonly release: (state: S, backend: string) => S
 }
 
-/** A backend and its weight. */
+/**
+ * A backend and its weight.
+ *
+ * @category Load balancers
+ */
 export interface WeightedBackend {
   readonly name: string
   readonly weight: number
 }
 
-/** A request's key, and the backends that may serve it. */
+/**
+ * A request's key, and the backends that may serve it.
+ *
+ * @category Load balancers
+ */
 export interface ChoosingRequest {
   readonly key: string
   readonly candidates: ReadonlyArray<WeightedBackend>
@@ -60,6 +88,8 @@ export interface ChoosingRequest {
 /**
  * The state of a {@link balanced} load balancer: that of its algorithm, the `failed` backends, and those that are
  * `back` but may not have been noticed yet.
+ *
+ * @category Load balancers
  */
 export interface BalancedState<S> {
   readonly balancer: S
@@ -108,6 +138,8 @@ const without = (names: ReadonlyArray<string>, name: string): ReadonlyArray<stri
  * judge(nginx, log("aabacaa")).verdict // => "consistent"
  * judge(nginx, log("aaaaabc")).verdict // => "inconsistent"
  * ```
+ *
+ * @category Load balancers
  */
 export const balanced = <S, C>(
   balancer: Choosing<S, C>,

@@ -7,24 +7,44 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of a {@link bank}. */
+/**
+ * The operations of a {@link bank}.
+ *
+ * @category Data types
+ */
 export const BankOperation = Schema.TaggedUnion({
   Transfer: { from: Schema.String, to: Schema.String, amount: Schema.Number },
   Balances: {},
 })
-/** The type of {@link BankOperation}. */
+/**
+ * The type of {@link BankOperation}.
+ *
+ * @category Data types
+ */
 export type BankOperation = typeof BankOperation.Type
 
-/** The results of a {@link bank}. */
+/**
+ * The results of a {@link bank}.
+ *
+ * @category Data types
+ */
 export const BankResult = Schema.TaggedUnion({
   /** `moved` is false if the source account had insufficient funds. */
   TransferOk: { moved: Schema.Boolean },
   BalancesOk: { balances: Schema.Record(Schema.String, Schema.Number) },
 })
-/** The type of {@link BankResult}. */
+/**
+ * The type of {@link BankResult}.
+ *
+ * @category Data types
+ */
 export type BankResult = typeof BankResult.Type
 
-/** The balance of each account. */
+/**
+ * The balance of each account.
+ *
+ * @category Data types
+ */
 export type Balances = { readonly [account: string]: number }
 
 /**
@@ -39,6 +59,8 @@ export type Balances = { readonly [account: string]: number }
  * apply(initial, { _tag: "Transfer", from: "a", to: "b", amount: 4 }) // => [{ a: 6, b: 4 }, { _tag: "TransferOk", moved: true }]
  * apply(initial, { _tag: "Transfer", from: "b", to: "a", amount: 4 })[1] // => { _tag: "TransferOk", moved: false }
  * ```
+ *
+ * @category Data types
  */
 export const bank = (initial: Balances): SequentialObject<Balances, BankOperation, BankResult> =>
   withWords({ operations: BankOperation.cases, results: BankResult.cases }, {

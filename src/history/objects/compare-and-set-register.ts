@@ -8,24 +8,40 @@ import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of a {@link compareAndSetRegister}. */
+/**
+ * The operations of a {@link compareAndSetRegister}.
+ *
+ * @category Data types
+ */
 export const CompareAndSetOperation = Schema.TaggedUnion({
   Read: {},
   Write: { value: Schema.Unknown },
   /** Writes `value` if the register has the value `expected`. */
   CompareAndSet: { expected: Schema.Unknown, value: Schema.Unknown },
 })
-/** The type of {@link CompareAndSetOperation}. */
+/**
+ * The type of {@link CompareAndSetOperation}.
+ *
+ * @category Data types
+ */
 export type CompareAndSetOperation = typeof CompareAndSetOperation.Type
 
-/** The results of a {@link compareAndSetRegister}. */
+/**
+ * The results of a {@link compareAndSetRegister}.
+ *
+ * @category Data types
+ */
 export const CompareAndSetResult = Schema.TaggedUnion({
   ReadOk: { value: Schema.Unknown },
   WriteOk: {},
   /** `written` says whether the register had the expected value. */
   CompareAndSetOk: { written: Schema.Boolean },
 })
-/** The type of {@link CompareAndSetResult}. */
+/**
+ * The type of {@link CompareAndSetResult}.
+ *
+ * @category Data types
+ */
 export type CompareAndSetResult = typeof CompareAndSetResult.Type
 
 /**
@@ -44,6 +60,8 @@ export type CompareAndSetResult = typeof CompareAndSetResult.Type
  * apply(3, { _tag: "CompareAndSet", expected: 3, value: 4 }) // => [4, { _tag: "CompareAndSetOk", written: true }]
  * apply(3, { _tag: "CompareAndSet", expected: 0, value: 4 }) // => [3, { _tag: "CompareAndSetOk", written: false }]
  * ```
+ *
+ * @category Data types
  */
 export const compareAndSetRegister = (
   initial: unknown,

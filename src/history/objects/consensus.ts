@@ -7,24 +7,40 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of {@link consensus}. An instance is one decision, such as a log position or an election. */
+/**
+ * The operations of {@link consensus}. An instance is one decision, such as a log position or an election.
+ *
+ * @category Commit and consensus
+ */
 export const ConsensusOperation = Schema.TaggedUnion({
   /** Proposes a value, and waits for the decision. */
   Propose: { instance: Schema.String, value: Schema.Unknown },
   /** Reads the decision. */
   Learn: { instance: Schema.String },
 })
-/** The type of {@link ConsensusOperation}. */
+/**
+ * The type of {@link ConsensusOperation}.
+ *
+ * @category Commit and consensus
+ */
 export type ConsensusOperation = typeof ConsensusOperation.Type
 
-/** The results of {@link consensus}. */
+/**
+ * The results of {@link consensus}.
+ *
+ * @category Commit and consensus
+ */
 export const ConsensusResult = Schema.TaggedUnion({
   /** The decided value, which may be another process's proposal. */
   ProposeOk: { value: Schema.Unknown },
   /** The value that was decided, or `null` if there is none yet. */
   LearnOk: { value: Schema.Unknown },
 })
-/** The type of {@link ConsensusResult}. */
+/**
+ * The type of {@link ConsensusResult}.
+ *
+ * @category Commit and consensus
+ */
 export type ConsensusResult = typeof ConsensusResult.Type
 
 /**
@@ -43,6 +59,8 @@ export type ConsensusResult = typeof ConsensusResult.Type
  * apply(decided, { _tag: "Propose", instance: "leader", value: "n2" })[1] // => { _tag: "ProposeOk", value: "n1" }
  * apply(initial, { _tag: "Learn", instance: "leader" })[1] // => { _tag: "LearnOk", value: null }
  * ```
+ *
+ * @category Commit and consensus
  */
 export const consensus = (): SequentialObject<ReadonlyArray<unknown>, ConsensusOperation, ConsensusResult> =>
   withWords({ operations: ConsensusOperation.cases, results: ConsensusResult.cases }, {

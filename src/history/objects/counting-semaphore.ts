@@ -7,7 +7,11 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** The operations of a {@link countingSemaphore}. */
+/**
+ * The operations of a {@link countingSemaphore}.
+ *
+ * @category Locks
+ */
 export const SemaphoreOperation = Schema.TaggedUnion({
   /** Blocks until the permits are available, and takes them. */
   Acquire: { permits: Schema.Int },
@@ -16,16 +20,28 @@ export const SemaphoreOperation = Schema.TaggedUnion({
   /** Returns permits. */
   Release: { permits: Schema.Int },
 })
-/** The type of {@link SemaphoreOperation}. */
+/**
+ * The type of {@link SemaphoreOperation}.
+ *
+ * @category Locks
+ */
 export type SemaphoreOperation = typeof SemaphoreOperation.Type
 
-/** The results of a {@link countingSemaphore}. */
+/**
+ * The results of a {@link countingSemaphore}.
+ *
+ * @category Locks
+ */
 export const SemaphoreResult = Schema.TaggedUnion({
   AcquireOk: {},
   TryAcquireOk: { acquired: Schema.Boolean },
   ReleaseOk: {},
 })
-/** The type of {@link SemaphoreResult}. */
+/**
+ * The type of {@link SemaphoreResult}.
+ *
+ * @category Locks
+ */
 export type SemaphoreResult = typeof SemaphoreResult.Type
 
 /**
@@ -42,6 +58,8 @@ export type SemaphoreResult = typeof SemaphoreResult.Type
  * step(1, { _tag: "Acquire", permits: 1 }, { result: { _tag: "AcquireOk" } }) // => [0]
  * step(0, { _tag: "Acquire", permits: 1 }, { result: { _tag: "AcquireOk" } }) // => []
  * ```
+ *
+ * @category Locks
  */
 export const countingSemaphore = (
   permits: number,

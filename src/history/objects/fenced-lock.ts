@@ -7,26 +7,46 @@ import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** The operations of a {@link fencedLock}. `owner` identifies the caller. */
+/**
+ * The operations of a {@link fencedLock}. `owner` identifies the caller.
+ *
+ * @category Locks
+ */
 export const FencedLockOperation = Schema.TaggedUnion({
   /** Waits until the lock is free, and takes it. */
   Lock: { owner: Schema.String },
   Unlock: { owner: Schema.String },
 })
-/** The type of {@link FencedLockOperation}. */
+/**
+ * The type of {@link FencedLockOperation}.
+ *
+ * @category Locks
+ */
 export type FencedLockOperation = typeof FencedLockOperation.Type
 
-/** The results of a {@link fencedLock}. */
+/**
+ * The results of a {@link fencedLock}.
+ *
+ * @category Locks
+ */
 export const FencedLockResult = Schema.TaggedUnion({
   /** Tokens increase strictly, possibly with gaps. */
   LockOk: { token: Schema.Int },
   /** `unlocked` says whether the caller held the lock. Omit it if the lock does not report that. */
   UnlockOk: { unlocked: Schema.optionalKey(Schema.Boolean) },
 })
-/** The type of {@link FencedLockResult}. */
+/**
+ * The type of {@link FencedLockResult}.
+ *
+ * @category Locks
+ */
 export type FencedLockResult = typeof FencedLockResult.Type
 
-/** The owner of a {@link fencedLock}, and the highest token issued. For an unknown token, the lowest possible value. */
+/**
+ * The owner of a {@link fencedLock}, and the highest token issued. For an unknown token, the lowest possible value.
+ *
+ * @category Locks
+ */
 export interface FencedLockState {
   readonly owner: string | null
   readonly token: number
@@ -45,6 +65,8 @@ export interface FencedLockState {
  * step(initial, { _tag: "Lock", owner: "a" }, { result: { _tag: "LockOk", token: 7 } }) // => [{ owner: "a", token: 7 }]
  * step({ owner: null, token: 7 }, { _tag: "Lock", owner: "b" }, { result: { _tag: "LockOk", token: 7 } }) // => []
  * ```
+ *
+ * @category Locks
  */
 export const fencedLock = (
   token = 0,

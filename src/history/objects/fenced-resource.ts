@@ -7,19 +7,35 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of a {@link fencedResource}. */
+/**
+ * The operations of a {@link fencedResource}.
+ *
+ * @category Locks
+ */
 export const FencedResourceOperation = Schema.TaggedUnion({
   /** Accesses the resource with the token that came with the lock. */
   Access: { token: Schema.Int },
 })
-/** The type of {@link FencedResourceOperation}. */
+/**
+ * The type of {@link FencedResourceOperation}.
+ *
+ * @category Locks
+ */
 export type FencedResourceOperation = typeof FencedResourceOperation.Type
 
-/** The results of a {@link fencedResource}. */
+/**
+ * The results of a {@link fencedResource}.
+ *
+ * @category Locks
+ */
 export const FencedResourceResult = Schema.TaggedUnion({
   AccessOk: { accepted: Schema.Boolean },
 })
-/** The type of {@link FencedResourceResult}. */
+/**
+ * The type of {@link FencedResourceResult}.
+ *
+ * @category Locks
+ */
 export type FencedResourceResult = typeof FencedResourceResult.Type
 
 /**
@@ -34,6 +50,8 @@ export type FencedResourceResult = typeof FencedResourceResult.Type
  * const [state] = apply(initial, { _tag: "Access", token: 34 })
  * apply(state, { _tag: "Access", token: 33 }) // => [34, { _tag: "AccessOk", accepted: false }]
  * ```
+ *
+ * @category Locks
  */
 export const fencedResource = (): SequentialObject<number, FencedResourceOperation, FencedResourceResult> =>
   withWords({ operations: FencedResourceOperation.cases, results: FencedResourceResult.cases }, {

@@ -8,18 +8,34 @@ import { encode } from "../../model/encoding.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** The operations of a {@link growOnlySet}. */
+/**
+ * The operations of a {@link growOnlySet}.
+ *
+ * @category Data types
+ */
 export const GrowOnlySetOperation = Schema.TaggedUnion({ Add: { value: Schema.Unknown }, Read: {} })
-/** The type of {@link GrowOnlySetOperation}. */
+/**
+ * The type of {@link GrowOnlySetOperation}.
+ *
+ * @category Data types
+ */
 export type GrowOnlySetOperation = typeof GrowOnlySetOperation.Type
 
-/** The results of a {@link growOnlySet}. */
+/**
+ * The results of a {@link growOnlySet}.
+ *
+ * @category Data types
+ */
 export const GrowOnlySetResult = Schema.TaggedUnion({
   AddOk: {},
   /** All members, in any order. */
   ReadOk: { values: Schema.Array(Schema.Unknown) },
 })
-/** The type of {@link GrowOnlySetResult}. */
+/**
+ * The type of {@link GrowOnlySetResult}.
+ *
+ * @category Data types
+ */
 export type GrowOnlySetResult = typeof GrowOnlySetResult.Type
 
 /** The encodings of some values, in order, each once. */
@@ -39,6 +55,8 @@ const encodings = (values: ReadonlyArray<unknown>): ReadonlyArray<string> =>
  * step(state, { _tag: "Read" }, { result: { _tag: "ReadOk", values: [1] } }).length // => 1
  * step(state, { _tag: "Read" }, { result: { _tag: "ReadOk", values: [] } }).length // => 0
  * ```
+ *
+ * @category Data types
  */
 export const growOnlySet = (): NondeterministicObject<ReadonlyArray<string>, GrowOnlySetOperation, GrowOnlySetResult> =>
   withOwnAnswers({ operations: GrowOnlySetOperation.cases, results: GrowOnlySetResult.cases }, {

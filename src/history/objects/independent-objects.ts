@@ -7,10 +7,18 @@ import { encode } from "../../model/encoding.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 import { withWords, wordsOf } from "../words.ts"
 
-/** An operation with the name of the {@link independentObjects | independent object} that it targets. */
+/**
+ * An operation with the name of the {@link independentObjects | independent object} that it targets.
+ *
+ * @category Combining specifications
+ */
 export type OnObject<Operation> = Operation & { readonly object: string }
 
-/** The states of the {@link independentObjects} that have been changed, by name. */
+/**
+ * The states of the {@link independentObjects} that have been changed, by name.
+ *
+ * @category Combining specifications
+ */
 export type ObjectStates<S> = { readonly [object: string]: S }
 
 /**
@@ -32,6 +40,8 @@ export type ObjectStates<S> = { readonly [object: string]: S }
  * ])
  * judge(independentObjects(register(0)), operations).verdict // => "consistent"
  * ```
+ *
+ * @category Combining specifications
  */
 export const independentObjects = <S, Operation, Result>(
   one: SequentialObject<S, Operation, Result> | NondeterministicObject<S, Operation, Result>,

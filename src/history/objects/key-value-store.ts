@@ -7,7 +7,11 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of a {@link keyValueStore}. */
+/**
+ * The operations of a {@link keyValueStore}.
+ *
+ * @category Data types
+ */
 export const KeyValueOperation = Schema.TaggedUnion({
   Get: { key: Schema.String },
   Put: { key: Schema.String, value: Schema.Unknown },
@@ -15,10 +19,18 @@ export const KeyValueOperation = Schema.TaggedUnion({
   Append: { key: Schema.String, value: Schema.String },
   Delete: { key: Schema.String },
 })
-/** The type of {@link KeyValueOperation}. */
+/**
+ * The type of {@link KeyValueOperation}.
+ *
+ * @category Data types
+ */
 export type KeyValueOperation = typeof KeyValueOperation.Type
 
-/** The results of a {@link keyValueStore}. */
+/**
+ * The results of a {@link keyValueStore}.
+ *
+ * @category Data types
+ */
 export const KeyValueResult = Schema.TaggedUnion({
   /** The value, or the store's `absent` value (`null` by default) for a missing key. */
   GetOk: { value: Schema.Unknown },
@@ -26,13 +38,21 @@ export const KeyValueResult = Schema.TaggedUnion({
   AppendOk: {},
   DeleteOk: {},
 })
-/** The type of {@link KeyValueResult}. */
+/**
+ * The type of {@link KeyValueResult}.
+ *
+ * @category Data types
+ */
 export type KeyValueResult = typeof KeyValueResult.Type
 
 /** What a value is, once a text is appended. */
 const textOf = (value: unknown): string => `${value ?? ""}`
 
-/** The contents of a {@link keyValueStore}. */
+/**
+ * The contents of a {@link keyValueStore}.
+ *
+ * @category Data types
+ */
 export type KeyValueState = { readonly [key: string]: unknown }
 
 /**
@@ -50,6 +70,8 @@ export type KeyValueState = { readonly [key: string]: unknown }
  * apply({ x: "a" }, { _tag: "Append", key: "x", value: "b" }) // => [{ x: "ab" }, { _tag: "AppendOk" }]
  * apply({}, { _tag: "Get", key: "x" })[1] // => { _tag: "GetOk", value: null }
  * ```
+ *
+ * @category Data types
  */
 export const keyValueStore = (
   initial: KeyValueState = {},

@@ -24,23 +24,43 @@ import {
 } from "../sequential-object.ts"
 import { withWords, wordsOf } from "../words.ts"
 
-/** The operation that {@link leased} adds to a lock. */
+/**
+ * The operation that {@link leased} adds to a lock.
+ *
+ * @category Locks
+ */
 export const LeaseOperation = Schema.TaggedUnion({
   /** Renews the lease for its full duration, from now. */
   Extend: { owner: Schema.String },
 })
-/** The type of {@link LeaseOperation}. */
+/**
+ * The type of {@link LeaseOperation}.
+ *
+ * @category Locks
+ */
 export type LeaseOperation = typeof LeaseOperation.Type
 
-/** The result of the operation that {@link leased} adds. */
+/**
+ * The result of the operation that {@link leased} adds.
+ *
+ * @category Locks
+ */
 export const LeaseResult = Schema.TaggedUnion({
   /** `extended` says whether the caller still held the lock. Omit it if the lock does not report that. */
   ExtendOk: { extended: Schema.optionalKey(Schema.Boolean) },
 })
-/** The type of {@link LeaseResult}. */
+/**
+ * The type of {@link LeaseResult}.
+ *
+ * @category Locks
+ */
 export type LeaseResult = typeof LeaseResult.Type
 
-/** The duration of a lease. */
+/**
+ * The duration of a lease.
+ *
+ * @category Locks
+ */
 export interface LeaseOptions {
   /**
    * How long an owner may rely on the lock without extending it. Subtract the possible clock drift, and the time that
@@ -54,7 +74,11 @@ export interface LeaseOptions {
   readonly unit?: TimeUnit
 }
 
-/** The state of a {@link leased} lock. Times are whole microseconds, rounded in favour of the lock. */
+/**
+ * The state of a {@link leased} lock. Times are whole microseconds, rounded in favour of the lock.
+ *
+ * @category Locks
+ */
 export interface LeasedState<S> {
   readonly lock: S
   /** The earliest time at which the next operation can take effect. */
@@ -96,6 +120,8 @@ const EVER: During = { from: -Infinity, until: Infinity }
  * judge(lease, [locked("ann", 0), locked("bob", 999)]).verdict // => "consistent"
  * judge(lease, [locked("ann", 0), locked("bob", 900)]).verdict // => "inconsistent"
  * ```
+ *
+ * @category Locks
  */
 export const leased = <S, Operation extends { readonly _tag: string }, Result extends { readonly _tag: string }>(
   object: NondeterministicObject<S, Operation, Result>,

@@ -8,22 +8,38 @@ import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of an {@link appendLog}. */
+/**
+ * The operations of an {@link appendLog}.
+ *
+ * @category Data types
+ */
 export const LogOperation = Schema.TaggedUnion({
   Append: { value: Schema.Unknown },
   /** Reads the entries from this offset on. */
   Read: { from: Schema.Int },
 })
-/** The type of {@link LogOperation}. */
+/**
+ * The type of {@link LogOperation}.
+ *
+ * @category Data types
+ */
 export type LogOperation = typeof LogOperation.Type
 
-/** The results of an {@link appendLog}. */
+/**
+ * The results of an {@link appendLog}.
+ *
+ * @category Data types
+ */
 export const LogResult = Schema.TaggedUnion({
   /** The 0-based offset of the new entry. */
   AppendOk: { offset: Schema.Int },
   ReadOk: { values: Schema.Array(Schema.Unknown) },
 })
-/** The type of {@link LogResult}. */
+/**
+ * The type of {@link LogResult}.
+ *
+ * @category Data types
+ */
 export type LogResult = typeof LogResult.Type
 
 /**
@@ -37,6 +53,8 @@ export type LogResult = typeof LogResult.Type
  * apply(["a"], { _tag: "Append", value: "b" }) // => [["a", "b"], { _tag: "AppendOk", offset: 1 }]
  * apply(["a", "b"], { _tag: "Read", from: 1 })[1] // => { _tag: "ReadOk", values: ["b"] }
  * ```
+ *
+ * @category Data types
  */
 export const appendLog = (): SequentialObject<ReadonlyArray<unknown>, LogOperation, LogResult> =>
   withWords({ operations: LogOperation.cases, results: LogResult.cases }, {

@@ -14,7 +14,11 @@ import { Schema } from "effect"
 import type { Answer, NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
-/** The operations of a {@link mutex}. `owner` identifies the caller: a process, a connection or a token. */
+/**
+ * The operations of a {@link mutex}. `owner` identifies the caller: a process, a connection or a token.
+ *
+ * @category Locks
+ */
 export const MutexOperation = Schema.TaggedUnion({
   /** Waits until the lock is free, and takes it. */
   Lock: { owner: Schema.String },
@@ -22,20 +26,36 @@ export const MutexOperation = Schema.TaggedUnion({
   TryLock: { owner: Schema.String },
   Unlock: { owner: Schema.String },
 })
-/** The type of {@link MutexOperation}. */
+/**
+ * The type of {@link MutexOperation}.
+ *
+ * @category Locks
+ */
 export type MutexOperation = typeof MutexOperation.Type
 
-/** The results of a {@link mutex}. */
+/**
+ * The results of a {@link mutex}.
+ *
+ * @category Locks
+ */
 export const MutexResult = Schema.TaggedUnion({
   LockOk: {},
   TryLockOk: { locked: Schema.Boolean },
   /** `unlocked` says whether the caller held the lock. Omit it if the lock does not report that. */
   UnlockOk: { unlocked: Schema.optionalKey(Schema.Boolean) },
 })
-/** The type of {@link MutexResult}. */
+/**
+ * The type of {@link MutexResult}.
+ *
+ * @category Locks
+ */
 export type MutexResult = typeof MutexResult.Type
 
-/** The owner of a {@link mutex}, and its hold count. The lock starts free. */
+/**
+ * The owner of a {@link mutex}, and its hold count. The lock starts free.
+ *
+ * @category Locks
+ */
 export interface MutexState {
   readonly owner: string | null
   readonly times: number
@@ -58,6 +78,8 @@ const FREE: MutexState = { owner: null, times: 0 }
  * step(taken, { _tag: "Lock", owner: "b" }, { result: { _tag: "LockOk" } }) // => []
  * step(taken, { _tag: "Unlock", owner: "a" }, { result: { _tag: "UnlockOk", unlocked: true } }) // => [{ owner: null, times: 0 }]
  * ```
+ *
+ * @category Locks
  */
 export const mutex = (
   { reentrant = false }: { readonly reentrant?: boolean } = {},

@@ -7,19 +7,35 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of a {@link queue}. */
+/**
+ * The operations of a {@link queue}.
+ *
+ * @category Data types
+ */
 export const QueueOperation = Schema.TaggedUnion({ Enqueue: { value: Schema.Unknown }, Dequeue: {} })
-/** The type of {@link QueueOperation}. */
+/**
+ * The type of {@link QueueOperation}.
+ *
+ * @category Data types
+ */
 export type QueueOperation = typeof QueueOperation.Type
 
-/** The results of a {@link queue}. */
+/**
+ * The results of a {@link queue}.
+ *
+ * @category Data types
+ */
 export const QueueResult = Schema.TaggedUnion({
   EnqueueOk: {},
   /** The oldest value, which has been removed. */
   DequeueOk: { value: Schema.Unknown },
   Empty: {},
 })
-/** The type of {@link QueueResult}. */
+/**
+ * The type of {@link QueueResult}.
+ *
+ * @category Data types
+ */
 export type QueueResult = typeof QueueResult.Type
 
 /**
@@ -33,6 +49,8 @@ export type QueueResult = typeof QueueResult.Type
  * apply([1, 2], { _tag: "Dequeue" }) // => [[2], { _tag: "DequeueOk", value: 1 }]
  * apply([], { _tag: "Dequeue" })[1] // => { _tag: "Empty" }
  * ```
+ *
+ * @category Data types
  */
 export const queue = (): SequentialObject<ReadonlyArray<unknown>, QueueOperation, QueueResult> =>
   withWords({ operations: QueueOperation.cases, results: QueueResult.cases }, {

@@ -8,16 +8,28 @@ import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of a {@link setOfValues}. */
+/**
+ * The operations of a {@link setOfValues}.
+ *
+ * @category Data types
+ */
 export const SetOperation = Schema.TaggedUnion({
   Add: { value: Schema.Unknown },
   Remove: { value: Schema.Unknown },
   Has: { value: Schema.Unknown },
 })
-/** The type of {@link SetOperation}. */
+/**
+ * The type of {@link SetOperation}.
+ *
+ * @category Data types
+ */
 export type SetOperation = typeof SetOperation.Type
 
-/** The results of a {@link setOfValues}. */
+/**
+ * The results of a {@link setOfValues}.
+ *
+ * @category Data types
+ */
 export const SetResult = Schema.TaggedUnion({
   /** Whether it was not in the set before. */
   AddOk: { added: Schema.Boolean },
@@ -25,7 +37,11 @@ export const SetResult = Schema.TaggedUnion({
   RemoveOk: { removed: Schema.Boolean },
   HasOk: { has: Schema.Boolean },
 })
-/** The type of {@link SetResult}. */
+/**
+ * The type of {@link SetResult}.
+ *
+ * @category Data types
+ */
 export type SetResult = typeof SetResult.Type
 
 /**
@@ -41,6 +57,8 @@ export type SetResult = typeof SetResult.Type
  * apply(state, { _tag: "Add", value: 1 })[1] // => { _tag: "AddOk", added: false }
  * apply(state, { _tag: "Has", value: 1 })[1] // => { _tag: "HasOk", has: true }
  * ```
+ *
+ * @category Data types
  */
 export const setOfValues = (): SequentialObject<ReadonlyArray<string>, SetOperation, SetResult> =>
   withWords({ operations: SetOperation.cases, results: SetResult.cases }, {

@@ -7,23 +7,39 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
-/** The operations of a {@link sharedCounter}. */
+/**
+ * The operations of a {@link sharedCounter}.
+ *
+ * @category Data types
+ */
 export const CounterOperation = Schema.TaggedUnion({
   Read: {},
   Add: { amount: Schema.Number },
   /** Adds, and returns the new value. */
   AddAndGet: { amount: Schema.Number },
 })
-/** The type of {@link CounterOperation}. */
+/**
+ * The type of {@link CounterOperation}.
+ *
+ * @category Data types
+ */
 export type CounterOperation = typeof CounterOperation.Type
 
-/** The results of a {@link sharedCounter}. */
+/**
+ * The results of a {@link sharedCounter}.
+ *
+ * @category Data types
+ */
 export const CounterResult = Schema.TaggedUnion({
   ReadOk: { value: Schema.Number },
   AddOk: {},
   AddAndGetOk: { value: Schema.Number },
 })
-/** The type of {@link CounterResult}. */
+/**
+ * The type of {@link CounterResult}.
+ *
+ * @category Data types
+ */
 export type CounterResult = typeof CounterResult.Type
 
 /**
@@ -37,6 +53,8 @@ export type CounterResult = typeof CounterResult.Type
  *
  * sharedCounter().apply(2, { _tag: "AddAndGet", amount: 3 }) // => [5, { _tag: "AddAndGetOk", value: 5 }]
  * ```
+ *
+ * @category Data types
  */
 export const sharedCounter = (initial = 0): SequentialObject<number, CounterOperation, CounterResult> =>
   withWords({ operations: CounterOperation.cases, results: CounterResult.cases }, {

@@ -21,7 +21,11 @@ type ResultOf<O> = O extends NondeterministicObject<any, any, infer Result> ? Re
   : O extends SequentialObject<any, any, infer Result> ? Result
   : never
 
-/** The name and state of one of the objects that are {@link usedTogether}; `null` until it is changed. */
+/**
+ * The name and state of one of the objects that are {@link usedTogether}; `null` until it is changed.
+ *
+ * @category Combining specifications
+ */
 export type StateOfOne = { readonly object: string; readonly state: unknown } | null
 
 /**
@@ -45,6 +49,8 @@ export type StateOfOne = { readonly object: string; readonly state: unknown } | 
  * const verdict = judge(usedTogether({ lock: fencedLock(), disk: fencedResource() }), history)
  * explain(verdict).startsWith("No order of the operations on disk explains the results.") // => true
  * ```
+ *
+ * @category Combining specifications
  */
 export const usedTogether = <O extends { readonly [name: string]: AnyObject }>(
   objects: O,

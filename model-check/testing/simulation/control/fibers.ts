@@ -88,6 +88,8 @@ const services = Context.make(Scheduler.Scheduler, scheduler).pipe(Context.add(C
  * The `Scheduler` and `Clock` of a simulation. A process that is an Effect has them already. Provide this layer where
  * simulated code runs effects itself, with `Effect.runPromise` or a `ManagedRuntime`: otherwise its fibers switch only
  * where they wait.
+ *
+ * @category Scenarios
  */
 export const simulationLayer: Layer.Layer<never> = Layer.succeedContext(services)
 

@@ -5,7 +5,11 @@
  */
 import type { Actor, Environment, Lane, PendingEvent } from "../actor.ts"
 
-/** How the calls of a remote are made. */
+/**
+ * How the calls of a remote are made.
+ *
+ * @category Scenarios
+ */
 export interface RemoteOptions {
   /**
    * The methods that are calls, by name, including those of nested clients and of returned connections. Other methods

@@ -26,6 +26,8 @@ interface PostgresClient {
  *   world.remote("db", client, { methods: ["query"], blocked: waitsForLock(client, monitor) })
  * typeof connect // => "function"
  * ```
+ *
+ * @category Scenarios
  */
 export const waitsForLock = (client: PostgresClient, monitor: PostgresClient): () => Promise<boolean> => {
   const { processID } = client as { readonly processID?: unknown }
