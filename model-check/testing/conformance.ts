@@ -357,7 +357,7 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
  * //   2 toggle
  * //       on: true → false
  * //   on is true, expected false
- * //   diagram: node_modules/.cache/touchstone/lamp-0f3e02a7.html
+ * //   diagram: node_modules/.cache/touchstone/lamp-45f113ad.html
  * //   reproduce with: { replay: [0, 0, 0] }`
  * ```
  *

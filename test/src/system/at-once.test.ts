@@ -114,7 +114,7 @@ describe("refused is", () => {
     const unknown = () => three({ pause: { total: 1, groups: [{ of: ["a", "d"], atOnce: 1 }] } })
     expect(unknown).toThrow(UnknownProcess)
     expect(unknown).toThrow("the faults of the system: unknown process d; expected one of: a, b, c")
-    expect(() => three({ pause: { total: 1, of: ["d"] } })).toThrow(/no process d/)
+    expect(() => three({ pause: { total: 1, of: ["d"] } })).toThrow(/unknown process d/)
   })
 
   it("what is misspelt", () => {
