@@ -23,6 +23,8 @@ import { begin, type CheckFailed, type CheckOptions } from "./check.ts"
  * const seen = await Effect.runPromise(Stream.runCollect(checkStream(TwoPhase({ rms: 3 }))))
  * seen.at(-1)?.distinct // => 288
  * ```
+ *
+ * @category Checking
  */
 export const checkStream = <M extends Model<any>>(
   model: M,

@@ -25,7 +25,11 @@ import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
 
 export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./chosen-search.ts"
 
-/** The memory limit is too small to start a search. */
+/**
+ * The memory limit is too small to start a search.
+ *
+ * @category Errors
+ */
 export class MemoryTooSmall extends Data.TaggedError("MemoryTooSmall")<{
   /** The limit, in bytes. */
   readonly memory: number
@@ -43,7 +47,11 @@ export class MemoryTooSmall extends Data.TaggedError("MemoryTooSmall")<{
   }
 }
 
-/** The `onProgress` callback of a check threw. */
+/**
+ * The `onProgress` callback of a check threw.
+ *
+ * @category Errors
+ */
 export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly cause: unknown }> {
   override get message(): string {
     return `onProgress threw: ${this.cause instanceof Error ? this.cause.message : show(this.cause)}`
@@ -69,6 +77,8 @@ export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly 
  * )
  * Effect.runSync(wrong) // => "n = 3"
  * ```
+ *
+ * @category Errors
  */
 export class CheckFailed extends Data.TaggedError("CheckFailed")<{
   readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed | ClusterFailed
@@ -84,7 +94,11 @@ export class CheckFailed extends Data.TaggedError("CheckFailed")<{
   }
 }
 
-/** A state graph exceeds the given number of states, or the memory limit. */
+/**
+ * A state graph exceeds the given number of states, or the memory limit.
+ *
+ * @category Errors
+ */
 export class GraphTooLarge extends Data.TaggedError("GraphTooLarge")<{
   readonly limit: number
   readonly reached: "states" | "memory"
@@ -291,6 +305,8 @@ const explored = Effect.fnUntraced(function*(
  * report.verdict // => "holds"
  * report.distinct // => 288
  * ```
+ *
+ * @category Checking
  */
 export const check = <M extends Model<any>>(
   model: M,
@@ -317,6 +333,8 @@ export const check = <M extends Model<any>>(
  *
  * (await Effect.runPromise(graph(TCommit({ rms: 1 }), 100))).states.length // => 4
  * ```
+ *
+ * @category Checking
  */
 export const graph = <M extends Model<any>>(
   model: M,

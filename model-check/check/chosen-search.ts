@@ -20,7 +20,11 @@ import { MOST_THREADS } from "../engine/threads/shared-memory.ts"
 import { Threads } from "../engine/threads/threads.ts"
 import { type WalkOptions, WalkSearch } from "../engine/walk/walk-search.ts"
 
-/** Options for a multi-threaded search. */
+/**
+ * Options for a multi-threaded search.
+ *
+ * @category Checking
+ */
 export interface ThreadOptions {
   /** The number of threads, including the calling thread. */
   readonly count: number
@@ -34,7 +38,11 @@ export interface ThreadOptions {
   readonly given?: unknown
 }
 
-/** Options for checkpointing a search. */
+/**
+ * Options for checkpointing a search.
+ *
+ * @category Checking
+ */
 export interface CheckpointOptions {
   /** A folder used only for this search. It is created, with its parents, if necessary. */
   readonly folder: string
@@ -45,7 +53,11 @@ export interface CheckpointOptions {
   readonly given?: { readonly [name: string]: string }
 }
 
-/** The options of a check. */
+/**
+ * The options of a check.
+ *
+ * @category Checking
+ */
 export interface CheckOptions
   extends Omit<SearchOptions, "memory" | "search">, Pick<WalkOptions, "walks" | "depth" | "replay">
 {

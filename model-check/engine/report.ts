@@ -13,10 +13,16 @@ import type { PlainState, Trace } from "../../src/model/trace.ts"
  *   found;
  * - `violated`: there is a counterexample;
  * - `incomplete`: neither; a limit, an error or an interrupt ended the exploration, or it used random walks.
+ *
+ * @category Checking
  */
 export type Verdict = "holds" | "violated" | "incomplete"
 
-/** How an infinite counterexample satisfies the fairness assumption of one action. */
+/**
+ * How an infinite counterexample satisfies the fairness assumption of one action.
+ *
+ * @category Checking
+ */
 export interface KeptFairness {
   readonly action: string
   /** The arguments to which the fairness assumption applies. */
@@ -35,6 +41,8 @@ export interface KeptFairness {
  * The result for one property.
  *
  * @typeParam S - the type of the model's states, if known.
+ *
+ * @category Checking
  */
 export interface PropertyResult<S = PlainState> {
   readonly name: string
@@ -55,6 +63,8 @@ export interface PropertyResult<S = PlainState> {
 /**
  * How often an action was enabled, and how many states it was the first to reach. An action that is never enabled often
  * indicates a mistake in the model.
+ *
+ * @category Checking
  */
 export interface ActionCoverage {
   readonly name: string
@@ -65,6 +75,8 @@ export interface ActionCoverage {
 /**
  * A property, action or milestone that was never exercised in the whole state space, so that the check proves nothing
  * about it.
+ *
+ * @category Checking
  */
 export interface Vacuous {
   readonly kind: "property" | "action" | "milestone"
@@ -79,7 +91,11 @@ export interface Vacuous {
   readonly mayBe?: true
 }
 
-/** A variable or field that grows with search depth, and may make the state space infinite. */
+/**
+ * A variable or field that grows with search depth, and may make the state space infinite.
+ *
+ * @category Checking
+ */
 export interface Growing {
   /** Its name, as in traces. */
   readonly variable: string
@@ -92,7 +108,11 @@ export interface Growing {
   readonly mostly?: string
 }
 
-/** The reason why an exploration stopped before covering the whole state space. */
+/**
+ * The reason why an exploration stopped before covering the whole state space.
+ *
+ * @category Checking
+ */
 export type Stopped =
   | "max-states"
   | "max-depth"
@@ -103,7 +123,11 @@ export type Stopped =
   | "error"
   | "violation"
 
-/** The running counts of an exploration. */
+/**
+ * The running counts of an exploration.
+ *
+ * @category Checking
+ */
 export interface Progress {
   /** The number of distinct states found; 0 for random walks, which do not count them. */
   readonly distinct: number
@@ -132,6 +156,8 @@ export interface Progress {
  * The result of a complete or partial exploration.
  *
  * @typeParam S - the type of the model's states, if known.
+ *
+ * @category Checking
  */
 export interface Report<S = PlainState> extends Progress {
   readonly model: string
@@ -172,6 +198,8 @@ export interface Report<S = PlainState> extends Progress {
  * The state graph of a small model.
  *
  * @typeParam S - the type of the model's states, if known.
+ *
+ * @category Checking
  */
 export interface StateGraph<S = PlainState> {
   readonly states: ReadonlyArray<S>

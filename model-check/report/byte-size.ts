@@ -19,6 +19,8 @@ const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"] as const
  * parseByteSize("1.5 GiB") // => 1610612736
  * parseByteSize("a lot") // => undefined
  * ```
+ *
+ * @category Formatting
  */
 export const parseByteSize = (text: string): number | undefined => {
   const [, digits, unit = ""] = /^(\d+(?:\.\d+)?) ?([kmgt]?)(?:i?b)?$/i.exec(text.trim()) ?? []
@@ -37,6 +39,8 @@ export const parseByteSize = (text: string): number | undefined => {
  * showByteSize(536870912) // => "512 MiB"
  * showByteSize(1610612736) // => "1.5 GiB"
  * ```
+ *
+ * @category Formatting
  */
 export const showByteSize = (bytes: number): string => {
   const power = UNITS.findLastIndex((_, power) => bytes >= 1024 ** power)

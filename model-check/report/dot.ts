@@ -43,6 +43,8 @@ const STYLE = [
  * // }
  * // `
  * ```
+ *
+ * @category Diagrams
  */
 export const dot = (model: Model<any>, graph: StateGraph): string => {
   const isInitial = new Set(graph.initial)

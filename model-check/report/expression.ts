@@ -9,7 +9,11 @@ import type { PlainState, Trace } from "../../src/model/trace.ts"
 import { isView } from "../../src/model/view.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
 
-/** Trace expressions by display name. Each receives the state in the same form as a property does. */
+/**
+ * Trace expressions by display name. Each receives the state in the same form as a property does.
+ *
+ * @category Reports
+ */
 export interface Expressions {
   readonly [name: string]: (state: AnyState) => unknown
 }
@@ -51,6 +55,8 @@ const valueIn = (
  * traceLines(model, withShown(model, { steps }, { isChosen: (s) => s.chosen.size > 0 }))
  * // => ["0 initial state", "    chosen = {}", "    » isChosen = false"]
  * ```
+ *
+ * @category Reports
  */
 export const withShown = (model: Model<any>, trace: Trace, expressions: Expressions): Trace => {
   const named = Object.entries(expressions)

@@ -71,5 +71,7 @@ export const asJson: Renderer<Values, TraceJson["steps"][number]> = {
  * const result = checkResult({ ...about, model, expected: { verdict: "holds" }, report })
  * result.asExpected // => true
  * ```
+ *
+ * @category JSON
  */
 export const checkResult = (outcome: Outcome): CheckResult => renderedResult(renderOutcome(outcome, asJson))

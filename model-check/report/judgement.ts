@@ -10,7 +10,11 @@ import type { ConstantsOf } from "../suite-definition/constant.ts"
 import { type Expected, isFuzzed } from "../suite-definition/suite.ts"
 import { ExitStatus } from "./exit-status.ts"
 
-/** The result of checking one configuration, together with its model and expectation. */
+/**
+ * The result of checking one configuration, together with its model and expectation.
+ *
+ * @category Reports
+ */
 export interface Outcome {
   readonly suite: string
   readonly configuration: string
@@ -22,7 +26,11 @@ export interface Outcome {
   readonly error?: CheckFailed["reason"]
 }
 
-/** The fields of a report that are compared with the expectation. Rendered reports have them too. */
+/**
+ * The fields of a report that are compared with the expectation. Rendered reports have them too.
+ *
+ * @category Reports
+ */
 export interface Judged
   extends Pick<Report, "verdict" | "stopped" | "distinct" | "generated" | "depth" | "walks" | "symmetric">
 {
@@ -34,7 +42,11 @@ export interface Judged
   }>
 }
 
-/** The fields of an {@link Outcome} that determine whether it is as expected. */
+/**
+ * The fields of an {@link Outcome} that determine whether it is as expected.
+ *
+ * @category Reports
+ */
 export interface JudgedOutcome
   extends Pick<Outcome, "expected">, Partial<Omit<Outcome, "expected" | "report" | "error">>
 {
@@ -62,6 +74,8 @@ const verdictOf = (verdict: Verdict, details: ReadonlyArray<string>): string =>
  * const report = Effect.runSync(check(Consensus({ values: 3 })))
  * differences(report, { verdict: "holds", distinct: 5 }) // => ["4 distinct states, expected 5"]
  * ```
+ *
+ * @category Reports
  */
 export const differences = (report: Judged, expected: Expected): ReadonlyArray<string> => {
   if (report.stopped === "max-walks" && report.verdict === "incomplete" && expected.verdict === "holds") {
@@ -115,6 +129,8 @@ export const differences = (report: Judged, expected: Expected): ReadonlyArray<s
  * isAsExpected({ ...about, model, expected: { verdict: "holds", distinct: 4 }, report }) // => true
  * isAsExpected({ ...about, model, expected: { verdict: "holds", distinct: 5 }, report }) // => false
  * ```
+ *
+ * @category Reports
  */
 export const isAsExpected = ({ error, expected, report }: JudgedOutcome): boolean =>
   error === undefined && differences(report, expected).length === 0

@@ -29,6 +29,8 @@ import { graphInWords } from "./state-graph.ts"
  * //   s0 --> s1 : choose(v#58; v1)
  * // `
  * ```
+ *
+ * @category Diagrams
  */
 export const mermaid = (model: Model<any>, graph: StateGraph): string => {
   const { edges, states } = graphInWords(model, graph)

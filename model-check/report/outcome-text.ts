@@ -45,6 +45,8 @@ export const inWords: Renderer<string, ReadonlyArray<string>> = {
  * const lines = outcomeText({ ...about, model, expected: { verdict: "holds" }, report }, plain).split("\n")
  * lines.slice(0, 2) // => ["consensus/3-values with values=3", "  holds      atMostOne (always)"]
  * ```
+ *
+ * @category Reports
  */
 export const outcomeText = (outcome: Outcome, paint: Paint, detailed = false): string =>
   renderedText(renderOutcome(outcome, inWords), paint, { detailed })
@@ -65,5 +67,7 @@ export const outcomeText = (outcome: Outcome, paint: Paint, detailed = false): s
  * errorText({ ...about, model, expected: { verdict: "holds" }, report })
  * // => "consensus/3-values: incomplete: the state limit was reached; the results are partial"
  * ```
+ *
+ * @category Reports
  */
 export const errorText = (outcome: Outcome): string => renderedErrorText(renderOutcome(outcome, inWords))

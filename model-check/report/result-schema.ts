@@ -13,7 +13,11 @@ const Verdict = Schema.Literals(["holds", "violated", "incomplete"])
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 const NonNegative = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 
-/** The schema of a trace as JSON. The first entry is the initial state, so a trace of n steps has n + 1 entries. */
+/**
+ * The schema of a trace as JSON. The first entry is the initial state, so a trace of n steps has n + 1 entries.
+ *
+ * @category JSON
+ */
 export const TraceJson = Schema.Struct({
   steps: Schema.Array(Schema.Struct({
     action: Schema.NullOr(Schema.String).annotate({
@@ -29,10 +33,18 @@ export const TraceJson = Schema.Struct({
   }),
 })
 
-/** The type of {@link TraceJson}. */
+/**
+ * The type of {@link TraceJson}.
+ *
+ * @category JSON
+ */
 export type TraceJson = typeof TraceJson.Type
 
-/** The result for one configuration, as `touchstone check --json` prints it. */
+/**
+ * The result for one configuration, as `touchstone check --json` prints it.
+ *
+ * @category JSON
+ */
 export const CheckResult = Schema.Struct({
   suite: Schema.String.annotate({ description: "the suite, or the path of the file that exports the model" }),
   configuration: Schema.String.annotate({
@@ -168,7 +180,11 @@ export const CheckResult = Schema.Struct({
   ).annotate({ description: "the error that ended the check, if any" }),
 }).annotate({ title: "touchstone check --json", description: "the result for one configuration" })
 
-/** The type of {@link CheckResult}. */
+/**
+ * The type of {@link CheckResult}.
+ *
+ * @category JSON
+ */
 export type CheckResult = typeof CheckResult.Type
 
 /**
@@ -180,5 +196,7 @@ export type CheckResult = typeof CheckResult.Type
  *
  * "$schema" in checkResultJsonSchema() // => true
  * ```
+ *
+ * @category JSON
  */
 export const checkResultJsonSchema = (): object => jsonSchemaOf(CheckResult)

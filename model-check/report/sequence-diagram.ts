@@ -14,7 +14,11 @@ import { sequenceText } from "./mermaid-text.ts"
 import { without } from "./trace.ts"
 import { showAction, showSet, showValue } from "./value.ts"
 
-/** A sequence diagram was requested for a model that has no processes. */
+/**
+ * A sequence diagram was requested for a model that has no processes.
+ *
+ * @category Errors
+ */
 export class NotASystem extends Data.TaggedError("NotASystem")<{ readonly model: string }> {
   override get message(): string {
     return `${this.model} has no processes; a sequence diagram requires a model built with system(…)`
@@ -77,6 +81,8 @@ const comesAround = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
  * //   Note over p1: replies here
  * // `
  * ```
+ *
+ * @category Diagrams
  */
 export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): string => {
   const { processes } = model

@@ -13,7 +13,11 @@ const LISTED = 50
 /** Characters that constants may take; the report of the configuration shows all of them. */
 const CONSTANTS = 40
 
-/** The fields of an outcome that the summary table needs. */
+/**
+ * The fields of an outcome that the summary table needs.
+ *
+ * @category Reports
+ */
 export type Summed =
   & Pick<Outcome, "suite" | "configuration" | "constants" | "expected">
   & { readonly report: Judged & Pick<Report, "seconds" | "outside">; readonly error?: unknown }
@@ -98,6 +102,8 @@ const suiteLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArr
  * const lines = summaryText([outcome, outcome], 80).split("\n")
  * lines.at(-1) // => "2 configurations: 2 as expected, 0 not"
  * ```
+ *
+ * @category Reports
  */
 export const summaryText = (outcomes: ReadonlyArray<Summed>, width = Infinity): string => {
   const good = outcomes.filter(isAsExpected).length

@@ -21,7 +21,11 @@ export type OutcomeInWords = RenderedOutcome<string, ReadonlyArray<string>>
 type PropertyInWords = RenderedProperty<string, ReadonlyArray<string>>
 type ReportInWords = RenderedReport<string, ReadonlyArray<string>>
 
-/** Applies a colour or weight to text, or returns the text unchanged if colours are off. */
+/**
+ * Applies a colour or weight to text, or returns the text unchanged if colours are off.
+ *
+ * @category Reports
+ */
 export type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: string) => string
 
 /**
@@ -35,6 +39,8 @@ export type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: s
  *
  * plain("bold", "holds") // => "holds"
  * ```
+ *
+ * @category Reports
  */
 export const plain: Paint = (_, text) => text
 
@@ -152,6 +158,8 @@ const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<st
  * showConstants({ rms: 3, tmMayFail: true }) // => "rms=3, tmMayFail=true"
  * showConstants({ rounds: [1, 1, 0] }) // => "rounds=[1,1,0]"
  * ```
+ *
+ * @category Reports
  */
 export const showConstants = (constants: ConstantsOf): string =>
   Object.entries(constants)
@@ -171,7 +179,11 @@ const showExpected = (expected: Expected): string =>
 export const nameOf = ({ configuration, suite }: Pick<Outcome, "suite" | "configuration">): string =>
   suite === "" ? configuration : `${suite}/${configuration}`
 
-/** The progress of a run of several configurations. */
+/**
+ * The progress of a run of several configurations.
+ *
+ * @category Reports
+ */
 export interface RunProgress {
   /**
    * The number of selected configurations. `position` is the current one, and `notAsExpected` counts unexpected
@@ -205,6 +217,8 @@ const runFields = ({ chosen, notAsExpected, position, seconds }: RunProgress): R
  * progressLine("two-phase/5-rms", progress, { chosen: 9, position: 3, notAsExpected: 0, seconds: 83 }, 60)
  * // => "3 of 9 · 1:23 · 1.2K distinct · 2.5K generated/s · depth 7"
  * ```
+ *
+ * @category Reports
  */
 export const progressLine = (name: string, progress: Progress, run?: RunProgress, width = Infinity): string => {
   const { depth, distinct, generated, memoryBytes, queue, seconds, walks } = progress
@@ -420,6 +434,8 @@ export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string 
  * showPlace(`${process.cwd()}/models/mine.ts:3:14`) // => "models/mine.ts:3:14"
  * showPlace("/elsewhere/mine.ts:3:14") // => "/elsewhere/mine.ts:3:14"
  * ```
+ *
+ * @category Reports
  */
 export const showPlace = (place: string): string => {
   // A browser has none.
@@ -451,6 +467,8 @@ export const renderedErrorText = (outcome: OutcomeInWords): string => {
  *
  * listText(suites, plain).split("\n")[0] // => "tla/transaction-commit  What an atomic commitment protocol must achieve"
  * ```
+ *
+ * @category Reports
  */
 export const listText = (suites: ReadonlyArray<Suite>, paint: Paint): string =>
   suites.map((suite) =>

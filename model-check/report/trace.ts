@@ -174,6 +174,8 @@ export const stateEntries = (model: Model<any>, state: PlainState): ReadonlyArra
  *
  * stateLines(Consensus({ values: 2 }), { chosen: ["v1"] }) // => ["chosen = {v1}"]
  * ```
+ *
+ * @category Formatting
  */
 export const stateLines = (model: Model<any>, state: PlainState): ReadonlyArray<string> =>
   stateEntries(model, state).map(([name, value]) => `${name} = ${value}`)
@@ -191,6 +193,8 @@ export const stateLines = (model: Model<any>, state: PlainState): ReadonlyArray<
  *
  * changes(Consensus({ values: 2 }), { chosen: [] }, { chosen: ["v1"] }) // => ["chosen: + v1"]
  * ```
+ *
+ * @category Formatting
  */
 export const changes = (model: Model<any>, before: PlainState, after: PlainState): ReadonlyArray<string> =>
   shownSlots(model, before, after).flatMap((slot) => {
@@ -246,6 +250,8 @@ export const stepLines = (model: Model<any>, { steps }: Trace): ReadonlyArray<Re
  * traceLines(Consensus({ values: 2 }), { steps })
  * // => ["0 initial state", "    chosen = {}", "1 choose(v: v1)", "    chosen: + v1"]
  * ```
+ *
+ * @category Formatting
  */
 export const traceLines = (model: Model<any>, trace: Trace): ReadonlyArray<string> => [
   ...stepLines(model, trace).flat(),

@@ -9,7 +9,11 @@
 import type { Report, Vacuous } from "../engine/report.ts"
 import type { Suite } from "../suite-definition/suite.ts"
 
-/** The fields of a report that coverage analysis needs. */
+/**
+ * The fields of a report that coverage analysis needs.
+ *
+ * @category Reports
+ */
 export type Tested = Pick<Report, "coverage" | "reached" | "vacuous" | "walks"> & {
   readonly properties: ReadonlyArray<Pick<Report["properties"][number], "name">>
 }
@@ -75,6 +79,8 @@ const find = ({ unreachable }: Pick<Suite, "unreachable">, reports: ReadonlyArra
  * })
  * untested(mine, [Effect.runSync(check(model))]) // => ["rmRecover is declared unreachable, but does not exist"]
  * ```
+ *
+ * @category Reports
  */
 export const untested = (
   suite: Pick<Suite, "unreachable">,
@@ -109,6 +115,8 @@ export const untested = (
  * //   "retry": "", // it was never enabled
  * // },`
  * ```
+ *
+ * @category Reports
  */
 export const unreachableText = (
   suite: Pick<Suite, "unreachable">,

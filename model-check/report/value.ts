@@ -80,6 +80,8 @@ const showInstance = (value: object): string | undefined => {
  * showValue({ _tag: "Envelope", from: "tm", to: "rm1", message: { _tag: "Prepare" } }) // => "tm → rm1: Prepare"
  * showValue({ _tag: "Timer", process: "rm1", timer: "retry", at: 3 }) // => "rm1.retry@3"
  * ```
+ *
+ * @category Formatting
  */
 export const showValue = (value: unknown): string => {
   if (typeof value === "string") return showString(value)
@@ -107,6 +109,8 @@ export const showValue = (value: unknown): string => {
  *
  * showSet(["rm1", "rm2"]) // => "{rm1, rm2}"
  * ```
+ *
+ * @category Formatting
  */
 export const showSet = (members: ReadonlyArray<unknown>): string => `{${members.map(showValue).join(", ")}}`
 
@@ -119,6 +123,8 @@ export const showSet = (members: ReadonlyArray<unknown>): string => `{${members.
  *
  * showArguments({ rm: "rm1", ballot: 0 }) // => "rm: rm1, ballot: 0"
  * ```
+ *
+ * @category Formatting
  */
 export const showArguments = (parameters: { readonly [name: string]: unknown }): string =>
   Object.entries(parameters)
@@ -139,6 +145,8 @@ export const showArguments = (parameters: { readonly [name: string]: unknown }):
  * const envelope = { _tag: "Envelope", from: "tm", to: "rm1", message: { _tag: "Prepare" } }
  * showAction("deliver", { envelope }) // => "deliver(tm → rm1: Prepare)"
  * ```
+ *
+ * @category Formatting
  */
 export const showAction = (action: string, parameters: { readonly [name: string]: unknown }): string => {
   const shown = showArguments(parameters)

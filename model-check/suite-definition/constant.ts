@@ -10,27 +10,51 @@ import { refuseForeign } from "../../src/model/foreign-schema.ts"
 
 const Single = Schema.Union([Schema.Finite, Schema.Boolean, Schema.String])
 
-/** What the value of a constant may be, alone or in a list: it stands on one line, and is JSON. */
+/**
+ * What the value of a constant may be, alone or in a list: it stands on one line, and is JSON.
+ *
+ * @category Suites
+ */
 export const ConstantValue = Schema.Union([Single, Schema.Array(Single)])
 
-/** The type of {@link ConstantValue}. */
+/**
+ * The type of {@link ConstantValue}.
+ *
+ * @category Suites
+ */
 export type ConstantValue = typeof ConstantValue.Type
 
-/** The values that a constant may have. */
+/**
+ * The values that a constant may have.
+ *
+ * @category Suites
+ */
 export type ConstantSchema = Schema.Codec<ConstantValue, unknown>
 
-/** The constants of a suite, each a Schema with a description. */
+/**
+ * The constants of a suite, each a Schema with a description.
+ *
+ * @category Suites
+ */
 export interface ConstantSchemas {
   readonly [name: string]: ConstantSchema
 }
 
-/** A value for each of the constants: how many resource managers, whether they may fail. */
+/**
+ * A value for each of the constants: how many resource managers, whether they may fail.
+ *
+ * @category Suites
+ */
 export type ConstantsOf<C extends ConstantSchemas = ConstantSchemas> = { readonly [name in keyof C]: C[name]["Type"] }
 
 /** What a text says that the value of a constant is, or why it cannot be that. */
 export type ConstantRead = { readonly value: ConstantValue } | { readonly refused: string }
 
-/** A constant that a suite's models depend on. */
+/**
+ * A constant that a suite's models depend on.
+ *
+ * @category Suites
+ */
 export interface Constant {
   /** What it stands for, as its Schema is annotated. */
   readonly description: string

@@ -153,7 +153,11 @@ export const covering = <R extends Row<any>>(row: R, ...covers: ReadonlyArray<st
 
 const SuiteTypeId = Symbol.for("touchstone/Suite")
 
-/** A protocol's configurations, sabotaged variants included. */
+/**
+ * A protocol's configurations, sabotaged variants included.
+ *
+ * @category Suites
+ */
 export interface Suite {
   readonly [SuiteTypeId]: true
   /** May have parts, with slashes between them: `tla/two-phase`. */
@@ -275,6 +279,8 @@ const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Confi
  * mine.configurations.length // => 1
  * mine.constants["rms"]?.description // => "resource managers"
  * ```
+ *
+ * @category Suites
  */
 export const suite = <const C extends ConstantSchemas>(definition: {
   readonly name: string
@@ -339,6 +345,8 @@ export const suite = <const C extends ConstantSchemas>(definition: {
  * suites.every(isSuite) // => true
  * isSuite({ name: "two-phase" }) // => false
  * ```
+ *
+ * @category Suites
  */
 export const isSuite = (value: unknown): value is Suite =>
   typeof value === "object" && value !== null && SuiteTypeId in value
@@ -359,6 +367,8 @@ export const isSuite = (value: unknown): value is Suite =>
  * const store = standsFor(atomicService, shown(primaryBackup!, "stops", "linearizable"))
  * typeof store // => "function"
  * ```
+ *
+ * @category Suites
  */
 export const shown = (
   { configurations, name }: Suite,

@@ -88,7 +88,11 @@ import { tutorialLockSuite } from "./tutorials/redis-lock.ts"
 import { tutorialRoundRobinSuite } from "./tutorials/round-robin.ts"
 import { tutorialCommitSuite } from "./tutorials/two-phase-commit.ts"
 
-/** All suites. */
+/**
+ * All suites.
+ *
+ * @category Suites
+ */
 export const suites: ReadonlyArray<Suite> = [
   transactionCommitSuite,
   twoPhaseSuite,

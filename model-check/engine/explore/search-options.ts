@@ -6,7 +6,11 @@
 import { type Asked, InvalidDefinition } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 
-/** The strategy and limits of a search. */
+/**
+ * The strategy and limits of a search.
+ *
+ * @category Checking
+ */
 export interface SearchOptions {
   /** Breadth-first (shortest counterexamples) or depth-first. Default: `bfs`. */
   readonly search?: "bfs" | "dfs"

@@ -22,10 +22,16 @@ import { compile, type Instance, type Transitions } from "./transitions.ts"
 /**
  * A state of a {@link CompiledModel}: one number per field, at a fixed index. Missing trailing fields are 0, so compare
  * states with {@link CompiledModel.fingerprint}.
+ *
+ * @category Compiled models
  */
 export type CompiledState = Int32Array<ArrayBuffer>
 
-/** An enabled step. */
+/**
+ * An enabled step.
+ *
+ * @category Compiled models
+ */
 export interface CompiledStep {
   readonly action: string
   readonly parameters: { readonly [name: string]: unknown }
@@ -55,6 +61,8 @@ export interface CompiledStep {
  * prepared && compiled.plain(prepared)["rmState"] // => { rm1: "working", rm2: "prepared" }
  * compiled.step(start, "tmCommit") // => undefined
  * ```
+ *
+ * @category Compiled models
  */
 export class CompiledModel {
   readonly model: Model<any>

@@ -16,7 +16,11 @@ export const RECORD = 4
 /** The offsets of these four. They are part of the file format. */
 export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 
-/** A search cannot write a checkpoint, or cannot resume from one. */
+/**
+ * A search cannot write a checkpoint, or cannot resume from one.
+ *
+ * @category Errors
+ */
 export class CheckpointFailed extends Error {
   readonly _tag = "CheckpointFailed"
   readonly folder: string

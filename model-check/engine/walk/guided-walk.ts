@@ -21,7 +21,11 @@ import { draw } from "./draw.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
 import { type Segments, SLOW, type Walk, type Walker } from "./walk.ts"
 
-/** A walk, and all the numbers of it: those given, and those of the earlier walk that it went on from. */
+/**
+ * A walk, and all the numbers of it: those given, and those of the earlier walk that it went on from.
+ *
+ * @category Fuzzing
+ */
 export interface GuidedWalk extends Walk {
   /** The numbers: `walks(model)(...segments)` is the same walk. */
   readonly segments: Segments
@@ -193,6 +197,8 @@ export class GuidedWalker {
  * const { segments, length } = walk([5, 8, 13])
  * walks(model)(...segments).length === length // => true
  * ```
+ *
+ * @category Fuzzing
  */
 export const guidedWalks = (
   model: Model<any>,

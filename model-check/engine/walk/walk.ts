@@ -33,7 +33,11 @@ import { kindOf } from "../step/step-kind.ts"
 import type { Choice, Chosen } from "../step/successors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 
-/** A property that does not hold on a walk; its last step, or its last state, is to blame. */
+/**
+ * A property that does not hold on a walk; its last step, or its last state, is to blame.
+ *
+ * @category Fuzzing
+ */
 export interface Violation {
   readonly property: string
   readonly kind: Property["kind"]
@@ -41,7 +45,11 @@ export interface Violation {
   readonly parameters: { readonly [name: string]: unknown }
 }
 
-/** One behaviour, and what it says about the properties. */
+/**
+ * One behaviour, and what it says about the properties.
+ *
+ * @category Fuzzing
+ */
 export interface Walk {
   /** The number of steps taken. */
   readonly length: number
@@ -81,7 +89,11 @@ const ENOUGH: Chosen = { instance: -1, kinds: CHANGE }
 /** A hash of a value, which is the same on every machine. */
 export const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
 
-/** The numbers of a walk: of each segment the swarm seed, and one for each step. */
+/**
+ * The numbers of a walk: of each segment the swarm seed, and one for each step.
+ *
+ * @category Fuzzing
+ */
 export type Segments = ReadonlyArray<ReadonlyArray<number>>
 
 /** How a walk went: from which initial state, and by which instances of actions, both by their numbers. */
@@ -489,6 +501,8 @@ export class Walker {
  * })
  * fc.check(holds, { numRuns: 20, seed: 1 }).failed // => false
  * ```
+ *
+ * @category Fuzzing
  */
 export const walks = (model: Model<any>): (...segments: Segments) => Walk => {
   let walker = new Walker(model)
