@@ -14,14 +14,14 @@ import type { PlainState, Trace } from "../../src/model/trace.ts"
  * - `violated`: there is a counterexample;
  * - `incomplete`: neither; a limit, an error or an interrupt ended the exploration, or it used random walks.
  *
- * @category Checking
+ * @category Reports
  */
 export type Verdict = "holds" | "violated" | "incomplete"
 
 /**
  * How an infinite counterexample satisfies the fairness assumption of one action.
  *
- * @category Checking
+ * @category Reports
  */
 export interface KeptFairness {
   readonly action: string
@@ -42,7 +42,7 @@ export interface KeptFairness {
  *
  * @typeParam S - the type of the model's states, if known.
  *
- * @category Checking
+ * @category Reports
  */
 export interface PropertyResult<S = PlainState> {
   readonly name: string
@@ -64,7 +64,7 @@ export interface PropertyResult<S = PlainState> {
  * How often an action was enabled, and how many states it was the first to reach. An action that is never enabled often
  * indicates a mistake in the model.
  *
- * @category Checking
+ * @category Reports
  */
 export interface ActionCoverage {
   readonly name: string
@@ -76,7 +76,7 @@ export interface ActionCoverage {
  * A property, action or milestone that was never exercised in the whole state space, so that the check proves nothing
  * about it.
  *
- * @category Checking
+ * @category Reports
  */
 export interface Vacuous {
   readonly kind: "property" | "action" | "milestone"
@@ -94,7 +94,7 @@ export interface Vacuous {
 /**
  * A variable or field that grows with search depth, and may make the state space infinite.
  *
- * @category Checking
+ * @category Reports
  */
 export interface Growing {
   /** Its name, as in traces. */
@@ -111,7 +111,7 @@ export interface Growing {
 /**
  * The reason why an exploration stopped before covering the whole state space.
  *
- * @category Checking
+ * @category Reports
  */
 export type Stopped =
   | "max-states"
@@ -126,7 +126,7 @@ export type Stopped =
 /**
  * The running counts of an exploration.
  *
- * @category Checking
+ * @category Reports
  */
 export interface Progress {
   /** The number of distinct states found; 0 for random walks, which do not count them. */
@@ -157,7 +157,7 @@ export interface Progress {
  *
  * @typeParam S - the type of the model's states, if known.
  *
- * @category Checking
+ * @category Reports
  */
 export interface Report<S = PlainState> extends Progress {
   readonly model: string
@@ -199,7 +199,7 @@ export interface Report<S = PlainState> extends Progress {
  *
  * @typeParam S - the type of the model's states, if known.
  *
- * @category Checking
+ * @category Reports
  */
 export interface StateGraph<S = PlainState> {
   readonly states: ReadonlyArray<S>
