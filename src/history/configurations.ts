@@ -15,9 +15,9 @@ export class Configurations {
   /** For each bit, what it makes of the hash. */
   readonly #random: Int32Array
   #hash = 0
-  /** The words before are full. */
+  /** All words before this index are full. */
   low = 0
-  /** The words of operations that were answered are empty from here on. */
+  /** The words of completed operations are empty from this index on. */
   high = 0
 
   // Records of [hash, state, low, high, the one before with the same of these and the same words from low to high, …words]

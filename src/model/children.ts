@@ -9,7 +9,7 @@ const SMALLEST_TABLE = 1_024
 /** The bytes of a child, in a table that is half empty. */
 const CHILD = 24
 
-/** Children of nodes, by open addressing. Neither nodes nor children are ever 0. */
+/** An open-addressing table of children. Node and child numbers are never 0. */
 export class Children {
   readonly #memory: Pick<NumberStore, "words" | "free">
   #entries: Int32Array<ArrayBuffer>
@@ -30,7 +30,7 @@ export class Children {
     }
   }
 
-  /** Moves the entries to where others can read them too; says where that is, and the mask of their slots. */
+  /** Moves the entries to memory that others can read, and returns their offset and the slot mask. */
   moveTo(
     place: { readonly house: (entries: Int32Array<ArrayBuffer>) => Int32Array<ArrayBuffer> },
   ): { readonly entries: number; readonly mask: number } {
@@ -38,7 +38,7 @@ export class Children {
     return { entries: this.#entries.byteOffset, mask: this.#mask }
   }
 
-  /** Returns the bytes that this takes: none if the child was there. */
+  /** Adds or replaces a child. Returns the bytes that this takes: 0 if the entry existed. */
   set(node: number, value: number, child: number): number {
     if (this.#count * 2 > this.#mask) this.#refill(2 * (this.#mask + 1))
     for (let slot = this.#hash(node, value);; slot = (slot + 1) & this.#mask) {

@@ -449,7 +449,7 @@ export class InvalidGhost extends Data.TaggedError("InvalidGhost")<{
 }
 
 /**
- * A process sends a message to a process that does not exist.
+ * A message, a fault or a failure detector refers to a process that does not exist.
  *
  * @category Errors
  */

@@ -56,7 +56,7 @@ export interface FairnessRules {
   readonly pending?: (state: AnyState) => ReadonlyArray<Obligation>
   /** The bound that hides some of the behaviours from a state, if there is one. The other behaviours remain valid. */
   readonly hiddenBy?: (state: AnyState) => string | undefined
-  /** Why liveness cannot be judged in this model, if so. */
+  /** Why liveness cannot be checked in this model, if so. */
   readonly objection?: string
   /** The rules in words, for reports. */
   readonly descriptions: ReadonlyArray<string>

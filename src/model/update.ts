@@ -39,7 +39,7 @@ const isKept = (members: FiniteSet<unknown>, { add = [], remove = [] }: Change):
 const isPlain = (update: unknown): update is Update =>
   typeof update === "object" && update !== null && Object.getPrototypeOf(update) === Object.prototype
 
-/** Whether an update changes anything in a state of a system whose network is a set. */
+/** Whether an update changes the state of a system whose network is a set. */
 export const changes = (s: AnyState, update: Update): boolean =>
   !Object.entries(update).every(([variable, change]) =>
     MEMBERS.has(variable)

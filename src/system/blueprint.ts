@@ -118,7 +118,7 @@ export interface Blueprint {
   readonly budgets: ReadonlyMap<string, number>
   /** Whether states track undelivered messages separately from those that may be duplicated. */
   readonly remembersArrivals: boolean
-  /** Whether these include messages that their receiver would ignore, so that a timer has to wait for them too. */
+  /** Whether those include messages that their receiver would ignore, so that timers wait for them too. */
   readonly remembersIgnored: boolean
   /** Whether it is a fault for a timer to fire while a message can still arrive. */
   readonly isPatient: boolean

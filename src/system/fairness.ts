@@ -96,7 +96,7 @@ class SystemFairness {
           ? []
           : ["a reaction that is the same at sampled times beyond the horizon stays the same"],
         ...detector ? ["a watched process that stays down is suspected"] : [],
-        ...due.length === 0 ? [] : [`these inputs come unless they are ignored: ${due.join(", ")}`],
+        ...due.length === 0 ? [] : [`these inputs eventually occur unless they are ignored: ${due.join(", ")}`],
       ],
     }
   }

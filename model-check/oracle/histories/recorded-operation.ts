@@ -90,7 +90,7 @@ export class OpenOperations<Open> {
     return this.#open.has(process)
   }
 
-  /** @throws {@link InvalidHistory} when the process still waits for another operation. */
+  /** @throws {@link InvalidHistory} if the process has a pending operation. */
   invoked(process: string, operation: Open): void {
     if (this.#open.has(process)) {
       this.#refuse(`${process} invokes an operation while another is pending; use a separate process for each`)
@@ -100,8 +100,9 @@ export class OpenOperations<Open> {
   }
 
   /**
-   * @returns the operation that the process has waited for.
-   * @throws {@link InvalidHistory} when there is none.
+   * @returns the process's pending operation.
+   *
+   * @throws {@link InvalidHistory} if there is none.
    */
   told(process: string, told: string): Open {
     if (!this.#open.has(process)) this.#refuse(`${process} gets the outcome ${told}, but has no pending operation`)

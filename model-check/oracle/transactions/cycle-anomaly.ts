@@ -54,7 +54,7 @@ const inWords = ({ after, before, from, kind, succession, to }: Dependency, isRe
       const missed = isList
         ? `T${from} read ${name} without ${next}, which T${to} appended`
         : before?.value === null
-        ? `T${from} found nothing in ${name}, to which T${to} wrote ${next}`
+        ? `T${from} read null from ${name}, to which T${to} wrote ${next}`
         : `T${from} read ${value} from ${name}, which T${to} replaced by ${next}`
       return `${missed}, so T${from} precedes T${to}${because}`
     }

@@ -81,14 +81,14 @@ export interface FaultHappened {
 
 /** A message from a client to the experiment. */
 export type ClientMessage =
-  /** It has loaded its file, and waits until all have. */
+  /** It has loaded its file, and waits for the start signal. */
   | { readonly _tag: "Ready" }
-  /** Its file is no client. */
+  /** Its file is not a valid client. */
   | { readonly _tag: "Refused"; readonly reason: string }
-  /** It has come to the step of a fault, and waits until that has happened. */
+  /** It has reached the trigger of a fault, and waits for the injection. */
   | { readonly _tag: "Reached"; readonly fault: number }
-  /** It threw something, and that is not what became of an operation. */
+  /** It threw an error that is not the failure of an operation. */
   | { readonly _tag: "Threw"; readonly turn: number; readonly reason: string }
-  /** It has waited long enough: for the answer to an operation, or, where there is none, for its own turn. */
+  /** It timed out: on an operation or, if none is pending, on its own turn. */
   | { readonly _tag: "Stuck"; readonly turn: number; readonly operation: string | undefined }
   | { readonly _tag: "Done" }

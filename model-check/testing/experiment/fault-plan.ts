@@ -13,10 +13,10 @@ import type { Server } from "./server.ts"
 export interface Due {
   /** The number of the fault. */
   readonly fault: number
-  /** From this turn on. */
+  /** The earliest turn. */
   readonly turn: number
   readonly where: "begin" | "before" | "during" | "after"
-  /** The `_tag` of an operation; none where a turn begins. */
+  /** The `_tag` of an operation; undefined for the start of a turn. */
   readonly step?: string
   /** An operation that must have completed earlier in the same turn. */
   readonly since?: string

@@ -49,9 +49,10 @@ const reasonOf = ({ client, due, fault }: PlannedFault, done: ReadonlySet<unknow
 }
 
 /**
- * @param recorded - what was recorded, with the times of the machine.
- * @param unanswered - how many operations were given up.
- * @param happened - when each fault has happened, by its number.
+ * @param recorded - the events, with the machine's times.
+ *
+ * @param unanswered - the number of operations that timed out.
+ * @param happened - the start time of each fault, by index.
  */
 export const runOf = <Operation, Result>(
   object: JudgedObject<Operation, Result>,

@@ -279,7 +279,7 @@ const examples: ReadonlyArray<Example> = [
     phenomenon: "G-single",
     level: "snapshot-isolation",
     history: together([write("x", 1), write("y", 1)], [read("x", null), read("y", 1)]),
-    explanation: "T0 wrote 1 to y, which T1 read; T1 found nothing in x, to which T0 wrote 1, so T1 precedes T0",
+    explanation: "T0 wrote 1 to y, which T1 read; T1 read null from x, to which T0 wrote 1, so T1 precedes T0",
   },
   {
     name: "long fork",
@@ -308,15 +308,15 @@ const examples: ReadonlyArray<Example> = [
       [read("checking", null), read("savings", 20)],
     ),
     explanation:
-      "T0 wrote 20 to savings, which T2 read; T2 found nothing in checking, to which T1 wrote -11, so T2 precedes T1; " +
-      "T1 found nothing in savings, to which T0 wrote 20, so T1 precedes T0",
+      "T0 wrote 20 to savings, which T2 read; T2 read null from checking, to which T1 wrote -11, so T2 precedes T1; " +
+      "T1 read null from savings, to which T0 wrote 20, so T1 precedes T0",
   },
   {
     name: "stale read",
     phenomenon: "G-single-realtime",
     level: "strict-serializable-per-key",
     history: inTurn(together([write("x", 1)], [read("x", null)])),
-    explanation: "T0 completed before T1 started; T1 found nothing in x, to which T0 wrote 1, so T1 precedes T0",
+    explanation: "T0 completed before T1 started; T1 read null from x, to which T0 wrote 1, so T1 precedes T0",
   },
   {
     name: "real-time violation",
@@ -335,7 +335,7 @@ const examples: ReadonlyArray<Example> = [
       { process: "p2", steps: [read("x", null), read("y", 2)], invoked: 0, outcome: { _tag: "Ok", at: 9 } },
     ],
     explanation:
-      "T0 completed before T1 started; T1 wrote 2 to y, which T2 read; T2 found nothing in x, to which T0 wrote 1, so T2 precedes T0",
+      "T0 completed before T1 started; T1 wrote 2 to y, which T2 read; T2 read null from x, to which T0 wrote 1, so T2 precedes T0",
   },
 ]
 
