@@ -102,7 +102,7 @@ describe.concurrent("touchstone check", () => {
   it("says nothing where that is excused, and nothing of a part of a suite", async () => {
     const excused = asked(`${file}/excused`)
     for (const run of [excused, asked(`${file}/idle/ringing`), asked(`${file}/idle`, "--max-states", "1")]) {
-      expect((await run).stderr).not.toContain("put to the test")
+      expect((await run).stderr).not.toContain("is not exercised")
     }
     expect((await excused).status).toBe(0)
   })
