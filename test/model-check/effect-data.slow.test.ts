@@ -579,7 +579,7 @@ describe("is refused by name", () => {
       for (const mode of MODES) {
         const failed = Effect.runSync(Effect.flip(check(gives, mode)))
         expect(failed.message).toMatch(/^action act /)
-        expect(failed.message.replace("seen what", "value what")).toMatch(message)
+        expect(failed.message.replace("to seen:", "to value:")).toMatch(message)
       }
     }
   })
