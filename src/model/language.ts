@@ -84,8 +84,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * or when two updates add to the same set: an object literal would keep only the last.
    *
    * An updater function sees the result of the earlier updates, and elements are added and removed in order. The state
-   * `s` is still the state before the step. Overwriting an earlier update with a plain value is a {@link LostUpdate}
-   * error.
+   * `s` is still the state before the step. Overwriting an earlier update with a plain value is a
+   * {@link touchstone!LostUpdate | LostUpdate} error.
    *
    * Only the first six updates are fully type-checked; nest sequences if you need more.
    *
@@ -244,7 +244,7 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * A state is stuck if no enabled action changes it. With `stutters: "allowed"` it is stuck only if no action is
    * enabled, as in TLC.
    *
-   * Faults are optional, so a state that only a {@link fault} can leave is a deadlock, unless you pass
+   * Faults are optional, so a state that only a `fault` can leave is a deadlock, unless you pass
    * `faults: "allowed"`.
    *
    * @example

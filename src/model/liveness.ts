@@ -66,7 +66,7 @@ export interface LivenessLanguage<V extends Variables> {
    * Defines a liveness property: in every fair behaviour, the predicate is true at some point (`<>P` in TLA+). Use it
    * for termination.
    *
-   * With parameters, it must hold for all arguments. Mark the actions that make progress with {@link fair}.
+   * With parameters, it must hold for all arguments. Mark the actions that make progress with `fair`.
    *
    * @example
    * ```ts
