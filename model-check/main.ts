@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * The executable. It uses nothing that an old Node does not have, to be able to say which one is needed.
+ * The executable. It uses only features that old versions of Node have, so that it can say which version is needed.
  *
  * @module
  */
@@ -33,13 +33,21 @@ const isInRange = engines.node.split("||").some((range) =>
   )
 )
 
-if (isInRange) {
-  // What was compiled before is remembered.
+// Bun and Deno report a Node version, but lack the module hooks and the compile cache on which the loader depends.
+const { bun, deno } = process.versions
+const otherRuntime = bun !== undefined ? `Bun ${bun}` : deno !== undefined ? `Deno ${deno}` : undefined
+
+if (otherRuntime !== undefined) {
+  process.exitCode = 2
+  process.stderr.write(
+    `the touchstone command needs Node ${engines.node}, but this is ${otherRuntime}; run it with npx touchstone\n`,
+  )
+} else if (isInRange) {
   module.enableCompileCache()
   const { hooks } = await import("./cli/load/known-modules.ts")
   module.registerHooks(hooks)
   await import("./cli/launch.ts")
 } else {
   process.exitCode = 2
-  process.stderr.write(`touchstone needs Node ${engines.node}, and this is Node ${actual}\n`)
+  process.stderr.write(`touchstone needs Node ${engines.node}, but this is Node ${actual}\n`)
 }

@@ -47,6 +47,7 @@
  * @module touchstone
  */
 export * from "../src/index.ts"
+export { UnsupportedRuntime } from "../src/model/runtime-support.ts"
 export { checkStream } from "./check/check-stream.ts"
 export {
   check,

@@ -322,7 +322,7 @@ describe("installed into an empty folder", () => {
     const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
     expect(await execute(old, [main, "check", "./model.ts"], folder)).toEqual({
       status: 2,
-      output: "touchstone needs Node >=22.19.0 <23 || >=24.0.0, and this is Node 20.0.0\n",
+      output: "touchstone needs Node >=22.19.0 <23 || >=24.0.0, but this is Node 20.0.0\n",
     })
   })
 

@@ -7,6 +7,7 @@ import { Data, Effect, Runtime } from "effect"
 import { withKnownKeys } from "../../src/model/definition.ts"
 import { InvalidDefinition, isModelError, type ModelError } from "../../src/model/errors.ts"
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
+import { requireSupportedRuntime, UnsupportedRuntime } from "../../src/model/runtime-support.ts"
 import { show } from "../../src/model/show.ts"
 import { firstThrown, isThrownByUser } from "../../src/model/user-code.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
@@ -81,7 +82,7 @@ export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly 
  * @category Errors
  */
 export class CheckFailed extends Data.TaggedError("CheckFailed")<{
-  readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed | ClusterFailed
+  readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed | ClusterFailed | UnsupportedRuntime
   readonly report: Report
 }> {
   /** Under `runMain`, the program exits with the same code as `touchstone check`. */
@@ -156,7 +157,10 @@ export const attempt = <A>(model: Model<any>, engine: () => A, report: () => Rep
 
 /** What comes of something that the engine has thrown. */
 const failure = (model: Model<any>, error: unknown, report: () => Report): Effect.Effect<never, CheckFailed> => {
-  if (isModelError(error) || error instanceof CheckpointFailed || error instanceof ClusterFailed) {
+  if (
+    isModelError(error) || error instanceof CheckpointFailed || error instanceof ClusterFailed ||
+    error instanceof UnsupportedRuntime
+  ) {
     return new CheckFailed({ reason: error, report: report() })
   }
   if (!isThrownByUser(error)) return Effect.die(error)
@@ -195,7 +199,7 @@ const withGrowth = (model: Model<any>, search: Search): Report => {
 /** Milliseconds that a slice may take. */
 const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
   if (typeof slice === "number" && slice >= 0) return slice
-  throw new InvalidDefinition({ reason: `slice must be a non-negative number of milliseconds, got ${show(slice)}` })
+  throw new InvalidDefinition({ reason: `slice must be a non-negative number of milliseconds, but is ${show(slice)}` })
 }
 
 /** Audits the view of a model in slices. If the view is unsound, nothing that was found under it is reported. */
@@ -224,6 +228,7 @@ const exploredAgain = (options: CheckOptions) => {
  * @internal
  */
 export const begin = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, isFirst = true) {
+  yield* attempt(model, requireSupportedRuntime, () => nothingFound(model))
   yield* attempt(model, () => withKnownKeys("the options of check", options, OPTIONS), () => nothingFound(model))
   const used = usedMemory()
   const { memory = used + MOST * availableMemory(), onProgress: _, signal, slice: __, ...rest } = options
@@ -343,6 +348,7 @@ export const graph = <M extends Model<any>>(
 ): Effect.Effect<StateGraph<PlainStateOf<M>>, CheckFailed | GraphTooLarge> =>
   Effect.gen(function*() {
     const report = () => nothingFound(model)
+    yield* attempt(model, requireSupportedRuntime, report)
     const used = usedMemory()
     const most = options.memory ?? used + MOST * availableMemory()
     const memory = new Memory()

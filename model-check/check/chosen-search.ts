@@ -173,7 +173,7 @@ const refuseWrong = (threads: unknown): void => {
   }
   const { count, module } = threads as { readonly count?: unknown; readonly module?: unknown }
   if (!Number.isInteger(count) || Number(count) < 1 || Number(count) > MOST_THREADS) {
-    const reason = `threads.count must be an integer from 1 to ${MOST_THREADS}, got ${show(count)}`
+    const reason = `threads.count must be an integer from 1 to ${MOST_THREADS}, but is ${show(count)}`
     throw new InvalidDefinition({ reason })
   }
   if (typeof module !== "string" && !(module instanceof URL)) {
@@ -190,7 +190,7 @@ const refuseUnkept = (
   { folder }: { readonly folder?: unknown },
 ): void => {
   if (typeof folder !== "string" || folder === "") {
-    throw new InvalidDefinition({ reason: `checkpoint.folder must be a path, got ${show(folder)}` })
+    throw new InvalidDefinition({ reason: `checkpoint.folder must be a path, but is ${show(folder)}` })
   }
   const reason = onlyAlone(model, options)
   if (reason !== undefined) {

@@ -17,6 +17,7 @@ import { exploreCommand } from "./explore/explore.ts"
 import { withFiles } from "./load/found-files.ts"
 import { allSuites, suitesFor } from "./load/loaded-suites.ts"
 import { suitesNamed } from "./load/selection.ts"
+import { acceptedNames } from "./load/suite-names.ts"
 import { Refused } from "./refusal.ts"
 import { resumeFlags } from "./resume/resume-flags.ts"
 
@@ -117,7 +118,7 @@ const listCommand = (name: Argument.Argument<string>) =>
 /** Shells complete what is typed: there the names of the suites are all that there is. */
 const suiteName = Effect.map(
   allSuites,
-  (suites) => Argument.Literals("suite", suites.flatMap(({ aliases, name }) => [name, ...aliases])),
+  (suites) => Argument.Literals("suite", acceptedNames(suites)),
 )
 
 /** Builds the `touchstone` command, loading only what these arguments need. */

@@ -24,6 +24,7 @@
 import { Data } from "effect"
 import { subsets } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { groupBy } from "../model/runtime-support.ts"
 
 /** Acceptors that are enough together. */
 export type Quorum = ReadonlyArray<string>
@@ -186,5 +187,5 @@ export const interchangeable = ({ members, phase1, phase2 }: QuorumSystem): Read
     ).toSorted().join()
   const isAlike = (one: string, other: string) =>
     [phase1, phase2].every((quorums) => textOf(quorums, one, other) === textOf(quorums, one, one))
-  return [...Map.groupBy(members, (name) => members.find((first) => isAlike(first, name))).values()]
+  return [...groupBy(members, (name) => members.find((first) => isAlike(first, name))).values()]
 }

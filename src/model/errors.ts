@@ -93,6 +93,10 @@ export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
   override get message(): string {
     const value = show(this.value)
     if (this.variable === "") {
+      if (this.value instanceof Promise && this.asked.kind === "action") {
+        const remedy = "an action is one atomic, synchronous step, so split it into several at each await"
+        return `${place(this.asked)} is async; ${remedy}`
+      }
       const is = this.asked.kind === "initial state" ? "is" : "returns"
       return `${place(this.asked)} ${is} ${value} where ${this.expected} is expected`
     }
@@ -199,7 +203,8 @@ export class NotBoolean extends Data.TaggedError("NotBoolean")<{
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} returns ${show(this.value)}; it must return true or false, synchronously`
+    const does = this.value instanceof Promise ? "is async" : `returns ${show(this.value)}`
+    return `${place(this.asked)} ${does}; it must return true or false, synchronously`
   }
 }
 

@@ -54,3 +54,12 @@ export const placeOf = (cause: unknown): string | undefined => {
   for (const { path, place } of places(cause)) if (!isOurs(path)) return place
   return undefined
 }
+
+/**
+ * Tests whether a function that must be synchronous returned a promise. The caller reports that mistake, so a later
+ * rejection of the promise is marked as handled; it would otherwise end the process before the report.
+ */
+export const abandonIfPromise = (returned: unknown): boolean => {
+  if (returned instanceof Promise) returned.catch(() => {})
+  return returned instanceof Promise
+}

@@ -42,6 +42,7 @@ import { Data, Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names, range } from "../model/domain.ts"
 import { encode } from "../model/encoding.ts"
+import { groupBy } from "../model/runtime-support.ts"
 import { backOff } from "../system/back-off.ts"
 import { named } from "../system/blueprint.ts"
 import { atMost, type Budget } from "../system/budget.ts"
@@ -350,6 +351,6 @@ export const idempotencyKey = <N extends AnyNetwork>(
     network,
     ...clock !== undefined && { clock },
     faults,
-    alike: [...Map.groupBy(clients, (_, index) => encode(requests[index])).values()],
+    alike: [...groupBy(clients, (_, index) => encode(requests[index])).values()],
   })
 }

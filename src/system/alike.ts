@@ -6,6 +6,7 @@
 import { encode } from "../model/encoding.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import type { NameEncoding } from "../model/name-encoding.ts"
+import { groupBy } from "../model/runtime-support.ts"
 import { distinctTexts } from "../model/symmetric.ts"
 import type { Blueprint } from "./blueprint.ts"
 import { groupBudgets } from "./fault-group.ts"
@@ -30,7 +31,7 @@ export const alikeIn = (
   }
   const hit = (process: string) =>
     encode(faults.map(({ groups, of }) => [of, ...groups.map((group) => group.of)].map((all) => all.includes(process))))
-  return alike.flatMap((list) => [...Map.groupBy(list, hit).values()]).filter(({ length }) => length > 1)
+  return alike.flatMap((list) => [...groupBy(list, hit).values()]).filter(({ length }) => length > 1)
 }
 
 /**

@@ -4,6 +4,7 @@
  * @module
  */
 import { NotTotal } from "../model/errors.ts"
+import { abandonIfPromise } from "../model/user-code.ts"
 import { checkState } from "./conformance.ts"
 import type { AnyProcess, Context, Event, MessageContext, Process, Reaction } from "./process.ts"
 
@@ -66,7 +67,10 @@ export const react = <S>(
   if (on === undefined) throw new NotTotal({ process: name, state, event, reason: "it has no handler" })
   const reaction = on(state, context)
   if (!isReaction(reaction)) {
-    throw new NotTotal({ process: name, state, event, reason: `it returns ${String(reaction)}` })
+    const reason = abandonIfPromise(reaction)
+      ? "its handler is async, but a step must be synchronous"
+      : `it returns ${String(reaction)}`
+    throw new NotTotal({ process: name, state, event, reason })
   }
   if (reaction._tag === "Deferred" && event._tag !== "Message") {
     throw new NotTotal({ process: name, state, event, reason: "it defers, but only messages can be deferred" })

@@ -4,6 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
+import { groupBy } from "../model/runtime-support.ts"
 import type { Behaviour, Machine } from "./machine.ts"
 import { andThen, type Context, ignore, type Reaction, type Tagged } from "./process.ts"
 
@@ -42,7 +43,7 @@ export const inTurn = (handlers: ReadonlyArray<Handler>): Handler => (state, ...
 /** What all handle by its name. */
 const together = (all: ReadonlyArray<Handlers>): Handlers =>
   Object.fromEntries(
-    [...Map.groupBy(all.flatMap((handlers) => Object.entries(handlers)), ([event]) => event)]
+    [...groupBy(all.flatMap((handlers) => Object.entries(handlers)), ([event]) => event)]
       .map(([event, handlers]) => [event, inTurn(handlers.map(([, on]) => on))]),
   )
 

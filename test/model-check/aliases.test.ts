@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
-import { suiteNamed } from "../../model-check/cli/load/selection.ts"
+import { suiteNamed } from "../../model-check/cli/load/suite-names.ts"
 
 /** The names that the public specifications had before they stood in `tla/`, and the counts that TLC reports for them. */
 const known: ReadonlyArray<readonly [name: string, distinct: number, generated: number, depth: number]> = [

@@ -128,7 +128,7 @@ describe("whatever the arguments are", () => {
       ["check", "paxos/2-ballots", "--set", "acceptors=40"],
       /the domain of subsets of 21 of 40 members cannot be enumerated/,
     ],
-    [["check", "consensus", "--set", "__proto__=1"], /unknown constant __proto__; available: values/],
+    [["check", "consensus", "--set", "__proto__=1"], /unknown constant __proto__; expected one of: values/],
     [["check", "consensus", "--set", "values=1", "--set", "values=x"], /values=x: an integer from 1 is expected/],
     [["check", ".\\models\\two.ts"], /\.\\models\\two\.ts: no such file/],
   ])("%j is refused", async (args, message) => {

@@ -12,7 +12,7 @@ import { basename } from "node:path"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { Refused } from "../refusal.ts"
 import { isPattern } from "./argument.ts"
-import { suiteNamed } from "./selection.ts"
+import { declaredSuite } from "./suite-names.ts"
 
 /** The error for a folder or pattern that contains nothing to check. */
 export const nothingIn = (place: string): Refused =>
@@ -74,7 +74,7 @@ interface Arguments {
 }
 
 /**
- * Replaces folders and patterns with their model files. A suite name takes precedence over a folder: write
+ * Replaces folders and patterns with their model files. A suite's name or alias takes precedence over a folder: write
  * `./consensus` for the folder. Test files are skipped if other files are given too, as after shell expansion.
  *
  * @returns the expanded arguments. Fails with {@link Refused} if a folder or pattern has no model file.
@@ -85,7 +85,7 @@ export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite
   const targets: Array<string> = []
   for (const argument of named) {
     const files = yield* Effect.try({
-      try: () => suiteNamed(suites, argument) === undefined ? filesIn(argument) : undefined,
+      try: () => declaredSuite(suites, argument) === undefined ? filesIn(argument) : undefined,
       catch: (error) => new Refused(`${argument}: ${error instanceof Error ? error.message : String(error)}`),
     })
     if (files?.length === 0) return yield* nothingIn(argument)

@@ -205,10 +205,10 @@ export const loadModule = async (url: URL): Promise<object> => {
     setSourceMapsSupport(true, { generatedCode: true, nodeModules: false })
   }
   isRegistered = true
-  const module: object = await import(url.href).catch((error: unknown) => {
-    // Types are gone before anything is imported, and Node cannot know that this was one.
-    const isMissing = error instanceof SyntaxError && error.message.includes("does not provide an export named")
-    throw isMissing ? new SyntaxError(`${error.message}; if it is a type, write \`import type\``) : error
+  const module: object = await import(url.href).catch(async (error: unknown) => {
+    if (!(error instanceof SyntaxError && error.message.includes("does not provide an export named"))) throw error
+    const { withExportHints } = await import("./missing-export.ts")
+    throw new SyntaxError(withExportHints(error.message))
   })
   // A default export of TypeScript that is compiled to CommonJS.
   const whole: unknown = "default" in module ? module.default : undefined

@@ -14,6 +14,7 @@ import { type Configuration, type Expected, type Suite, suite, withoutCounts } f
 import { Refused } from "../refusal.ts"
 import { fileIn } from "./argument.ts"
 import { loadFile, type ModelFile, type NoModels, reasonOf } from "./model-file.ts"
+import { acceptedNames, shortNamed, suiteNamed } from "./suite-names.ts"
 
 /** So many names are all given where one is unknown; of more, the nearest. */
 const FEW = 8
@@ -42,7 +43,7 @@ export class UnknownName extends Data.TaggedError("UnknownName")<{
       : known.length === 0
       ? "none is defined"
       : known.length <= FEW
-      ? `available: ${known.join(", ")}`
+      ? `expected one of: ${known.join(", ")}`
       : `closest matches: ${nearest(name, known).join(", ")}${
         listedBy === undefined ? "" : `; ${listedBy} lists them all`
       }`
@@ -117,23 +118,20 @@ const candidatesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unna
   return [...suites.flatMap(candidates), ...ofModels]
 })
 
-/**
- * The suite that an argument asks for, all of it or one configuration, and the name that the argument has for it: the longest that fits,
- * since `consensus` is a suite, and part of the name of `consensus/multi-paxos`.
- */
-export const suiteNamed = (suites: ReadonlyArray<Suite>, argument: string): [suite: Suite, asked: string] | undefined =>
-  suites.flatMap((suite) => [suite.name, ...suite.aliases].map((name): [Suite, string] => [suite, name]))
-    .filter(([, name]) => argument === name || argument.startsWith(`${name}/`))
-    .toSorted(([, one], [, other]) => other.length - one.length)[0]
-
-const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName => {
+const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName | Refused => {
+  const matches = shortNamed(suites, name)
+  const [, short] = matches[0] ?? []
+  if (short !== undefined) {
+    const targets = matches.map(([suite]) => suite.name + name.slice(short.length))
+    return new Refused(`the suite name ${short} is ambiguous; write ${targets.join(" or ")}`)
+  }
   const file = [".ts", ".js"].map((extension) => `${name}${extension}`).find((path) => existsSync(path))
   return new UnknownName({
     kind: "suite",
     within: "",
     name,
     known: suites.map((suite) => suite.name),
-    aliases: suites.flatMap(({ aliases }) => aliases),
+    aliases: acceptedNames(suites).filter((accepted) => !suites.some((suite) => suite.name === accepted)),
     listedBy: "touchstone list",
     ...(file !== undefined && { file }),
   })

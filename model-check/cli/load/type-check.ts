@@ -11,6 +11,7 @@ import { dirname, join, relative, resolve } from "node:path"
 import { stopping } from "../check/publisher.ts"
 import { Refused } from "../refusal.ts"
 import { fileIn } from "./argument.ts"
+import { withExportHints } from "./missing-export.ts"
 import { loadedFiles } from "./module-loader.ts"
 import { atTheName } from "./type-error.ts"
 import { settingsOf } from "./type-settings.ts"
@@ -70,7 +71,7 @@ export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<stri
   for (const [project, compiler] of projects) {
     const wrong = yield* said(compiler, project)
     if (wrong === "") continue
-    yield* Console.error(atTheName(wrong, (file) => readFileSync(file, "utf8")))
+    yield* Console.error(withExportHints(atTheName(wrong, (file) => readFileSync(file, "utf8"))))
     return yield* new Refused(
       `nothing was checked, because TypeScript reported errors with ${relative("", project)}`,
     )

@@ -15,6 +15,7 @@ import {
   type StateProperty,
   type StepProperty,
 } from "../../../src/model/property.ts"
+import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { CHANGE, STUTTER, TRUE } from "../abi.ts"
 import type { Question, Questions } from "../ask/question.ts"
 import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
@@ -51,8 +52,9 @@ export const truthOf = (
     if (members.some((field) => questions.recorder.read(0, field) === 0)) return vacuous
     const truth = questions.run(asked, holds)
     // A promise or a generator would count as true whatever it comes to.
-    if (typeof truth !== "boolean") throw new NotBoolean({ asked, value: truth, trace: questions.trace() })
-    return truth ? TRUE : 0
+    if (typeof truth === "boolean") return truth ? TRUE : 0
+    abandonIfPromise(truth)
+    throw new NotBoolean({ asked, value: truth, trace: questions.trace() })
   }
   return questions.add({ asked, steps, answer, show, example: isSought ? TRUE : undefined })
 }

@@ -51,13 +51,13 @@ export const validate = (options: SearchOptions): void => {
   const { search = "bfs" } = options
   if (search !== "bfs" && search !== "dfs") {
     throw new InvalidDefinition({
-      reason: `search must be "bfs", "dfs", "dfid" or "walk", got ${show(search)}`,
+      reason: `search must be "bfs", "dfs", "dfid" or "walk", but is ${show(search)}`,
     })
   }
   for (const name of ["maxDepth", "maxStates", "maxSeconds", "memory", "expectedStates"] as const) {
     const value: unknown = options[name] ?? 0
     if (typeof value !== "number" || !(value >= 0)) {
-      throw new InvalidDefinition({ reason: `${name} must be a non-negative number, got ${show(value)}` })
+      throw new InvalidDefinition({ reason: `${name} must be a non-negative number, but is ${show(value)}` })
     }
   }
 }

@@ -171,7 +171,7 @@ export class CompiledModel {
     parameters: CompiledStep["parameters"] = {},
   ): CompiledState | undefined {
     if (!this.transitions.actions.includes(action)) {
-      const reason = `the model ${this.model.name} has no action ${action}; available: ${
+      const reason = `the model ${this.model.name} has no action ${action}; expected one of: ${
         this.transitions.actions.join(", ")
       }`
       throw new InvalidDefinition({ reason })

@@ -11,6 +11,7 @@ import type { Action } from "../../../src/model/action.ts"
 import type { Asked } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Viewed } from "../../../src/model/numbers.ts"
+import { requireSupportedRuntime } from "../../../src/model/runtime-support.ts"
 import { show } from "../../../src/model/show.ts"
 import { type Slot, slots } from "../../../src/model/slot.ts"
 import type { Trace, TraceStep } from "../../../src/model/trace.ts"
@@ -64,6 +65,7 @@ export const compile = (
   model: Viewed,
   { interner, memory = new Memory(), seed = 0, symmetric, ...asker }: CompileOptions = {},
 ): Transitions => {
+  requireSupportedRuntime()
   const all = slots(model.variables)
   const questions = new Questions(new Layout(all, seed, memory, interner?.(all, memory)), asker)
   if (symmetric !== undefined) questions.prover = new Equivariance(questions, symmetric)

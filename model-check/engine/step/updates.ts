@@ -8,6 +8,7 @@ import { isPlain } from "../../../src/model/plain.ts"
 import { appended, isSequence, isSpread, SEQUENCE, type Sequence } from "../../../src/model/sequence.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import { FAULT, MILESTONES } from "../../../src/model/update.ts"
+import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import type { Questions } from "../ask/question.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
@@ -255,6 +256,7 @@ export class Updates {
       if (symbol === undefined) return value
       throw this.#unknown(asked, [...path, String(symbol)].join("."), [...parts.keys()])
     }
+    abandonIfPromise(value)
     const expected = () => `an object with some of ${[...parts.keys()].join(", ")}`
     throw new OutsideDomain({ name: path.join("."), expected }, value)
   }

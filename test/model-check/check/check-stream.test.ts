@@ -33,5 +33,5 @@ it("fails as the check does", async () => {
   const wrong = checkStream(endless, { slice: -1 })
   const failed = await Effect.runPromise(Effect.flip(Stream.runDrain(wrong)))
   expect(failed).toBeInstanceOf(CheckFailed)
-  expect(failed.message).toContain("slice must be a non-negative number of milliseconds, got -1")
+  expect(failed.message).toContain("slice must be a non-negative number of milliseconds, but is -1")
 })

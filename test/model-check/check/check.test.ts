@@ -378,7 +378,7 @@ describe("a check that is cancelled", () => {
     expect(report.seconds).toBeGreaterThan(0.19)
     expect(await run(counter, { maxSeconds: 60 })).toMatchObject({ verdict: "holds" })
     expect((await failure(counter, { maxSeconds: -1 })).message).toMatch(
-      /maxSeconds must be a non-negative number, got -1/,
+      /maxSeconds must be a non-negative number, but is -1/,
     )
   })
 

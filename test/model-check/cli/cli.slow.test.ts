@@ -291,6 +291,11 @@ describe.concurrent("bad input", () => {
       /broken\/syntax.ts: failed to load: .*broken\/syntax.ts:1:22: Expression expected/,
     ],
     [
+      "a file that imports always from the package",
+      [fixture("broken/imports-always.ts")],
+      /export named 'always'; always is returned by variables\(…\): const \{ always \} = variables\(/,
+    ],
+    [
       "a file that imports a type as a value",
       [fixture("broken/type-import.ts")],
       /does not provide an export named 'Report'; if it is a type, write `import type`/,

@@ -86,7 +86,7 @@ describe("touchstone check refuses", () => {
       ["-dash.ts"],
       /unknown flag -dash.ts; for a file of that name, write .\/-dash.ts\n/,
     ],
-    ["an unknown constant", ["two-phase", "--set", "acceptors=3"], /unknown constant acceptors; available: rms/],
+    ["an unknown constant", ["two-phase", "--set", "acceptors=3"], /unknown constant acceptors; expected one of: rms/],
     ["a constant that is no number", ["two-phase", "--set", "rms=many"], /rms=many: an integer from 1 is expected/],
     ["a constant that is too small", ["two-phase", "--set", "rms=0"], /rms=0: an integer from 1 is expected/],
     ["a constant that is no boolean", ["two-phase-backup", "--set", "tmMayFail=1"], /true or false is expected/],
@@ -158,7 +158,11 @@ describe("touchstone check refuses", () => {
       [`${fixture("hello.ts")}/plainHello`, "--sequence", "s.mmd"],
       /hello.ts\/plainHello has no counterexample or witness/,
     ],
-    ["an unknown model of a file", [`${fixture("small.ts")}/tiny`], /unknown configuration .*tiny; available: .*small/],
+    [
+      "an unknown model of a file",
+      [`${fixture("small.ts")}/tiny`],
+      /unknown configuration .*tiny; expected one of: .*small/,
+    ],
     ["a graph that is too large", ["two-phase/5-rms", "--dot", "graph.dot"], /more than 2000 states/],
   ]
 

@@ -121,7 +121,7 @@ describe("a name that does not exist", () => {
     ["seen.x", "unknown expression seen.x; none is defined"],
     ["leaders", "unknown expression leaders; did you mean leader?"],
     ["leader.x", "unknown expression leader.x; did you mean leader?"],
-    ["q", "unknown expression q; available: leader, term, vote, log, seen, dotted.name, servers"],
+    ["q", "unknown expression q; expected one of: leader, term, vote, log, seen, dotted.name, servers"],
   ])("%s is refused", (name, message) => {
     expect(refusal(name, selected(servers, { leader: () => "s1" }))).toBe(message)
   })

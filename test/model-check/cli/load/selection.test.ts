@@ -120,7 +120,7 @@ describe("a request", () => {
     expect(await names(fixture)).toEqual(["counter", "forever", "small"])
     expect(await names(`${fixture}/small`)).toEqual(["small"])
     expect(await refused([`${fixture}/tiny`])).toContain(
-      `unknown configuration ${fixture}/tiny; available: counter, `,
+      `unknown configuration ${fixture}/tiny; expected one of: counter, `,
     )
   })
 
@@ -128,9 +128,9 @@ describe("a request", () => {
     expect(await refused(["test/model-check/fixtures/small"])).toMatch(
       /; did you mean test\/model-check\/fixtures\/small\.ts\?$/,
     )
-    expect(await refused(["nonsense"])).toBe("unknown suite nonsense; available: sizes, rates")
+    expect(await refused(["nonsense"])).toBe("unknown suite nonsense; expected one of: sizes, rates")
     expect(await refused(["sizes/huge"])).toBe(
-      "unknown configuration sizes/huge; available: small, large, sabotage",
+      "unknown configuration sizes/huge; expected one of: small, large, sabotage",
     )
     expect(await refused(["sizes/none.ts"])).toBe("sizes/none.ts: no such file")
     expect(await refused(["./src"])).toBe("./src: not a file")
@@ -166,10 +166,10 @@ describe("a constant that is set", () => {
   })
 
   it("is refused when no chosen configuration has it", async () => {
-    expect(await refused(["sizes"], { rate: "1" })).toBe("unknown constant rate; available: size")
+    expect(await refused(["sizes"], { rate: "1" })).toBe("unknown constant rate; expected one of: size")
     expect(await refused([fixture], { rate: "1" })).toBe("unknown constant rate; none is defined")
     expect(await refused([], { constructor: "1" })).toBe(
-      "unknown constant constructor; available: size, rate, fair, mode",
+      "unknown constant constructor; expected one of: size, rate, fair, mode",
     )
   })
 

@@ -61,7 +61,7 @@ describe("a compiled model", () => {
     const compiled = new CompiledModel(TwoPhase({ rms: 2 }))
     expect(compiled.layout.stride).toBeGreaterThan(2)
     expect(() => compiled.step(compiled.initial(), "commit")).toThrow(
-      "the model TwoPhase has no action commit; there are: ",
+      "the model TwoPhase has no action commit; expected one of: ",
     )
     expect(compiled.step(compiled.initial(), "rmPrepare", { rm: "rm3" })).toBeUndefined()
   })

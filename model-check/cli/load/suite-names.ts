@@ -1,0 +1,45 @@
+/**
+ * The names by which the command line refers to a suite: its full name (`replication/raft-cluster`), an alias, or its
+ * short name (`raft-cluster`), which is the last part of the full name.
+ *
+ * Full names and aliases take precedence over short names, so a new suite never changes the meaning of an alias.
+ *
+ * @module
+ */
+import type { Suite } from "../../suite-definition/suite.ts"
+import { isPlace } from "./argument.ts"
+
+/** A suite, and the name under which a target refers to it. The rest of the target names a configuration. */
+type Match = readonly [suite: Suite, asked: string]
+
+const shortName = ({ name }: Suite): string => name.slice(name.lastIndexOf("/") + 1)
+
+const refersTo = (target: string, name: string): boolean => target === name || target.startsWith(`${name}/`)
+
+/**
+ * The suite whose full name or alias a target starts with. The longest name wins, because `consensus` is both an alias
+ * and a prefix of `consensus/multi-paxos`.
+ */
+export const declaredSuite = (suites: ReadonlyArray<Suite>, target: string): Match | undefined =>
+  suites.flatMap((suite) => [suite.name, ...suite.aliases].map((name): Match => [suite, name]))
+    .filter(([, name]) => refersTo(target, name))
+    .toSorted(([, one], [, other]) => other.length - one.length)[0]
+
+/** All suites whose short name a target starts with; none if the target is a path. */
+export const shortNamed = (suites: ReadonlyArray<Suite>, target: string): ReadonlyArray<Match> =>
+  isPlace(target)
+    ? []
+    : suites.map((suite): Match => [suite, shortName(suite)]).filter(([, name]) => refersTo(target, name))
+
+/** The suite that a target refers to; `undefined` if there is none, or if its short name is ambiguous. */
+export const suiteNamed = (suites: ReadonlyArray<Suite>, target: string): Match | undefined => {
+  const matches = shortNamed(suites, target)
+  return declaredSuite(suites, target) ?? (matches.length === 1 ? matches[0] : undefined)
+}
+
+/** All names that refer to a suite, for completions and suggestions. */
+export const acceptedNames = (suites: ReadonlyArray<Suite>): ReadonlyArray<string> => {
+  const shortNames = suites.map(shortName)
+  const unique = shortNames.filter((name) => shortNames.indexOf(name) === shortNames.lastIndexOf(name))
+  return [...new Set([...suites.flatMap(({ aliases, name }) => [name, ...aliases]), ...unique])]
+}

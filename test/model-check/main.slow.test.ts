@@ -1,0 +1,13 @@
+import { expect, it } from "vitest"
+import { touchstoneWith } from "./touchstone.ts"
+
+// Both runtimes identify themselves in `process.versions`, beside a Node version that is in range.
+it.each([["bun", "Bun"], ["deno", "Deno"]])("the command names the Node that it needs under %s", async (key, name) => {
+  const NODE_OPTIONS = `--import=data:text/javascript,process.versions.${key}='1.2.3'`
+  expect(await touchstoneWith({ NODE_OPTIONS }, "check", "consensus")).toEqual({
+    status: 2,
+    stdout: "",
+    stderr: `the touchstone command needs Node >=22.19.0 <23 || >=24.0.0, but this is ${name} 1.2.3; ` +
+      "run it with npx touchstone\n",
+  })
+})
