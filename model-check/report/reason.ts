@@ -1,5 +1,6 @@
 /**
- * Why a property is violated: what it has read of the last state, or how a more abstract model sees the last step.
+ * Explains a violation by the values that the property read in the last state or, for a refinement, by the last step as
+ * the abstract model sees it.
  *
  * @module
  */
@@ -31,7 +32,7 @@ const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read,
     return `${name} = ${listed(place === undefined ? found : found.flat())}`
   }
   if ((at(state, path) as ReadonlyArray<unknown>).length === 0) return `${name} is empty`
-  if (isSearched) return `${name} has ${found.length === 0 ? "nothing that it looks for" : listed(found)}`
+  if (isSearched) return `${name} has ${found.length === 0 ? "no matching element" : listed(found)}`
   return [
     ...(found.length === 0 ? [] : [`${name} has ${listed(found)}`]),
     ...(missed.length === 0 ? [] : [`${name} has no ${listed(missed)}`]),
@@ -39,9 +40,9 @@ const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read,
 }
 
 /**
- * What a function of the state has read, in words: that is why it answers as it does.
+ * Formats the values that a function reads from a state, which determine its result.
  *
- * @throws a ModelError where the function throws, or reads what was never declared.
+ * @throws a ModelError if the function throws or reads an undeclared variable.
  */
 export const readOf = (model: Model<any>, name: string, state: PlainState, of: (state: object) => unknown): string =>
   reads(model, name, [state], of).map((read) => readWords(state, read)).join(", ")
@@ -101,10 +102,10 @@ const abstractWords = (
 }
 
 /**
- * Why a property is violated, in one line: the parts of the last state that it has read, or in which that may not be the last; of a
- * refinement, what the last step changes in the more abstract model.
+ * Explains a violation in one line: the values in the last state that make the property false, or make the state an
+ * invalid final state; for a refinement, the last step's changes to the abstract state.
  *
- * @returns nothing where it is not violated, or where all is said by its kind.
+ * @returns `undefined` if the property is not violated, or if its kind needs no explanation.
  */
 export const reasonOf = (model: Model<any>, result: PropertyResult): string | undefined => {
   const { name, parameters = {}, trace, verdict } = result
@@ -120,7 +121,9 @@ export const reasonOf = (model: Model<any>, result: PropertyResult): string | un
     if (property === undefined || property.about === "graph") return undefined
     const read = readsWords(model, result, property.about === "steps" ? [states.at(-2) ?? last, last] : [last])
     if (read.length === 0) return undefined
-    const what = property.about === "ends" ? "no behaviour may end there" : `${showAction(name, parameters)} is false`
+    const what = property.about === "ends"
+      ? "it is not a valid final state"
+      : `${showAction(name, parameters)} is false`
     return `${what}, since ${read.join(", and ")}`
   } catch {
     // The check itself has reported what is wrong with the model.

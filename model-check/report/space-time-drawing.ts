@@ -1,6 +1,6 @@
 /**
- * Space-time diagrams as markup: each row is a step in words, and beside it its part of the lanes and of the messages. So rows may be as high as their
- * words need, on any screen, and whoever cannot see the picture reads the same list.
+ * Renders space-time diagrams as HTML and SVG. Each row has the text of a step beside its own slice of the lanes and
+ * arrows, so rows can grow with their text on any screen, and screen readers get the same list of steps.
  *
  * @module
  */
@@ -166,7 +166,7 @@ const namesOf = (diagram: SpaceTime): { readonly height: number; readonly marks:
   }
 }
 
-/** The heads of the arrows: a page that shows diagrams has them once. */
+/** The arrowhead markers, which a page with diagrams includes once. */
 export const ARROWS =
   `<svg class="arrows" width="0" height="0" aria-hidden="true"><defs><marker id="arrives" viewBox="0 0 8 8" refX="12" refY="4" markerWidth="8" markerHeight="8" markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0L8 4L0 8z"/></marker><marker id="lost" viewBox="0 0 10 10" refX="5" refY="5" markerWidth="10" markerHeight="10" markerUnits="userSpaceOnUse"><path d="M1 1L9 9M1 9L9 1"/></marker></defs></svg>`
 
@@ -187,7 +187,7 @@ const MARKS = `
 .trace svg circle { fill: var(--ink); stroke: var(--stone); stroke-width: 2 } .trace svg .fault { fill: var(--bad) }
 #arrives path { fill: var(--ink) } #lost path { stroke: var(--bad); stroke-width: 2 }`
 
-/** The style of diagrams, for a page that shows some. */
+/** The CSS for diagrams. */
 export const TRACE_STYLE = `${THEME}
 :root { color-scheme: light dark }
 .arrows { position: absolute }${MARKS}
@@ -224,7 +224,10 @@ export const TRACE_STYLE = `${THEME}
   .steps { display: none } .trace li { break-inside: avoid } .trace .later > svg { opacity: 1 }
 }`
 
-/** Steps through diagrams, by buttons, clicks and arrow keys: \`play\` does it for one player. A page is complete without it. */
+/**
+ * The script that steps through diagrams by button, click or arrow key; `play` sets up one player. Pages are readable
+ * without it.
+ */
 export const TRACE_SCRIPT = `
 const play = (player) => {
   const items = [...player.querySelectorAll(".trace li")], last = items.length - 1
@@ -311,10 +314,10 @@ const cellOf = (values: ReadonlyArray<Since>, last: number): string =>
   }</td>`
 
 /**
- * A diagram to step through, with the state beside it; {@link TRACE_SCRIPT} makes it move.
+ * Renders a diagram with its state table; {@link TRACE_SCRIPT} makes it interactive.
  *
- * @param end - what is to be said of the end, if anything.
- * @param below - markup that stands below the state.
+ * @param end - a remark on the last state, if any.
+ * @param below - markup to place below the state table.
  */
 export const playerMarkup = (diagram: SpaceTime, end = "", below = ""): string => {
   const { loop, rows, state } = diagram
@@ -346,7 +349,7 @@ const ALONE = `
 .says { text-anchor: start; font-size: 15px; font-weight: 400 }
 .paper { fill: var(--stone) } .again { fill: var(--lane) }`
 
-/** A diagram as an SVG file that needs nothing else, in light and dark. */
+/** Renders a diagram as a standalone SVG file with light and dark themes. */
 export const traceSvg = (diagram: SpaceTime): string => {
   const { lanes, loop = Infinity, rows } = diagram
   const says = rows.map((row) => cut(row.says, LONGEST))

@@ -1,7 +1,7 @@
 /**
- * Space-time diagrams, before anybody draws them: a lane for each process, a row for each step, and messages from the row in which they are sent
- * to the row in which they arrive. After Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System* (CACM 21(7), 1978);
- * only that time goes down here.
+ * The data of a space-time diagram: a lane per process, a row per step, and an arrow per message from its sending row
+ * to its delivery row. After Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System* (CACM 21(7),
+ * 1978), except that time runs downwards.
  *
  * @module
  */
@@ -12,15 +12,18 @@ import { crashesIn, type End, eventOf, type Flight, flightsOf, isThere } from ".
 import { stepWords } from "./step-words.ts"
 import { linesBelow, stateEntries } from "./trace.ts"
 
-/** What a process is in a state: free to go on, bound to wait, done, undone (which another one can see), or not running. */
+/** The displayed status of a process: free to proceed, blocked, done, undone (visibly to others), or down. */
 export type Look = "free" | "waits" | "done" | "undone" | "down"
 
-/** What happens to a message that is drawn. */
+/** A message in a diagram. */
 export interface Message {
   /** The lanes of its sender and its receiver. */
   readonly from: number
   readonly to: number
-  /** The rows in which it is sent, and in which it ends; it is on its way where it does not. */
+  /**
+   * The row in which it is sent. `endsAt` is the row in which it is delivered or lost, and is absent while it is in
+   * flight.
+   */
   readonly sentAt: number
   readonly endsAt?: number
   readonly how: "arrives" | "underway" | "lost"
@@ -29,24 +32,24 @@ export interface Message {
 
 /** A step. */
 export interface Row {
-  /** What happens, as a sentence. */
+  /** The step as a sentence. */
   readonly says: string
-  /** What it changes, if that is to be told: a line for each variable. */
+  /** The step's changes, one line per variable, if they are shown. */
   readonly changes: ReadonlyArray<string>
-  /** The lanes to which it happens. */
+  /** The lanes that the step affects. */
   readonly lanes: ReadonlyArray<number>
   readonly isFault: boolean
-  /** What each lane is from now on. */
+  /** The status of each lane after the step. */
   readonly looks: ReadonlyArray<Look>
 }
 
-/** What a part of the state is, from which row on; nothing where there is no such part. */
+/** The value of a cell from a given row on; empty if that part of the state does not exist. */
 export interface Since {
   readonly row: number
   readonly value: string
 }
 
-/** A table of the state: what stands in each of its cells, as it changes. */
+/** The state as a table, with the successive values of each cell. */
 export interface StateTable {
   readonly columns: ReadonlyArray<string>
   readonly rows: ReadonlyArray<{ readonly name: string; readonly cells: ReadonlyArray<ReadonlyArray<Since>> }>
@@ -58,26 +61,26 @@ export interface SpaceTime {
   readonly rows: ReadonlyArray<Row>
   readonly messages: ReadonlyArray<Message>
   readonly state: StateTable
-  /** The row to which the last one leads back, where it goes on for ever. */
+  /** For a lasso: the row that the last row returns to. */
   readonly loop?: number
 }
 
-/** How a trace is told by somebody who knows its protocol. Whatever is not given is told in general terms. */
+/** A protocol-specific narration of traces. Omitted fields have generic defaults. */
 export interface Telling {
   /** The sentence of a step. */
   readonly says?: (step: TraceStep, before: PlainState | undefined) => string | undefined
-  /** What a process is in a state in which it runs. */
+  /** The displayed status of a running process. */
   readonly look?: (state: PlainState, process: string) => Look
   /** The name of a message. */
   readonly label?: (message: Flight["envelope"]["message"]) => string
-  /** The lanes, from left to right; otherwise they stand so that messages cross few of them. */
+  /** The lanes from left to right. By default, they are ordered to minimise the length of arrows. */
   readonly lanes?: ReadonlyArray<string>
-  /** Whom a model without processes is about, so that each has a lane. */
+  /** The participants of a model without processes, each of which gets a lane. */
   readonly parties?: {
     readonly names: (initial: PlainState) => ReadonlyArray<string>
     readonly concerned: (step: TraceStep, before: PlainState | undefined) => ReadonlyArray<string>
   }
-  /** What is shown of the processes in a state: rows by their names. Otherwise all variables are shown. */
+  /** The named rows of the state table, evaluated per process. By default, all variables are shown. */
   readonly state?: { readonly [row: string]: (state: PlainState, process: string) => string }
 }
 
@@ -103,7 +106,7 @@ const arranged = (lanes: ReadonlyArray<string>, flights: ReadonlyArray<Flight>):
   return best.order
 }
 
-/** The processes to which a step happens. At the beginning these are those that send something. */
+/** The processes that a step affects. For the initial state, those that send a message. */
 export const concerned = (
   processes: ReadonlyArray<string>,
   flights: ReadonlyArray<Flight>,
@@ -201,9 +204,9 @@ const stateOf = (
 }
 
 /**
- * A trace as a space-time diagram.
+ * Converts a trace to a space-time diagram.
  *
- * @param model - the model that the trace is a behaviour of.
+ * @param model - the model that the trace belongs to.
  */
 export const spaceTimeOf = (model: Model<any>, trace: Trace, telling: Telling = {}): SpaceTime => {
   const { processes = [] } = model

@@ -1,5 +1,5 @@
 /**
- * How somebody who knows a protocol tells a trace of it: a sentence for each event, by its name.
+ * Protocol-specific narration of traces: a sentence for each kind of event.
  *
  * @module
  */
@@ -8,13 +8,13 @@ import { aboutMessages, partOf } from "../../src/system/part.ts"
 import { eventOf } from "./flight.ts"
 import type { Look, Telling } from "./space-time.ts"
 
-/** What happens in a step, for whoever finds words for it. */
+/** The details of a step, as passed to a narration function. */
 export interface Happening {
-  /** To whom it happens: whoever gets the message, whose timer fires, who crashes. */
+  /** The affected process: the receiver of the message, the owner of the timer, or the process that crashes. */
   readonly process: string
-  /** Who has sent the message, if it is about one. */
+  /** The sender, if the step concerns a message. */
   readonly from: string
-  /** The message, if it is about one. */
+  /** The message, if the step concerns one. */
   readonly message: any
   /** The name of the timer, if one fires. */
   readonly timer: string
@@ -26,30 +26,31 @@ export interface Happening {
 }
 
 /**
- * Sentences by the name of what happens: the tag of a message that arrives, the name of an input or of a fault, `timeout`, `lose`, `start` for the
- * initial state; of a model without processes, the name of an action. What has no sentence is told in general terms.
+ * Sentences by event name: the tag of a delivered message, the name of an input or fault, `timeout`, `lose`, or `start`
+ * for the initial state. For a model without processes, the name of an action. Events without a sentence get a generic
+ * one.
  */
 export interface Words {
   readonly [event: string]: string | ((happening: Happening) => string | undefined)
 }
 
-/** What a protocol says of its traces. */
+/** The narration and display settings of a protocol's traces. */
 export interface ToldProtocol {
   readonly words: Words
-  /** What a process is in a state in which it runs. */
+  /** The displayed status of a running process. */
   readonly look?: (state: any, process: string) => Look
-  /** What is shown of each process in a state: at most three rows, by their names. */
+  /** At most three named rows of the state table, evaluated per process. */
   readonly state?: { readonly [row: string]: (state: any, process: string) => string }
-  /** The processes from left to right, where the best order is not that in which messages cross few of them. */
+  /** Orders the processes from left to right, overriding the order that minimises the length of arrows. */
   readonly lanes?: (processes: ReadonlyArray<string>) => ReadonlyArray<string>
-  /** Whom a model without processes is about, such as the servers of a balancer: each has a lane. */
+  /** The participants of a model without processes, such as a load balancer's backends. Each gets a lane. */
   readonly parties?: {
     /** Their names, from left to right. */
     readonly names: (initial: any) => ReadonlyArray<string>
-    /** To whom of them a step happens. */
+    /** The participants that a step affects. */
     readonly concerned: (happening: Happening) => ReadonlyArray<string>
   }
-  /** Names of messages that are too long for an arrow. */
+  /** Short labels for messages whose tags are too long for an arrow. */
   readonly labels?: { readonly [tag: string]: string }
 }
 
@@ -85,7 +86,7 @@ const happeningOf = (step: TraceStep, before: PlainState | undefined, processes:
     : { event: event.slice(owner.length + 1), happening: { ...happening, process: owner } }
 }
 
-/** How a protocol tells the traces of a model with these processes. */
+/** Builds the narration of a protocol for a model with these processes. */
 export const tellingOf = (
   { labels = {}, lanes, look, parties, state, words }: ToldProtocol,
   processes: ReadonlyArray<string> = [],

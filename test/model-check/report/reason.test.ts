@@ -46,7 +46,7 @@ describe("the reason of a violation", () => {
       "unseen is false, since seen has k1",
       "sentFirst is false, since lit.k1 = true, sent has no k2",
       "never is false, since seen has k1, k2",
-      "known is false, since lit.k1 = true, seen has nothing that it looks for",
+      "known is false, since lit.k1 = true, seen has no matching element",
       "short is false, since queue.length = 2",
       "order is false, since queue[0] = k2",
     ])
@@ -115,7 +115,7 @@ describe("the reason of a violation", () => {
 
   it("is, of an end, why that may not be one", () => {
     expect(reasons({ ends: deadlockFree((s) => s.seen.has("k1") && s.queue.length < 2) })).toEqual([
-      "no behaviour may end there, since seen has k1, queue.length = 2",
+      "it is not a valid final state, since seen has k1, queue.length = 2",
     ])
   })
 

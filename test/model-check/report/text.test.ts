@@ -83,7 +83,7 @@ describe("a report as text", () => {
   it("says why a behaviour may not end where it does", () => {
     const stuck = { ...lamp, actions: {}, properties: { free: deadlockFree((s) => s.on) } }
     expect(outcomeText(outcome({ model: stuck }), plain)).toContain(
-      "\n    no action is enabled in the last state, and no behaviour may end there, since on = false\n",
+      "\n    no action is enabled in the last state, and it is not a valid final state, since on = false\n",
     )
   })
 
