@@ -54,7 +54,8 @@ export const availableMemory = (): number => {
  * separate limit would kill the process.
  */
 export const isHeapFull = (part: number): boolean => {
-  if (node === undefined) return false
+  // Bun has no such limit: it reports a nominal one, and counts typed arrays as heap.
+  if (node === undefined || node.versions["bun"] !== undefined) return false
   const { heap_size_limit, used_heap_size } = node.getBuiltinModule("node:v8").getHeapStatistics()
   return used_heap_size > part * (heap_size_limit - YOUNG)
 }

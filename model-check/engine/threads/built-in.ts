@@ -56,6 +56,8 @@ export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Functio
     return isBuiltInScript(scripts.get(scriptId) ?? "")
   }
   try {
+    // The inspectors of Bun and Deno do not respond synchronously.
+    if (post("Runtime.evaluate", { expression: "0" }) === undefined) return new Set()
     session.on("Debugger.scriptParsed", ({ params }) => scripts.set(params.scriptId, params.url))
     return new Set([...new Set(functions)].filter(isBuiltIn))
   } finally {

@@ -90,7 +90,8 @@ const innerFunctions = ({ handlers = {}, properties }: Model<any>): ReadonlyArra
 /** The version of this package; empty where there are no files. */
 const version = (): string => {
   const { process } = globalThis
-  const path = process.getBuiltinModule("node:module").findPackageJSON(import.meta.url)
+  // Bun does not have this function.
+  const path = process.getBuiltinModule("node:module").findPackageJSON?.(import.meta.url)
   if (path === undefined) return ""
   const { version } = JSON.parse(process.getBuiltinModule("node:fs").readFileSync(path, "utf8")) as { version: string }
   return version
