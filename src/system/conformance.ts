@@ -9,6 +9,7 @@ import { type Objection, objectionOf } from "../model/objection.ts"
 import { show } from "../model/show.ts"
 import type { PlannedClock } from "./clock.ts"
 import { type AnyProcess, type Event, fieldsOf, isOptionalField, type Tagged } from "./process.ts"
+import { type ValidChange, validChange } from "./valid-change.ts"
 
 /** Validates a value against a Schema. Excess fields are caught later, by the variable that stores the value. */
 export const objectionTo = (schema: Schema.Top): Objection => {
@@ -19,6 +20,7 @@ export const objectionTo = (schema: Schema.Top): Objection => {
 
 interface Declared {
   readonly fields: ReadonlyMap<string, Objection>
+  readonly changes: ReadonlyMap<string, ValidChange>
   readonly message: Objection
   readonly reply: Objection
 }
@@ -33,6 +35,7 @@ const declaredBy = (process: AnyProcess): Declared => {
   const fields = Object.entries(fieldsOf(process))
   const declared = {
     fields: new Map(fields.map(([field, schema]) => [field, objectionTo(schema)])),
+    changes: new Map(fields.map(([field, schema]) => [field, validChange(schema)])),
     message: objectionTo(messages as Schema.Top),
     reply: replies === undefined ? () => "it declares none" : objectionTo(replies as Schema.Top),
   }
@@ -55,7 +58,7 @@ export const checkState = (
   after: any,
 ): void => {
   if (after === before) return
-  const { fields } = declaredBy(process)
+  const { changes, fields } = declaredBy(process)
   const refuse = (reason: string) => new InvalidReaction({ process: name, event, reason })
   const undeclared = Object.keys(Object(after)).find((field) => !fields.has(field))
   if (undeclared !== undefined) {
@@ -68,7 +71,8 @@ export const checkState = (
       if (isOptionalField(fieldsOf(process)[field]!)) continue
       throw refuse(`returns a state without the field ${field}`)
     }
-    const reason = after[field] === before?.[field] ? undefined : objection(after[field])
+    if (after[field] === before?.[field] || changes.get(field)!(before?.[field], after[field])) continue
+    const reason = objection(after[field])
     if (reason !== undefined) throw refuse(`sets the field ${field} to a value outside its Schema: ${reason}`)
   }
 }
