@@ -25,6 +25,9 @@ const WINDOW = 1_000
 /** So many are kept for a process that takes none. */
 const MOST_KEPT = 100_000
 
+/** The bytes that an input's message must leave free, so that a receiver can forward it inside a message of its own. */
+const HEADROOM = 512
+
 const sent = Metric.counter("touchstone_messages_sent", { description: "Messages that were sent", incremental: true })
 
 /** A message in its place among all from one process to another. */
@@ -94,6 +97,29 @@ export class Channels {
     }))
     this.#journal.afterwards(Metric.update(sent, 1))
     return this.#idOf(this.#name, to, { epoch: this.#journal.stamp.epoch, number: numbered.number })
+  }
+
+  /** Why the transport cannot carry a message that an input would send, if it cannot. */
+  tooLarge(instance: string, { message, to }: Envelope): string | undefined {
+    const { messageBytes } = this.#transport
+    if (messageBytes === undefined) return undefined
+    const { stamp } = this.#journal
+    const number = (this.#outboxes.get(to) as Outbox).last + 1
+    const json = this.#codecs.get(to)?.write(message)
+    const frame = {
+      _tag: "Message",
+      instance,
+      number,
+      message: json,
+      epoch: stamp.epoch,
+      since: number,
+      stamp,
+    } as const
+    const bytes = Buffer.byteLength(writeFrame(frame))
+    const most = messageBytes - Math.min(HEADROOM, Math.floor(messageBytes / 8))
+    return bytes <= most
+      ? undefined
+      : `its message ${message._tag} to ${to} has ${bytes} bytes, and the limit is ${most}; send less, or raise messageBytes on all processes`
   }
 
   /** Checks the stamp of a frame and remembers it. Says whether the frame counts. */

@@ -35,6 +35,9 @@ import { react } from "../system/reaction.ts"
 import { logOf, messagesOf, type Places, type Waiting } from "./log.ts"
 import { type RealStep, realStep } from "./real-step.ts"
 
+/** An input would send a message that the transport cannot carry. The step is not taken. */
+export class MessageTooLarge extends Error {}
+
 /** A timer that is set: when it is due, in ticks of the clock. One that is set again is another one. */
 export interface Alarm {
   readonly at: number
@@ -65,6 +68,8 @@ export interface World {
   readonly record: (instance: string, event: () => Omit<RecordedEvent, "time">) => void
   /** @returns the message's identifier in traces. */
   readonly send: (instance: string, envelope: Envelope) => string
+  /** Why a message is too large to send, if it is. */
+  readonly tooLarge: (instance: string, envelope: Envelope) => string | undefined
   readonly set: (instance: string, timer: string, alarm: Alarm, after: number) => void
   readonly cancel: (instance: string, timer: string) => void
   readonly reply: (instance: string, reply: SendReply) => void
@@ -387,6 +392,11 @@ export class Instances {
     const reaction = this.#reaction(instance, event, from, now)
     if (reaction._tag === "Deferred") return reaction._tag
     const step = reaction._tag === "Next" ? realStep(this.#processes, this.#name, before, reaction) : undefined
+    // The receiver would hang up on every retry, and the caller would wait forever.
+    for (const envelope of event._tag === "Input" ? step?.sent ?? [] : []) {
+      const reason = this.#world.tooLarge(name, envelope)
+      if (reason !== undefined) throw new MessageTooLarge(reason)
+    }
     // Encoding may throw. It comes first, so that no step is taken, and nothing is sent, that is not written.
     if (step?.isWritten) this.#keep(name, instance, step.isForced, step.state)
     const sends = step === undefined ? [] : this.#goesOn(name, instance, step, now)

@@ -80,7 +80,8 @@ export const logOf = (process: AnyProcess) => {
           continue
         }
         const [old, list]: ReadonlyArray<ReadonlyArray<unknown>> = [was ?? [], is ?? []]
-        for (const [index, element] of list!.entries()) {
+        for (let index = 0; index < list!.length; index++) {
+          const element = list![index]
           if (index < old!.length && old![index] === element) continue
           changes.set(placeOf(place, index), JSON.stringify((write([element]) as ReadonlyArray<unknown>)[0]))
         }

@@ -16,7 +16,7 @@ import { Channels } from "./channels.ts"
 import { insistence } from "./environment.ts"
 import { invalidName, readFrame } from "./frame.ts"
 import { describeObjection, REMEDY, type Stamp } from "./incarnation.ts"
-import { Instances, type RecordedEvent, type World } from "./instances.ts"
+import { Instances, MessageTooLarge, type RecordedEvent, type World } from "./instances.ts"
 import { notesOf, openJournal, readHeader, recordedTrace } from "./journal.ts"
 import { StoreMismatch } from "./log.ts"
 import { type NodeOptions, type ProcessNamed, type RunnableSystem, timingOf } from "./options.ts"
@@ -176,6 +176,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       if (isTraced) journal.record(instance, { ...event(), time: clock.currentTimeMillisUnsafe() })
     },
     send: (instance, envelope) => channels.send(instance, envelope),
+    tooLarge: (instance, envelope) => channels.tooLarge(instance, envelope),
     set: (instance, timer, alarm, ticks) => {
       const rings = Effect.gen(function*() {
         yield* Effect.sleep(yield* timing.wait(timer, ticks))
@@ -286,7 +287,9 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       }
       return instances.choose(instance, input, args)
     } catch (cause) {
-      const reason = `${name} cannot take the input ${input} with ${show(args)}: ${String(cause)}`
+      const reason = cause instanceof MessageTooLarge
+        ? `${name} rejects the input ${input}: ${cause.message}`
+        : `${name} cannot take the input ${input} with ${show(args)}: ${String(cause)}`
       journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
       return undefined
     }

@@ -60,6 +60,8 @@ export class Transport extends Context.Service<Transport, {
    * accept its log. Without this function, it finds out with its first message.
    */
   readonly ask?: (from: string, to: string, question: string) => Effect.Effect<string | undefined>
+  /** The size of the largest text that peers accept, in bytes. An input that would send a larger one is rejected. */
+  readonly messageBytes?: number
 }>()("touchstone/runtime/Transport") {}
 
 /** Changes of a store: a text for each key, or `null` where there is to be none. */

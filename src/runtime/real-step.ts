@@ -4,6 +4,7 @@
  * @module
  */
 import { encode } from "../model/encoding.ts"
+import { isPlain } from "../model/plain.ts"
 import { effectsOf } from "../system/effects.ts"
 import type { Envelope } from "../system/network.ts"
 import type { AnyProcess, Fields, Next, SendReply } from "../system/process.ts"
@@ -21,12 +22,16 @@ export interface RealStep {
   readonly isForced: boolean
 }
 
-/** Whether two values are the same. Lists have most of their elements in common, and only the others are looked at. */
+/** Structural equality. Successive states share most of their parts, so it compares only those that differ. */
 const isSame = (one: unknown, other: unknown): boolean => {
   if (one === other) return true
-  return Array.isArray(one) && Array.isArray(other)
-    ? one.length === other.length && one.every((element, index) => isSame(element, other[index]))
-    : encode(one) === encode(other)
+  if (Array.isArray(one) && Array.isArray(other)) {
+    return one.length === other.length && one.every((element, index) => isSame(element, other[index]))
+  }
+  if (!isPlain(one) || !isPlain(other)) return encode(one) === encode(other)
+  const keys = Object.keys(one)
+  return keys.length === Object.keys(other).length &&
+    keys.every((key) => Object.hasOwn(other, key) && isSame(one[key], other[key]))
 }
 
 /** Whether one of these fields has another value. */

@@ -129,6 +129,7 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
     return {
       listen,
       ask,
+      messageBytes,
       send: (from, to, text) =>
         Effect.sync(() => {
           const greeting = writeGreeting({ system, from, to })
