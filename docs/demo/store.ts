@@ -19,7 +19,9 @@ const Operation = Schema.TaggedUnion({
 
 const object = keyValueStore()
 
-const { changesAtOnce: _, changesEarly: __, nobodyTold: ___, ...broken } = raftSabotage(object)
+const { changesAtOnce: _, changesEarly: __, nobodyTold: ___, removedNeverCampaigns: ____, ...broken } = raftSabotage(
+  object,
+)
 
 /**
  * The seeded bugs of the servers. Those of membership changes and leader hints are omitted, because the demo uses
@@ -28,9 +30,6 @@ const { changesAtOnce: _, changesEarly: __, nobodyTold: ___, ...broken } = raftS
 export const storeSabotage = broken
 /** The name of a seeded bug of the store. */
 export type StoreSabotage = keyof typeof storeSabotage
-
-/** So many entries a log has, before a server takes a snapshot. */
-const LONG = 200
 
 /** The replicated store, with an optional seeded bug. */
 export const store = (
@@ -48,7 +47,6 @@ export const store = (
       requests: "unbounded",
     })),
     seeking: {},
-    takesSnapshots: true,
     network: unordered({ loss: "unbounded", duplication: "unbounded" }),
     faults: { crashRecovery: "unbounded" },
   })
@@ -61,13 +59,8 @@ export const store = (
     servers: names("s", servers),
     clients: names("c", clients),
     object,
-    options: (name, node) => ({
+    options: (name) => ({
       milliseconds: isServer(name) ? { heartbeat: 75, election: [400, 800], lease: 1_000 } : 300,
-      ...isServer(name) && {
-        changed: async (_: string, { commitIndex, snapshot }) => {
-          if (commitIndex - snapshot.lastIncludedIndex > LONG) await node().choose("compact")
-        },
-      },
     }),
     turn: async ({ call, client, node, random }) => {
       const key = ["x", "y", "z"][Math.floor(3 * random())] as string

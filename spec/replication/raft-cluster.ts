@@ -1,7 +1,9 @@
 /**
- * # Raft among servers
+ * # Raft cluster properties
  *
- * What must hold of the servers of `src/replication/raft-cluster.ts` besides what clients expect of any {@link replicatedService}: figure 3 of the paper, and more.
+ * The safety properties of figure 3 of the Raft paper (Ongaro and Ousterhout, 2014), and properties of clients,
+ * membership changes and leases. They apply to the servers of `src/replication/raft-cluster.ts`, in addition to those
+ * of any {@link replicatedService}.
  *
  * @module
  */
@@ -20,51 +22,73 @@ import {
   type State,
   type StateOf,
 } from "../../src/index.ts"
-import type { raftClient, RaftLogEntry, raftServer } from "../../src/replication/index.ts"
+import { type raftClient, type RaftLogEntry, raftObject, type raftServer } from "../../src/replication/index.ts"
 import { waits } from "../timer-discipline.ts"
 import { isWaiting, type ServiceVariables } from "./replicated-service.ts"
 
-/** What is looked at: what servers are at, which timers are set, and what clients were answered. */
+/**
+ * The variables that the properties read: local states, timers, and the clients' history.
+ *
+ * @category Raft
+ */
 export type RaftClusterVariables = Pick<CommonVariables<Processes>, "state" | "timers"> & ServiceVariables
 
 type Server = StateOf<ReturnType<typeof raftServer>>
 type Log = ReadonlyArray<RaftLogEntry>
 
-/** Whether a log is the beginning of another one. */
+/** Whether one log is a prefix of another. */
 export const isPrefixOfLog = (one: Log, other: Log): boolean =>
   one.length <= other.length && one.every((entry, index) => encode(entry) === encode(other[index]))
 
-/** The index of the last entry of a server. */
+/** The index of a server's last entry. */
 export const lastIndex = ({ log, snapshot }: Server): number => snapshot.lastIncludedIndex + log.length
 
 /** The entry at an index, unless that is in the snapshot or beyond the log. */
 export const entryAt = ({ log, snapshot }: Server, index: number): RaftLogEntry | undefined =>
   log[index - snapshot.lastIncludedIndex - 1]
 
-/** The members, as the last change in a log has them. */
+/** The latest configuration in a log. */
 export const membersOf = ({ log, snapshot }: Pick<Server, "log" | "snapshot">): ReadonlyArray<string> =>
   log.findLast(({ members }) => members !== null)?.members ?? snapshot.members
 
-/** Whether two logs are the same up to an index. What is in a snapshot cannot be compared any more. */
+/** The term of the entry at an index, if the server knows it. */
+export const termAt = (server: Server, index: number): number | undefined =>
+  index === server.snapshot.lastIncludedIndex ? server.snapshot.lastIncludedTerm : entryAt(server, index)?.term
+
+/** Whether the log of one server is at least as up to date as that of another: section 5.4.1 of the paper. */
+export const isUpToDate = (one: Server, other: Server): boolean => {
+  const [own = 0, its = 0] = [one, other].map((server) => termAt(server, lastIndex(server)))
+  return own > its || (own === its && lastIndex(one) >= lastIndex(other))
+}
+
+/** Whether some servers include a majority of a server's configuration. */
+export const isMajorityOf = (server: Server, some: ReadonlyArray<string>): boolean =>
+  2 * membersOf(server).filter((name) => some.includes(name)).length > membersOf(server).length
+
+/** The state machine of a server. */
+const appliedBy = (server: Server) => ({ ...server.sessions, object: raftObject(server) })
+
+/** Whether two logs are equal up to an index. Entries in a snapshot cannot be compared, and are skipped. */
 export const isSameUpTo = (last: number, one: Server, other: Server): boolean =>
   range(1 + Math.max(one.snapshot.lastIncludedIndex, other.snapshot.lastIncludedIndex), last)
     .every((index) => encode(entryAt(one, index) ?? null) === encode(entryAt(other, index) ?? null))
 
 /**
- * The properties of a Raft cluster. The first five are those of figure 3.
+ * The safety properties of a Raft cluster. The first five are those of figure 3.
  *
- * | property | meaning |
- * |---|---|
- * | `electionSafety` | no two servers lead in the same term |
- * | `leaderAppendOnly` | while a server leads, its log only grows |
- * | `logMatching` | if two logs have an entry of the same term in the same place, they are the same up to there |
- * | `leaderCompleteness` | a leader has all that a server of its term, or of an earlier one, knows to be committed |
- * | `stateMachineSafety` | no two servers apply different entries in the same place, or have another object after as many |
- * | `runsOnce` | a request is applied once, however often it is in the log |
- * | `serversWait` | a server waits for a heartbeat exactly as long as it does not lead and may become a candidate, and sends them exactly as long as it leads |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `electionSafety` | each term has at most one leader | `∀ s ≠ t : leader(s) ∧ leader(t) ⇒ currentTerm[s] ≠ currentTerm[t]` |
+ * | `leaderAppendOnly` | a leader never overwrites or deletes its entries | `∀ s : leader(s) ∧ leader(s)′ ⇒ IsPrefix(log[s], log′[s])` |
+ * | `logMatching` | two logs with an entry of the same index and term are equal up to that index | `∀ s, t, i : log[s][i].term = log[t][i].term ⇒ log[s][1..i] = log[t][1..i]` |
+ * | `leaderCompleteness` | a leader has every entry that is known to be committed in its term or an earlier one | `∀ l, s : leader(l) ∧ currentTerm[s] ≤ currentTerm[l] ⇒ IsPrefix(log[s][1..commitIndex[s]], log[l])` |
+ * | `stateMachineSafety` | no two servers apply different entries at one index, or reach different states there | `∀ s, t : (∀ i ≤ min(commitIndex[s], commitIndex[t]) : log[s][i] = log[t][i]) ∧ (commitIndex[s] = commitIndex[t] ⇒ sessions[s] = sessions[t])` |
+ * | `runsOnce` | a request is applied once, however often it is in the log | `∀ s : snapshot[s].lastIncludedIndex = 0 ⇒ object[s] = Apply(Distinct(log[s][1..commitIndex[s]]))` |
+ * | `serversWait` | only a leader has a heartbeat timer, and the election timer is set exactly when it is needed | |
  *
  * @param language - the constructors of properties over the variables of the cluster.
- * @param definition - the `object`; by the names of the servers, the last term in which each becomes a candidate.
+ * @param definition - the `object`; per server, the last term in which it may be a candidate.
+ * @category Raft
  */
 export const raftClusterProperties = (
   language: Pick<Language<RaftClusterVariables>, "always" | "step">,
@@ -102,10 +126,10 @@ export const raftClusterProperties = (
     stateMachineSafety: always({ pair: pairs }, ({ state }, { pair }) => {
       const [one, other] = [state[pair.one] as Server, state[pair.other] as Server]
       return isSameUpTo(Math.min(one.commitIndex, other.commitIndex), one, other) &&
-        (one.commitIndex !== other.commitIndex || encode(one.sessions) === encode(other.sessions))
+        (one.commitIndex !== other.commitIndex || encode(appliedBy(one)) === encode(appliedBy(other)))
     }),
     runsOnce: always({ server: servers }, ({ state }, { server }) => {
-      const { commitIndex, log, sessions, snapshot } = state[server] as Server
+      const { commitIndex, log, snapshot } = state[server] as Server
       if (snapshot.lastIncludedIndex > 0) return true
       const requests = new Map(
         log.slice(0, commitIndex).flatMap(({ request }) => request === null ? [] : [[encode(request), request]]),
@@ -114,24 +138,26 @@ export const raftClusterProperties = (
         (before, { operation }) => object.apply(before, operation)[0],
         object.initial,
       )
-      return encode(sessions.object) === encode(once)
+      return encode(raftObject(state[server] as Server)) === encode(once)
     }),
-    serversWait: waits(language, servers, ({ currentTerm, role }: Server, name) => {
-      if (role._tag === "Leader") return ["heartbeat"]
+    serversWait: waits(language, servers, ({ currentTerm, isLoyal, role }: Server, name) => {
+      if (role._tag === "Leader") return (role.active ?? role.learner) ? ["heartbeat", "election"] : ["heartbeat"]
       const last = terms[name]!
-      return last === "unbounded" || currentTerm < last ? ["election"] : []
+      return last === "unbounded" || currentTerm < last || isLoyal ? ["election"] : []
     }),
   }
 }
 
 /**
- * What clients do that find the leader themselves.
+ * The invariants of clients that find the leader themselves.
  *
- * | property | meaning |
- * |---|---|
- * | `askSoOften` | the number of a request is at most the number of requests |
- * | `numbersAreTheirs` | the number of a request was set aside, so a crash does not forget it |
- * | `askAgain` | a client is to ask again exactly as long as it waits for an answer |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `askSoOften` | no sequence number exceeds the number of requests | `∀ c : asked[c].sequence ≤ requests` |
+ * | `numbersAreTheirs` | each sequence number was reserved on disk before its use | `∀ c : asked[c].sequence ≤ reserved[c]` |
+ * | `askAgain` | the retry timer is set exactly while a request is outstanding | `∀ c : waiting[c] ⇔ retry ∈ timers[c]` |
+ *
+ * @category Raft
  */
 export const seekingClients = (
   language: Pick<Language<RaftClusterVariables>, "always">,
@@ -152,16 +178,17 @@ export const seekingClients = (
   }
 }
 
-/** A server that leads, and has no rival of a later term. */
+/** The leader, if no running member has a later term. */
 const leaderOf = (s: State<RaftClusterVariables>, servers: ReadonlyArray<string>): string | undefined => {
   const up = servers.filter((name) => s.status[name] === "up")
   return up.find((name) => {
-    const { currentTerm, role } = s.state[name] as Server
-    return role._tag === "Leader" && up.every((other) => (s.state[other] as Server).currentTerm <= currentTerm)
+    const own = s.state[name] as Server
+    return own.role._tag === "Leader" &&
+      membersOf(own).every((other) => !up.includes(other) || (s.state[other] as Server).currentTerm <= own.currentTerm)
   })
 }
 
-/** Whether all members that are up have the log of their leader. */
+/** Whether all running members have the leader's log. */
 const haveLogOf = (s: State<RaftClusterVariables>, leader: string): boolean => {
   const own = s.state[leader] as Server
   return membersOf(own).every((name) => {
@@ -171,34 +198,63 @@ const haveLogOf = (s: State<RaftClusterVariables>, leader: string): boolean => {
 }
 
 /**
- * What a leader achieves that is left undisturbed, with a majority up: when nothing can happen any more, everybody is answered, and all servers that are up have
- * its log. It claims nothing of states in which nobody leads.
+ * Progress, as a property of terminal states. If there is a leader, every request is answered and every running member
+ * has its log.
+ *
+ * With `terms`, a terminal state without a leader is a violation too, unless the model's bounds are to blame: a server
+ * that could win an election has used up its terms, or too many servers are down for any to win. Without `terms`, such
+ * states are not checked.
+ *
+ * @param definition - the `clients` and `servers`; per server, the last term in which it may be a candidate (`terms`).
+ * @category Raft
  */
 export const achievesWhileLed = (
   { deadlockFree }: Pick<Language<RaftClusterVariables>, "deadlockFree">,
-  { clients, servers }: { readonly clients: ReadonlyArray<string>; readonly servers: ReadonlyArray<string> },
+  { clients, servers, terms }: {
+    readonly clients: ReadonlyArray<string>
+    readonly servers: ReadonlyArray<string>
+    readonly terms?: { readonly [server: string]: Budget }
+  },
 ) =>
   deadlockFree((s) => {
     const leader = leaderOf(s, servers)
-    if (leader === undefined) return true
+    if (leader === undefined) {
+      if (terms === undefined) return true
+      const up = servers.filter((name) => s.status[name] === "up")
+      const stateOf = (name: string) => s.state[name] as Server
+      const electable = up.filter((name) =>
+        isMajorityOf(stateOf(name), up.filter((voter) => isUpToDate(stateOf(name), stateOf(voter))))
+      )
+      const isExhausted = (name: string) => {
+        const last = terms[name] ?? "unbounded"
+        return last !== "unbounded" && stateOf(name).currentTerm >= last
+      }
+      return electable.length === 0 ? up.length < servers.length : electable.some(isExhausted)
+    }
     return !clients.some((client) => isWaiting(s.history, client)) && haveLogOf(s, leader)
   })
 
-/** While this server leads, all members that are up have its log again and again, however far one has fallen behind. */
+/**
+ * While this server leads, all running members have its log infinitely often, however far one of them was behind.
+ *
+ * @category Raft
+ */
 export const catchUp = (
   { infinitelyOften }: Pick<Language<RaftClusterVariables>, "infinitelyOften">,
   { leader, servers }: { readonly leader: string; readonly servers: ReadonlyArray<string> },
 ): Liveness => infinitelyOften((s) => leaderOf(s, servers) !== leader || haveLogOf(s, leader))
 
 /**
- * Members that change.
+ * The properties of membership changes.
  *
- * | property | meaning |
- * |---|---|
- * | `oneAtATime` | each change adds one server, or removes one |
- * | `fewChanges` | a log has at most so many `changes` |
- * | `leadsAsMember` | who has removed itself leads only until that is committed |
- * | `mayChange` | there may be other members than `first` |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `oneAtATime` | each change adds or removes one server | `∀ s, k : Cardinality(configurations[s][k] △ configurations[s][k + 1]) = 1` |
+ * | `fewChanges` | a log has at most `changes` configurations | |
+ * | `leadsAsMember` | a leader that removes itself leads only until that is committed | `∀ s : leader(s) ∧ s ∉ members(s) ⇒ ∃ i > commitIndex[s] : log[s][i].members ≠ null` |
+ * | `mayChange` | a configuration other than `first` can be committed | |
+ *
+ * @category Raft
  */
 export const changingMembers = (
   { always, reachable }: Pick<Language<RaftClusterVariables>, "always" | "reachable">,
@@ -230,7 +286,11 @@ export const changingMembers = (
   }),
 })
 
-/** While a leader answers reads without asking, nobody leads a later term. Else it might not know of the last writes. */
+/**
+ * While a leader holds a lease, no later term has a leader. Otherwise a lease read could miss a write.
+ *
+ * @category Raft
+ */
 export const leaseIsExclusive = (
   { always }: Pick<Language<RaftClusterVariables>, "always">,
   servers: ReadonlyArray<string>,
@@ -244,7 +304,11 @@ export const leaseIsExclusive = (
     return isOver || rival.currentTerm <= holder.currentTerm
   })
 
-/** With a lease a leader may answer everything, although it has asked once only whether it still leads. */
+/**
+ * With a lease, a leader can answer all reads after a single round of confirmations.
+ *
+ * @category Raft
+ */
 export const asksOnce = (
   { reachable }: Pick<Language<RaftClusterVariables>, "reachable">,
   { reads, servers }: { readonly reads: number; readonly servers: ReadonlyArray<string> },

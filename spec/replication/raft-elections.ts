@@ -1,17 +1,20 @@
 /**
- * # Elections of Raft, where servers are only partly connected
+ * # Raft elections under partial partitions
  *
- * Raft needs a majority that is up and connected. That is not enough for it to have a leader in the end, as Howard and Abraham show in [*Raft does not
- * guarantee liveness in the face of network faults*](https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/) (2020): a server that
- * does not hear the leader asks for votes in a higher term, and a server that hears of that term makes the leader step down.
+ * A connected majority is not enough for plain Raft to keep a leader, as Howard and Abraham show in [*Raft does not
+ * guarantee liveness in the face of network
+ * faults*](https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/) (2020). A server that
+ * cannot reach the leader starts an election in a higher term, and any server that sees that term deposes the leader.
+ * Pre-vote and check-quorum (etcd's `PreVote` and `CheckQuorum`) repair this; `raftCluster` has both.
  *
- * | option | what it adds | without it |
+ * | option | effect | without it |
  * |---|---|---|
- * | `preVote` | a server begins a new term only if a majority would vote for it, and who hears a leader would not (Ongaro, *Consensus: bridging theory and practice*, 2014, section 9.6) | who is cut off from the leader makes it step down, again and again |
- * | `checkQuorum` | a leader that does not reach a majority steps down (section 6.2) | those who hear it wait for ever; with `preVote` nobody else can lead |
+ * | `preVote` | a server starts a new term only if a majority would vote for it, and a server with a current leader would not (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, section 9.6) | a server that is partitioned from the leader deposes it repeatedly |
+ * | `checkQuorum` | a leader that cannot reach a majority steps down (section 6.2) | its followers wait forever; with `preVote`, no other server can be elected |
  *
- * There are no logs here: what keeps a server from being elected is the network alone. A link works both ways or not at all, and messages over it take no
- * time. Time-outs are long enough: nobody asks for votes who hears a leader. And who asks has done so as often as it takes to have the highest term.
+ * This model has no logs, so only the network can keep a server from winning. A link works in both directions or not at
+ * all, and has no delay. Timeouts are long enough that a server with a reachable leader never campaigns. One election
+ * step stands for as many attempts as the candidate needs to have the highest term.
  *
  * @module
  */
@@ -29,22 +32,27 @@ import {
   view,
 } from "../../src/index.ts"
 
-/** The variables of {@link RaftElections}. */
+/**
+ * The variables of {@link RaftElections}.
+ *
+ * @category Raft
+ */
 export type RaftElections = {
   readonly term: RecordOf<`s${number}`, Schema.Int>
   readonly leads: RecordOf<`s${number}`, Schema.Boolean>
 }
 
 /**
- * Elections among servers of which only some are connected.
+ * Raft's elections in a partly connected network.
  *
- * | property | meaning |
- * |---|---|
- * | `ledInTheEnd` | from some moment on there is always a leader that reaches a majority, and that nobody whom it reaches knows to be replaced |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `ledInTheEnd` | eventually there is always a leader that reaches a majority, none of which has a later term | `◇□ ∃ s : leads[s] ∧ Majority(reached(s)) ∧ ∀ r ∈ reached(s) : term[r] ≤ term[s]` |
  *
- * @param constants - how many `servers` there are; the `links` between them that are left, as `s1-s2`; the options. At first
- *   anybody leads, or nobody.
- * @throws InvalidDefinition when a link is not between two servers.
+ * @param constants - the number of `servers`; the working `links`, such as `s1-s2`; the two options. Initially any one
+ *   server leads, or none.
+ * @throws InvalidDefinition if a link does not join two servers.
+ * @category Raft
  */
 export const RaftElections = (
   { checkQuorum, links, preVote, servers }: {
@@ -61,7 +69,7 @@ export const RaftElections = (
   )
   if (wrong !== undefined) {
     throw new InvalidDefinition({
-      reason: `${wrong} is no link between two of the servers ${Server.join(", ")}; give one as s1-s2`,
+      reason: `${wrong} is not a link between two of the servers ${Server.join(", ")}; write a link as s1-s2`,
     })
   }
   const { action, eventuallyAlways, model } = variables({
@@ -84,7 +92,7 @@ export const RaftElections = (
     name: "elections of Raft",
     initial: [null, ...Server].map((leader) => ({ term: () => 1, leads: (server) => server === leader })),
     actions: {
-      /** A server that hears no leader asks all that it reaches for their votes, in a new term. It leads if they are a majority. */
+      /** A server without a leader requests votes from its neighbours in a new term. It wins if they are a majority. */
       ask: fair(
         action({ s: Server }, (state, { s }) => {
           if (isLed(state, s)) return false
@@ -97,7 +105,7 @@ export const RaftElections = (
         }),
         "strong",
       ),
-      /** A leader says that it is there. Whoever of the two has the lower term follows. */
+      /** A leader sends a heartbeat. The server with the lower term adopts the higher one, as a follower. */
       heartbeat: fair(
         action({ s: Server, f: Server }, ({ leads, term }, { f, s }) => {
           if (!leads[s] || !reached(s).includes(f) || term[f] === term[s]) return false

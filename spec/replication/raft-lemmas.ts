@@ -1,6 +1,9 @@
 /**
- * Why Raft is safe. The properties of figure 3 rest on lemmas like those of Ongaro, *Consensus: bridging theory and practice* (2014), appendix B, and so do the reads of section
- * 6.4. A server that breaks one of them does harm only after more terms, or among more servers, than can be explored. The lemma shows it at once.
+ * # Lemmas of Raft
+ *
+ * The properties of figure 3 of the paper rest on lemmas like those in appendix B of Ongaro, *Consensus: Bridging
+ * Theory and Practice* (2014), and so do the reads of section 6.4. A bug that breaks a lemma may need more terms or
+ * servers than can be explored before a client notices it. The lemma detects it immediately.
  *
  * @module
  */
@@ -17,37 +20,36 @@ import {
   type State,
   type StateOf,
 } from "../../src/index.ts"
-import type { raftClient, RaftMessage, raftServer, ServiceMessage } from "../../src/replication/index.ts"
+import type { raftClient, RaftLimits, RaftMessage, raftServer, ServiceMessage } from "../../src/replication/index.ts"
 import { heardIn, type Rules, saidIn, setIn } from "./conduct.ts"
-import { entryAt, isSameUpTo, lastIndex, membersOf, type RaftClusterVariables } from "./raft-cluster.ts"
+import {
+  entryAt,
+  isMajorityOf,
+  isSameUpTo,
+  isUpToDate,
+  lastIndex,
+  membersOf,
+  type RaftClusterVariables,
+  termAt,
+} from "./raft-cluster.ts"
 
 type Server = StateOf<ReturnType<typeof raftServer>>
 type ChannelVariables = { readonly channels: RecordOf<string, Schema.Schema<ReadonlyArray<unknown>>> }
 type Message = typeof RaftMessage.Type | typeof ServiceMessage.Type
 
-/** The term of the entry at an index; nothing where a server does not know it. */
-const termAt = (server: Server, index: number): number | undefined =>
-  index === server.snapshot.lastIncludedIndex ? server.snapshot.lastIncludedTerm : entryAt(server, index)?.term
-
-/** Whether the log of one server is as up to date as that of another: section 5.4.1. */
-const isUpToDate = (one: Server, other: Server): boolean => {
-  const [own = 0, its = 0] = [one, other].map((server) => termAt(server, lastIndex(server)))
-  return own > its || (own === its && lastIndex(one) >= lastIndex(other))
-}
-
 /**
- * What servers know of each other is true.
+ * Lemmas about votes, logs and the leader's view of its followers.
  *
- * | property | meaning |
- * |---|---|
- * | `votesAreEarned` | a server gives its vote only to a member whose log is as up to date as its own |
- * | `votesAreGiven` | who is counted by a candidate has voted for it in its term |
- * | `progressIsTrue` | `0 ≤ matchIndex < nextIndex ≤ lastIndex + 1`, and a follower has the log of its leader up to its `matchIndex` |
- * | `snapshotsAreApplied` | `lastIncludedIndex ≤ commitIndex ≤ lastIndex` |
- * | `termsRise` | no entry of a log is of an earlier term than the one before |
- * | `commitsInOwnTerm` | what a leader commits ends with an entry of its own term: section 5.4.2 |
- * | `changesInTurn` | a leader changes the members when the last change and an entry of its own term are committed, and never to none |
- * | `onceInTerm` | a leader takes a request once, however often it is asked |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `votesAreEarned` | a server votes only for a log at least as up to date as its own, and not for a server that knows it is removed | |
+ * | `votesAreGiven` | each vote that a candidate counts was cast for it in its term | `∀ c, v ∈ votes[c] : currentTerm[v] > currentTerm[c] ∨ (currentTerm[v] = currentTerm[c] ∧ votedFor[v] = c)` |
+ * | `progressIsTrue` | a follower has its leader's log up to its `matchIndex` | `∀ l, f : leader(l) ⇒ 0 ≤ matchIndex[l][f] < nextIndex[l][f] ≤ lastIndex(l) + 1 ∧ (currentTerm[f] ≤ currentTerm[l] ⇒ IsPrefix(log[l][1..matchIndex[l][f]], log[f]))` |
+ * | `snapshotsAreApplied` | a running server has applied its snapshot, and nothing beyond its log | `∀ s : up(s) ⇒ lastIncludedIndex[s] ≤ commitIndex[s] ≤ lastIndex(s)` |
+ * | `termsRise` | terms never decrease along a log | `∀ s, i : log[s][i].term ≤ log[s][i + 1].term` |
+ * | `commitsInOwnTerm` | a leader commits only up to an entry of its own term: section 5.4.2 | `∀ l : leader(l)′ ∧ commitIndex′[l] > commitIndex[l] ⇒ log′[l][commitIndex′[l]].term = currentTerm′[l]` |
+ * | `changesInTurn` | a leader changes the membership only after the previous change and an entry of its own term are committed, and never to the empty set | |
+ * | `onceInTerm` | a leader appends a request once, however often it is retried | |
  */
 export const raftLemmas = (
   { always, step }: Pick<Language<RaftClusterVariables>, "always" | "step">,
@@ -57,8 +59,10 @@ export const raftLemmas = (
     const [earlier, { currentTerm, votedFor }] = [before.state[voter] as Server, after.state[voter] as Server]
     if (votedFor === null || (votedFor === earlier.votedFor && currentTerm === earlier.currentTerm)) return true
     const candidate = after.state[votedFor] as Server
+    const committed = candidate.log.slice(0, candidate.commitIndex - candidate.snapshot.lastIncludedIndex)
+    const isMember = [candidate, { ...candidate, log: committed }].some((log) => membersOf(log).includes(votedFor))
     return candidate.currentTerm > currentTerm || candidate.role._tag !== "Candidate" ||
-      (isUpToDate(candidate, earlier) && membersOf(candidate).includes(votedFor))
+      (isUpToDate(candidate, earlier) && isMember)
   }),
   votesAreGiven: always({ candidate: servers }, ({ state }, { candidate }) => {
     const { currentTerm, role } = state[candidate] as Server
@@ -75,9 +79,10 @@ export const raftLemmas = (
     const other = state[follower] as Server
     return other.currentTerm > own.currentTerm || (matched <= lastIndex(other) && isSameUpTo(matched, own, other))
   }),
-  snapshotsAreApplied: always({ server: servers }, ({ state }, { server }) => {
+  snapshotsAreApplied: always({ server: servers }, ({ state, status }, { server }) => {
     const own = state[server] as Server
-    return own.snapshot.lastIncludedIndex <= own.commitIndex && own.commitIndex <= lastIndex(own)
+    return (own.snapshot.lastIncludedIndex <= own.commitIndex || status[server] !== "up") &&
+      own.commitIndex <= lastIndex(own)
   }),
   termsRise: always({ server: servers }, ({ state }, { server }) => {
     const { log, snapshot } = state[server] as Server
@@ -101,35 +106,37 @@ export const raftLemmas = (
   }),
 })
 
-/** Whether a message says yes. */
+/** Whether a message is a positive response. */
 const agrees = (message: Message): boolean =>
-  message._tag === "Confirmed" || (message._tag === "Vote" && message.voteGranted) ||
+  message._tag === "Confirmed" || message._tag === "ChunkReceived" ||
+  ("voteGranted" in message && message.voteGranted) ||
   (message._tag === "Appended" && message.success)
 
-/** Up to which index a message gives the log of a leader, and the terms of the entries that it knows, by index. */
+/** The terms of the leader's entries that a message names, by index. */
 const givenBy = (message: Message | undefined): ReadonlyMap<number, number> | undefined => {
   if (message?._tag === "InstallSnapshot") {
     return new Map([[message.snapshot.lastIncludedIndex, message.snapshot.lastIncludedTerm]])
   }
+  if (message?._tag === "SnapshotChunk") return new Map([[message.lastIncludedIndex, message.lastIncludedTerm]])
   if (message?._tag !== "AppendEntries") return undefined
   const terms = [message.prevLogTerm, ...message.entries.map(({ term }) => term)]
   return new Map(terms.map((term, at) => [message.prevLogIndex + at, term]))
 }
 
 /**
- * What a server owes to the others in each step.
+ * Rules for each step of a server.
  *
  * | rule | meaning |
  * |---|---|
- * | `fencesThePast` | what comes from an earlier term changes nothing, keeps no server from becoming a candidate, and is not agreed to |
- * | `speaksInItsTerm` | all that it says to other servers bears its term |
- * | `followsItsLeader` | who hears the leader of its term, or gives its vote, follows, and waits anew before it becomes a candidate |
- * | `confirmsWhatItHas` | it confirms what it was given exactly if it has that, also if it had it before |
- * | `keepsWhatAgrees` | it drops entries only where the leader has another one, there or before |
- * | `compactsFaithfully` | a snapshot stands for the applied entries: the log ends where it did, with the same terms and members |
- * | `tellsCommitted` | with its entries a leader says all that it knew to be committed |
- * | `leadsUntilRemoved` | a leader gives up in its own term only when its removal is committed |
- * | `answersAsLeader` | a follower does not answer clients |
+ * | `fencesThePast` | a message of an earlier term changes no state, resets no timer, and gets no positive response |
+ * | `speaksInItsTerm` | every message to another server carries the sender's current term |
+ * | `followsItsLeader` | after a message from the current leader, or after granting a vote, a server is a follower and restarts its election timer |
+ * | `confirmsWhatItHas` | a follower acknowledges entries exactly if it stores them, including duplicates |
+ * | `keepsWhatAgrees` | a follower deletes entries only from a conflict with the leader's log onwards |
+ * | `compactsFaithfully` | a snapshot replaces exactly the applied entries, and preserves the last index, the terms and the configuration |
+ * | `tellsCommitted` | `AppendEntries` carries the leader's commit index |
+ * | `leadsUntilRemoved` | a leader steps down within its term only when its removal is committed, or its quorum check fails |
+ * | `answersAsLeader` | only a leader sends results to clients |
  */
 export const raftRules: Rules<Server> = {
   fencesThePast: (step) => {
@@ -180,21 +187,24 @@ export const raftRules: Rules<Server> = {
     saidIn<Message>(step).every((said) =>
       said._tag !== "AppendEntries" || said.leaderCommit >= step.before.commitIndex
     ),
-  leadsUntilRemoved: ({ before, reaction: { state } }) =>
-    before.role._tag !== "Leader" || state.role._tag === "Leader" || state.currentTerm > before.currentTerm ||
-    range(state.commitIndex + 1, lastIndex(state)).every((index) => entryAt(state, index)?.members === null),
+  leadsUntilRemoved: ({ before, event, reaction: { state } }) => {
+    const { role } = before
+    if (role._tag !== "Leader" || state.role._tag === "Leader" || state.currentTerm > before.currentTerm) return true
+    if (event._tag === "Timer") return role.active !== undefined && !isMajorityOf(before, role.active)
+    return range(state.commitIndex + 1, lastIndex(state)).every((index) => entryAt(state, index)?.members === null)
+  },
   answersAsLeader: (step) =>
     [step.before, step.reaction.state].some(({ role }) => role._tag === "Leader") ||
     saidIn<Message>(step).every(({ _tag }) => _tag !== "Response"),
 }
 
 /**
- * What a leader and its followers have learned when all that was sent has arrived, before any time-out.
+ * Invariants on a reliable network.
  *
  * | property | meaning |
  * |---|---|
- * | `outdatedAreTold` | no candidate and no leader is behind the term of another server |
- * | `nothingIsSentTwice` | the next entry for a follower that has confirmed some is the one after these |
+ * | `outdatedAreTold` | when no message is in flight, no candidate or leader has an outdated term |
+ * | `nothingIsSentTwice` | after a follower's first acknowledgement, `nextIndex = matchIndex + 1` |
  */
 export const settles = (
   { always }: Pick<Language<RaftClusterVariables & ChannelVariables>, "always">,
@@ -213,12 +223,12 @@ export const settles = (
 })
 
 /**
- * What a client that finds the leader itself owes to the servers, and to its user.
+ * Rules for each step of a client that finds the leader itself.
  *
  * | rule | meaning |
  * |---|---|
- * | `asksInTurn` | it makes a new request when the last one is answered, with the next number, and replies once to each |
- * | `writesSeldom` | it writes to its disk only when its numbers are used up, and then sets aside so many `numbers` |
+ * | `asksInTurn` | a client starts a request only after the previous response, uses the next sequence number, and replies once |
+ * | `writesSeldom` | a client writes to disk only when its reserved numbers are used up, and then reserves `numbers` more |
  */
 export const clientRules = (numbers: number): Rules<StateOf<ReturnType<typeof raftClient>>> => ({
   asksInTurn: ({ before, event, reaction: { commands, state } }) =>
@@ -230,7 +240,10 @@ export const clientRules = (numbers: number): Rules<StateOf<ReturnType<typeof ra
     (state.asked?.sequence === before.reserved + 1 && state.reserved === before.reserved + numbers),
 })
 
-/** What a server owes to the others where leaders have leases, or where they have none. */
+/**
+ * Rules for each step of a server, with or without leases: a confirmation makes it loyal, and a loyal server ignores
+ * vote requests.
+ */
 export const leaseRules = (hasLeases: boolean): Rules<Server> => ({
   promisesWhatItConfirms: (step) =>
     saidIn<Message>(step).every(({ _tag }) => _tag !== "Confirmed") ||
@@ -242,20 +255,20 @@ export const leaseRules = (hasLeases: boolean): Rules<Server> => ({
 
 type Timed = State<Pick<CommonVariables<Processes>, "timers">>
 
-/** The ticks that are left of a timer, on the clock of its server; nothing if it is not set. */
+/** The ticks until a timer fires, on its server's clock, if it is set. */
 const leftOf = ({ timers }: Timed, process: string, timer: "election" | "heartbeat" | "lease"): number | undefined =>
   timers.where({ _tag: "Timer", process, timer }).map(({ at }) => at ?? Infinity)[0]
 
 /**
- * What reads rest on that are not in the log.
+ * Lemmas about reads that bypass the log.
  *
- * | property | meaning |
- * |---|---|
- * | `readsAreNotLogged` | no log has a read |
- * | `readsAreCurrent` | a leader that lets a read wait for confirmations has applied all that was committed in earlier terms |
- * | `readsWaitForMajority` | reads wait only until a majority has confirmed the leader |
- * | `leaseIsTimed` | a leader that has a lease, or has asked for one, is woken at its end; where there are no leases, nobody is |
- * | `leaseIsPromised` | while a lease lasts, the leader and those who are loyal are a majority |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `readsAreNotLogged` | no log contains a read | |
+ * | `readsAreCurrent` | a leader with a pending read has applied everything that was committed up to its term | `∀ l, s : reads[l] ≠ ∅ ∧ currentTerm[s] ≤ currentTerm[l] ⇒ commitIndex[s] ≤ commitIndex[l]` |
+ * | `readsWaitForMajority` | a read is pending only until a majority has confirmed its round | `∀ l, r ∈ rounds[l] : r.reads ≠ ∅ ⇒ ¬Majority(r.confirmed)` |
+ * | `leaseIsTimed` | the lease timer is set while a lease is requested or held, and never without leases | |
+ * | `leaseIsPromised` | while a lease lasts, the leader and the loyal servers form a majority | `∀ l : holdsLease(l) ⇒ Majority({l} ∪ {s : isLoyal[s]})` |
  */
 export const readLemmas = (
   { always }: Pick<Language<RaftClusterVariables>, "always">,
@@ -280,8 +293,11 @@ export const readLemmas = (
       )
     }),
     readsWaitForMajority: always({ leader: servers }, ({ state }, { leader }) => {
-      const { role } = state[leader] as Server
-      return role._tag !== "Leader" || role.reads.length === 0 || !isMajority(role.confirmed)
+      const own = state[leader] as Server
+      return own.role._tag !== "Leader" ||
+        [own.role, ...own.role.earlier ?? []].every(({ confirmed, reads }) =>
+          reads.length === 0 || !isMajorityOf(own, confirmed)
+        )
     }),
     leaseIsTimed: always({ server: servers }, (s, { server }) => {
       const { role } = s.state[server] as Server
@@ -299,3 +315,21 @@ export const readLemmas = (
     },
   }
 }
+
+/**
+ * A rule for each step of a server.
+ *
+ * | rule | meaning |
+ * |---|---|
+ * | `messagesAreBounded` | no message has more than `batchEntries` entries, or more than `batchBytes` of snapshot data |
+ */
+export const sizeRules = (
+  { batchBytes = Infinity, batchEntries = Infinity }: RaftLimits,
+): Rules<Server> => ({
+  messagesAreBounded: (step) =>
+    saidIn<Message>(step).every((said) =>
+      said._tag === "AppendEntries"
+        ? said.entries.length <= batchEntries
+        : JSON.stringify("snapshot" in said ? said.snapshot : "data" in said ? said.data : "").length <= batchBytes
+    ),
+})

@@ -1,15 +1,16 @@
 /**
- * # What servers of Raft do, without their messages
+ * # Refinement of the abstract Raft
  *
- * Each step of the servers of `src/replication/raft-cluster.ts` is one of {@link Raft}, or changes nothing there. So what is found out about that, with its
- * many terms, holds for the servers too.
+ * Each step of the servers of `src/replication/raft-cluster.ts` is a step of {@link Raft}, or a stuttering step. So the
+ * safety properties that are checked there, with more terms, hold for the servers too.
  *
- * When a leader learns that it has won, or that an entry is committed, that may no longer be news: those who made it so have gone on to a later term. There
- * it happens earlier: the winner is elected with the last vote of a majority, and an entry is committed before anybody who has it goes on. What has happened there
- * is remembered beside the servers, as Abadi and Lamport's *history variables* (*The existence of refinement mappings*, 1991) do.
+ * A leader may learn that it has won, or that an entry is committed, after the servers responsible have moved to a
+ * later term. The abstract steps therefore happen earlier: an election with the last vote of a majority, and a commit
+ * before any server that stores the entry changes its term. *History variables* record these steps (Abadi and Lamport,
+ * *The Existence of Refinement Mappings*, 1991).
  *
- * That is so for up to three servers, as long as the members stay and nobody takes a snapshot. Among five, a vote may be counted for an earlier term although
- * a later one has a leader. Such a leader commits nothing, but {@link Raft} has none.
+ * The mapping covers up to three servers, without membership changes or snapshots. With five, a candidate may win a
+ * term after a later term has a leader. Such a leader commits nothing, but {@link Raft} has no step for it.
  *
  * @module
  */
@@ -34,17 +35,21 @@ import { Raft } from "./raft.ts"
 type Server = StateOf<ReturnType<typeof raftServer>>
 type Servers = { readonly [name: string]: Server }
 
-/** What has happened to {@link Raft}, besides the logs. */
+/** The state of {@link Raft}, apart from the logs. */
 const Simulated = Schema.Struct({
-  /** Who has won, in the order of the terms: the first one leads the first term there. */
+  /** The winners of elections, by term. The first one leads abstract term 1. */
   leaders: Schema.Array(Schema.Struct({ term: Schema.Int, server: Schema.String })),
-  /** The term of each server there. */
+  /** The abstract term of each server. */
   terms: Schema.Record(Schema.String, Schema.Int),
   committed: Schema.Array(RaftLogEntry),
 })
 type Simulated = typeof Simulated.Type
 
-/** Remembers what has happened to {@link Raft}: a ghost of the first server. Only a model that is {@link simulatingRaft} changes it. */
+/**
+ * The history variable for {@link Raft}: a ghost of the first server, which only {@link simulatingRaft} updates.
+ *
+ * @category Raft
+ */
 export const simulatedRaft = ([first, ...others]: readonly [string, ...ReadonlyArray<string>]) =>
   ghost({
     of: [first],
@@ -53,7 +58,7 @@ export const simulatedRaft = ([first, ...others]: readonly [string, ...ReadonlyA
     next: (same) => same,
   })
 
-/** What a step of one server means there. */
+/** The abstract effect of one step of a server. */
 const simulate = (known: Simulated, all: Servers, name: string, after: Server): Simulated => {
   const before = all[name]!
   const { leaders, terms } = known
@@ -89,7 +94,11 @@ const simulate = (known: Simulated, all: Servers, name: string, after: Server): 
   return last < known.committed.length ? known : { ...known, committed: log.slice(0, last + 1) }
 }
 
-/** The model of a cluster with the ghost {@link simulatedRaft}, which remembers in each step what that means to {@link Raft}. */
+/**
+ * The model of a cluster whose steps also update its ghost {@link simulatedRaft}.
+ *
+ * @category Raft
+ */
 export const simulatingRaft = (model: Model<any>): Model<any> =>
   variant(model, model.name, () => ({
     // Recording a ghost restricts no step.
@@ -110,19 +119,27 @@ export const simulatingRaft = (model: Model<any>): Model<any> =>
     ),
   }))
 
-/** What is looked at: what servers are at, and what has happened to {@link Raft}. */
+/**
+ * The variables that the refinement reads: local states, and the history variable.
+ *
+ * @category Raft
+ */
 export type SimulatedVariables = Pick<CommonVariables<Processes>, "state"> & {
   readonly simulated: RecordOf<string, typeof Simulated>
 }
 
 /**
- * | property | meaning |
- * |---|---|
- * | `refinesRaft` | each step of the servers is one of {@link Raft}, or changes nothing there |
- * | `committedThere` | what a server knows to be committed is committed there |
+ * The refinement of {@link Raft} by a cluster.
  *
- * @param language - the constructors of properties over the variables of a cluster that has the ghost {@link simulatedRaft}.
- * @param bounds - the `servers`, at most three; how many `terms` they have, and how many `entries` a log may have.
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `refinesRaft` | each step of the servers is a step of {@link Raft}, or a stuttering step | |
+ * | `committedThere` | the entries that a server knows to be committed are committed in the abstract model | `∀ s : IsPrefix(log[s][1..commitIndex[s]], committed)` |
+ *
+ * @param language - the constructors of properties over the variables of a cluster that has the ghost {@link
+ *   simulatedRaft}.
+ * @param bounds - the `servers`, at most three; the number of `terms`; the maximum number of `entries` in a log.
+ * @category Raft
  */
 export const refinesRaft = (
   { always, refines }: Pick<Language<SimulatedVariables>, "always" | "refines">,

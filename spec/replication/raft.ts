@@ -1,20 +1,21 @@
 /**
- * # Raft, before anybody sends a message
+ * # Abstract Raft
  *
- * What Raft does to the logs of its servers, after Ongaro and Ousterhout, *In search of an understandable consensus algorithm* (USENIX ATC 2014), and for
- * changes of membership Ongaro, *Consensus: bridging theory and practice* (2014), section 4.1, with the correction that he announced in 2015. One step is
- * an election that is won, an entry that a leader takes, a follower that is brought up to date, or a commit. So the mistakes that take whole terms to show are
- * a few steps away, where with messages they lie beyond millions of states.
+ * Raft's elections, log replication and membership changes, without messages. It follows Ongaro and Ousterhout, *In
+ * Search of an Understandable Consensus Algorithm* (USENIX ATC 2014), and chapter 4 of Ongaro, *Consensus: Bridging
+ * Theory and Practice* (2014), with his correction of 2015.
  *
- * Each rule can be left out, to see what it is for:
+ * One step is a whole election, an append at the leader, an update of one follower, or a commit. So bugs that take
+ * several terms are a few steps deep, whereas with messages they lie beyond millions of states. Each rule can be
+ * removed, to show why it is needed:
  *
  * | rule | without it | steps |
  * |---|---|--:|
- * | `oneVote`: a server votes once in a term | a term has two leaders | 2 |
- * | `upToDate`: a server votes only for a log that is as up to date as its own | a leader lacks what is committed | 5 |
- * | `ownTerm`: a leader counts replicas only of entries of its own term (figure 8 of the paper) | what was committed is overwritten | 8 |
- * | `oneChange`: a leader changes the members only when the last change is committed | two majorities have no member in common | 5 |
- * | `committedFirst`: moreover it must have committed an entry of its own term | the same, by changes of two leaders | 7 |
+ * | `oneVote`: a server votes once per term | a term has two leaders | 2 |
+ * | `upToDate`: a server votes only for a log that is at least as up to date as its own | a leader lacks a committed entry | 5 |
+ * | `ownTerm`: a leader counts replicas only for entries of its own term (figure 8 of the paper) | a committed entry is overwritten | 8 |
+ * | `oneChange`: a membership change waits until the previous one is committed | two majorities do not overlap | 5 |
+ * | `committedFirst`: it also waits until the leader has committed an entry of its own term | the same, through changes by two leaders | 7 |
  *
  * @module
  */
@@ -34,23 +35,39 @@ import {
   variables,
 } from "../../src/index.ts"
 
-/** An entry of a log: the term of the leader that took it, and the new members, if it changes them. */
+/**
+ * A log entry: the term of the leader that appended it, and the new configuration, if it is a membership change.
+ *
+ * @category Raft
+ */
 export const RaftEntry = Schema.Struct({ term: Schema.Int, members: Schema.NullOr(Schema.Array(Schema.String)) })
-/** The type of {@link RaftEntry}. */
+/**
+ * The type of {@link RaftEntry}.
+ *
+ * @category Raft
+ */
 export type RaftEntry = typeof RaftEntry.Type
 type Log = ReadonlyArray<RaftEntry>
 
-/** The rules that {@link Raft} can do without, and is wrong without. */
+/**
+ * The rules that can be removed from {@link Raft}. Each is needed for safety.
+ *
+ * @category Raft
+ */
 export type RaftRule = "oneVote" | "upToDate" | "ownTerm" | "oneChange" | "committedFirst"
 
-/** The variables of {@link Raft}. */
+/**
+ * The variables of {@link Raft}.
+ *
+ * @category Raft
+ */
 export type Raft = {
-  /** The highest term that a server has heard of; it votes in higher ones alone. */
+  /** The highest term that each server has seen. It votes only in higher ones. */
   readonly term: RecordOf<`s${number}`, Schema.Literals<ReadonlyArray<number>>>
   readonly log: RecordOf<`s${number}`, Schema.$Array<typeof RaftEntry>>
-  /** Who has won an election, in which term. */
+  /** The winner of each election. */
   readonly leaders: SetOf<{ readonly term: number; readonly server: `s${number}` }>
-  /** What is committed, whoever knows it. */
+  /** The committed entries, whether or not any server knows that they are. */
   readonly committed: Schema.$Array<typeof RaftEntry>
 }
 
@@ -60,25 +77,27 @@ const isPrefix = (one: Log, other: Log): boolean =>
 const sizeOfMajority = (members: ReadonlyArray<string>): number => Math.floor(members.length / 2) + 1
 
 /**
- * Raft as steps of its logs.
+ * The abstract model of Raft.
  *
- * A leader may bring a follower up to date with all of its log or the beginning of it. Terms are numbered without a gap, and exactly a majority votes: who else
- * does makes nothing possible that was not. An entry without new members stands for any command.
+ * A leader may update a follower with any prefix of its log. Terms have no gaps, and exactly a majority votes, since
+ * further votes enable no new behaviour. An entry that is not a membership change stands for any command.
  *
- * | property | meaning |
- * |---|---|
- * | `electionSafety` | a term has at most one leader |
- * | `logMatching` | if two logs have an entry of the same term in the same place, they are the same up to there |
- * | `leaderCompleteness` | the leader of the latest term has all that is committed |
- * | `stateMachineSafety` | what is committed stays |
- * | `mayCommitInLastTerm` | some behaviour leads to a commit in the last term |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `electionSafety` | each term has at most one leader | `∀ t, a, b : ⟨t, a⟩ ∈ leaders ∧ ⟨t, b⟩ ∈ leaders ⇒ a = b` |
+ * | `logMatching` | two logs with an entry of the same index and term are equal up to that index | `∀ a, b, i : log[a][i].term = log[b][i].term ⇒ log[a][1..i] = log[b][1..i]` |
+ * | `leaderCompleteness` | the leader of the latest term has every committed entry | `∀ s : ⟨latestTerm, s⟩ ∈ leaders ⇒ IsPrefix(committed, log[s])` |
+ * | `stateMachineSafety` | committed entries never change | `IsPrefix(committed, committed′)` |
+ * | `mayCommitInLastTerm` | an entry of the last term can be committed | |
  *
- * That a leader only appends to its log is how `take` and `change` are written, and nothing else writes it while it leads. A server that has removed itself leads until
- * somebody else wins, and wins no election any more; the dissertation lets it try.
+ * Leader Append-Only holds by construction: only `take` and `change` write a leader's log. A leader that has removed
+ * itself leads until another server wins. A server outside its own latest configuration may still win an election,
+ * without its own vote (section 4.2.2 of the dissertation).
  *
- * @param constants - how many `servers` there are, of which the first `members` are members at first; how many `terms`; how many `entries` a log may
- *   have; whether leaders also make `changes` of the members.
- * @param missing - the rule that is left out, if any.
+ * @param constants - the number of `servers`, of which the first `members` form the initial configuration; the number
+ *   of `terms`; the maximum number of `entries` in a log; whether leaders make membership `changes`.
+ * @param missing - the rule to remove, if any.
+ * @category Raft
  */
 export const Raft = (
   { changes, entries, members, servers, terms }: {
@@ -104,6 +123,11 @@ export const Raft = (
   const membersIn = (log: Log): ReadonlyArray<string> =>
     log.findLast(({ members }) => members !== null)?.members ?? Server.slice(0, members)
 
+  /** Whether the latest change in a log removes this server. */
+  const isLeaving = (log: Log, server: string): boolean =>
+    !membersIn(log).includes(server) &&
+    membersIn(log.slice(0, Math.max(log.findLastIndex(({ members }) => members !== null), 0))).includes(server)
+
   const isMajorityOf = (some: ReadonlyArray<string>, all: ReadonlyArray<string>): boolean =>
     some.length === sizeOfMajority(all) && some.every((server) => all.includes(server))
 
@@ -126,29 +150,30 @@ export const Raft = (
     name: "Raft",
     initial: { term: () => 0, log: () => [], leaders: [], committed: [] },
     actions: {
-      /** A server wins an election, with the votes of a majority of the members that it knows of. */
+      /** A server wins an election, with the votes of a majority of its latest configuration. */
       win: action(
         { s: Server, t: Term, voters: Majority },
         ({ log, term }, { s, t, voters }) =>
-          voters.includes(s) && isMajorityOf(voters, membersIn(log[s])) &&
+          (voters.includes(s) || (changes && term[s] < t && isLeaving(log[s], s))) &&
+          isMajorityOf(voters, membersIn(log[s])) &&
           (t === 1 || Server.some((server) => term[server] >= t - 1)) &&
           voters.every((voter) =>
             (term[voter] < t || (missing === "oneVote" && term[voter] === t)) &&
             (isUpToDate(log[s], log[voter]) || missing === "upToDate")
           ) && {
-            term: Object.fromEntries(voters.map((voter) => [voter, t])),
+            term: Object.fromEntries([s, ...voters].map((voter) => [voter, t])),
             leaders: add({ term: t, server: s }),
           },
       ),
 
-      /** A leader takes a command, or the entry that does nothing with which it begins. */
+      /** A leader appends a command, or the no-op that starts its term. */
       take: action({ s: Server }, (state, { s }) => {
         const { log, term } = state
         return leads(state, s) && log[s].length < entries &&
           { log: { [s]: [...log[s], { term: term[s], members: null }] } }
       }),
 
-      /** A leader adds a server to the members, or removes one. */
+      /** A leader adds or removes one server. */
       change: action({ s: Server, server: changes ? Server : [] }, (state, { s, server }) => {
         const { log, term } = state
         if (!leads(state, s) || log[s].length === entries || !mayChange(state, s)) return false
@@ -159,7 +184,7 @@ export const Raft = (
         return after.length > 0 && { log: { [s]: [...log[s], { term: term[s], members: after }] } }
       }),
 
-      /** A leader brings a follower up to date, as far as the entry number `last`. */
+      /** A leader replicates its log to a follower, up to index `last`. */
       update: action({ s: Server, f: Server, last: range(1, entries) }, (state, { f, last, s }) => {
         const { log, term } = state
         if (f === s || !leads(state, s) || term[f] > term[s] || last > log[s].length) return false
@@ -167,7 +192,7 @@ export const Raft = (
         return { term: { [f]: term[s] }, log: { [f]: isPrefix(sent, log[f]) ? log[f] : sent } }
       }),
 
-      /** A leader sees that a majority of the members has its log as far as the entry number `last`. */
+      /** A leader commits up to index `last`, which a majority of the members stores. */
       commit: action({ s: Server, last: range(1, entries) }, (state, { last, s }) => {
         const { committed, log, term } = state
         const sent = log[s].slice(0, last)

@@ -1,14 +1,16 @@
 /**
- * # Raft with its messages
+ * # Raft in TLA+
  *
- * The module `Raft` of [Vanlightly/raft-tlaplus](https://github.com/Vanlightly/raft-tlaplus/tree/main/specifications/standard-raft), which goes back to
- * Ongaro's own specification: elections and replication of a log, with restarts, and without changes of the members. Here it is {@link StandardRaft}, for
- * {@link Raft} is what happens to the logs.
+ * A port of the module `Raft` of
+ * [Vanlightly/raft-tlaplus](https://github.com/Vanlightly/raft-tlaplus/tree/main/specifications/standard-raft), which
+ * derives from Ongaro's own specification. It has leader election, log replication and restarts, but no membership
+ * changes. It is named {@link StandardRaft} here, since {@link Raft} is the abstract model.
  *
- * Two things are there to keep the states few. A leader waits for an answer before it sends the same follower more, and a message that was sent stays known
- * when it has arrived: some are sent once only. So `messages`, which counts there how often each has yet to arrive, is two variables here.
+ * Two rules keep the state space small. A leader waits for a follower's response before it sends that follower more.
+ * And a delivered message is remembered, so that some messages are sent only once; the original's `messages`, which
+ * counts pending deliveries, is therefore two variables here.
  *
- * Its liveness is left out.
+ * The liveness properties are not ported.
  *
  * @module
  */
@@ -39,7 +41,11 @@ type Log = ReadonlyArray<typeof Entry.Type>
 
 const ends = { term: Schema.Int, source: Schema.String, dest: Schema.String }
 
-/** The messages of {@link StandardRaft}. */
+/**
+ * The messages of {@link StandardRaft}.
+ *
+ * @category Raft
+ */
 export const StandardRaftMessage = Schema.TaggedUnion({
   RequestVoteRequest: { ...ends, lastLogTerm: Schema.Int, lastLogIndex: Schema.Int },
   RequestVoteResponse: { ...ends, voteGranted: Schema.Boolean },
@@ -55,7 +61,11 @@ export const StandardRaftMessage = Schema.TaggedUnion({
 type Message = typeof StandardRaftMessage.Type
 type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
 
-/** The variables of {@link StandardRaft}. */
+/**
+ * The variables of {@link StandardRaft}.
+ *
+ * @category Raft
+ */
 export type StandardRaft = {
   readonly currentTerm: RecordOf<Server, Schema.Int>
   readonly state: RecordOf<Server, Schema.Literals<readonly ["Follower", "Candidate", "Leader"]>>
@@ -65,23 +75,24 @@ export type StandardRaft = {
   readonly votesGranted: RecordOf<Server, SetOf<Server>>
   readonly nextIndex: RecordOf<Server, RecordOf<Server, Schema.Int>>
   readonly matchIndex: RecordOf<Server, RecordOf<Server, Schema.Int>>
-  /** Whether a leader waits for an answer. */
+  /** Whether a leader waits for a response from a follower. */
   readonly pendingResponse: RecordOf<Server, RecordOf<Server, Schema.Boolean>>
-  /** The values that clients have sent, and those of which they were told that they are safe: `acked` is both there. */
+  /** The values that clients have sent, and those that were acknowledged. The original has both in `acked`. */
   readonly requested: SetOf<Value>
   readonly acked: SetOf<Value>
   readonly electionCtr: Schema.Int
   readonly restartCtr: Schema.Int
-  /** What was ever sent. */
+  /** Every message that was ever sent. */
   readonly sent: SetOf<Message>
-  /** What has yet to arrive. */
+  /** The messages in flight. */
   readonly waiting: BagOf<Message>
 }
 
 /**
- * The specification, with the names of its actions and invariants.
+ * The specification, with the original names of its actions and invariants.
  *
- * @param constants - how many `servers` and `values` there are; how many `elections` begin, and how often servers restart.
+ * @param constants - the numbers of `servers` and `values`; the maximum numbers of `elections` and `restarts`.
+ * @category Raft
  */
 export const StandardRaft = ({ elections, restarts, servers, values }: {
   readonly servers: number

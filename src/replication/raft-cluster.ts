@@ -1,84 +1,103 @@
 /**
  * # Raft
  *
- * Servers that keep the same log and apply it to the same object, after Ongaro and Ousterhout, *In search of an understandable consensus algorithm* (USENIX ATC
- * 2014, extended version), figure 2.
+ * State machine replication with an elected leader and a replicated log, as in etcd, Consul and CockroachDB. It follows
+ * Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (USENIX ATC 2014, extended version),
+ * figure 2, and Ongaro's dissertation, *Consensus: Bridging Theory and Practice* (2014).
  *
- * One server leads, until nothing is heard of it: then another one asks for votes in the next *term*. Each server votes once in a term, and only for a log
- * that is as up to date as its own; so a majority elects one leader at most, and that one has every committed entry. The leader appends what clients
- * ask for to its log, and makes the logs of the others like its own: a follower takes entries only if it has the entry before them. What a majority has is
- * committed, and applied in the order of the log. A leader that has been replaced finds no majority any more.
+ * A follower that receives no heartbeats requests votes for the next *term*. Each server votes once per term, and only
+ * for a log that is at least as up to date as its own. So each term has at most one leader, and that leader has every
+ * committed entry. The leader appends requests to its log and replicates them; a follower accepts entries only if it has
+ * the preceding one. An entry of the leader's term is committed once a majority stores it, and all servers apply
+ * committed entries in log order. A deposed leader can no longer reach a majority.
  *
- * A server may replace what it has applied by a snapshot of the object (section 7). Who needs entries that the leader no longer has is given its snapshot.
- *
- * A leader may add a server to the members, or remove one (Ongaro 2014, chapter 4): that is an entry of the log, and each server goes by the last such entry
- * that it has, committed or not.
- *
- * **It promises** that the servers apply the same entries in the same order, and that clients cannot tell them from one object that takes operations one at a
- * time (linearizability): whatever is lost, repeated, reordered or late, and however often any process crashes. Each request is executed once, although a client
- * asks a new leader again for what it was not answered: the object remembers its last answer to each client (section 8; Ongaro, *Consensus: bridging theory
- * and practice*, 2014, section 6.3).
- *
- * **In the end** each request is answered while one leader goes on undisturbed, with a majority up that it can reach (`answered-in-the-end`). Where some
- * servers reach only a few others, there may never be such a leader: see its [elections](replication/raft-elections).
- *
- * | what is missing | what happens | shown by |
+ * | extension | dissertation | option |
  * |---|---|---|
- * | a server remembers for whom it has voted | two lead in the same term | `sabotage-vote-forgotten` |
- * | it remembers its term | the same | `sabotage-term-forgotten` |
- * | it remembers its log | a leader has not what is committed | `sabotage-log-forgotten` |
- * | it votes only for a log that is as up to date as its own | the same | `sabotage-any-log-wins` |
- * | a follower looks whether it has the entry before | two servers apply different entries | `sabotage-not-consistent` |
- * | the leader answers when a request is committed | an answer is lost with its leader | `sabotage-answered-early` |
- * | the object remembers what it has answered | a request is executed twice | `sabotage-applied-twice` |
- * | a new leader tells the clients | they ask nobody, or a server that is gone | `sabotage-nobody-told` |
- * | a client that crashes never numbers two requests alike | it is given the answer to an earlier one | `sabotage-numbers-forgotten` |
- * | a snapshot has what clients were answered, too | a request is executed twice | `sabotage-snapshot-without-answers` |
- * | a leader changes the members one at a time | two majorities have no server in common | `sabotage-changes-at-once` |
- * | who has lost its disk stays away | it votes again, and two lead in the same term | `disk-lost` |
+ * | membership changes, one server at a time; a configuration takes effect when it is appended | 4.1, 4.2.2 | `changes` |
+ * | a new server catches up as a non-voting learner | 4.2.1 | `learners`, on by default |
+ * | leader stickiness | 4.2.3 | `stickyLeader`, on by default |
+ * | automatic snapshots, sent in chunks; entries in bounded batches | 5.1 | `takesSnapshots`, `limits` |
+ * | check-quorum | 6.2 | `checkQuorum`, on by default |
+ * | leader hints for clients | 6.2 | `seeking` |
+ * | client sessions, with expiry | 6.3 | `maxSessions` |
+ * | ReadIndex and lease reads | 6.4 | `reads` |
+ * | pre-vote | 9.6 | `preVote`, on by default |
  *
- * That a leader must not count the replicas of earlier terms takes four terms to show (figure 8 of the paper), and that it must have committed an entry of
- * its own term before it changes the members takes five servers: too many for a model with messages. So that is shown by [Raft before anybody sends a
- * message](replication/raft), and here, that two or three servers do nothing else than that, as long as the members stay and nobody takes a snapshot.
+ * **Safety.** All servers apply the same entries in the same order, and the service is linearizable, under any message
+ * loss, duplication, reordering or delay, and any number of crashes. Each request is executed once even if the client
+ * retries it with a new leader, because the state machine stores each client's latest response.
  *
- * **It assumes** that term, vote and log survive a crash, that messages are not forged, that who has lost its disk comes back under another name, and that a
- * client has one request at a time. No clock is needed for it to be safe: time-outs may be as wrong as they like.
+ * **Liveness.** Every request is answered while one leader stays in office and can reach a majority
+ * (`answered-in-the-end`). Pre-vote, check-quorum and stickiness together keep such a leader in office when the network
+ * is only partly connected: see [Raft elections](replication/raft-elections).
  *
- * **Reads** go through the log, unless they are told apart (`reads`). Then the leader asks a majority whether it still leads, and answers with what it has
- * applied: nothing is written. With a `lease` it need not ask for a while, for those who confirmed help nobody else until their own time-out is over. That
- * rests on clocks. The suite `replication/raft-reads` shows both, and:
- *
- * | what is missing | what happens | shown by |
+ * | rule | without it | configuration |
  * |---|---|---|
- * | a leader asks whether it still leads | a leader that was replaced answers with an old value | `raft-reads/sabotage-reads-alone` |
- * | it has committed an entry of its own term before | a new leader does the same | `raft-reads/sabotage-reads-early` |
- * | the lease ends before the promises, on all clocks | two believe that they lead, and the former answers with an old value | `raft-reads/clocks-apart`, `raft-reads/clocks-apart-read` |
- * | the lease counts from when the leader asked | the same | `raft-reads/sabotage-confirmed-late` |
+ * | the vote is durable | two leaders in one term | `sabotage-vote-forgotten` |
+ * | the term is durable | two leaders in one term | `sabotage-term-forgotten` |
+ * | the log is durable | a leader lacks a committed entry | `sabotage-log-forgotten` |
+ * | a server votes only for an up-to-date log | a leader lacks a committed entry | `sabotage-any-log-wins` |
+ * | a follower checks the preceding entry | two servers apply different entries | `sabotage-not-consistent` |
+ * | the leader responds only after the commit | an acknowledged write is lost | `sabotage-answered-early` |
+ * | sessions deduplicate requests | a request is executed twice | `sabotage-applied-twice` |
+ * | a new leader announces itself to the clients | requests are never answered | `sabotage-nobody-told` |
+ * | a restarted client reuses no sequence number | it gets the response to an earlier request | `sabotage-numbers-forgotten` |
+ * | a snapshot includes the sessions | a request is executed twice | `sabotage-snapshot-without-answers` |
+ * | one membership change at a time | two majorities do not overlap | `sabotage-changes-at-once` |
+ * | a server campaigns until its removal is committed | no leader is ever elected again | `sabotage-removed-never-campaigns` |
+ * | pre-vote and stickiness | a removed server deposes the leader | `sabotage-removed-disrupts` |
+ * | check-quorum | a leader that receives nothing blocks the cluster | `sabotage-no-check-quorum` |
+ * | election timeouts are randomized | every election is a split vote | `sabotage-equal-timeouts` |
+ * | a new server catches up first | adding an unreachable server blocks all writes | `sabotage-no-catch-up` |
+ * | messages are bounded | a lagging follower never catches up | `sabotage-unbounded-messages` |
+ * | a server that loses its disk does not rejoin | it votes again: two leaders in one term | `disk-lost` |
  *
- * **It costs**, with *n* > 1 servers, if nothing fails:
+ * Two rules need too many steps for an exhaustive search with messages: a leader must not count replicas of entries from
+ * earlier terms (figure 8, four terms), and must commit an entry of its own term before a membership change (four
+ * servers, three terms). The [abstract Raft](replication/raft) checks them. This suite checks that two or three servers
+ * refine that model, as long as there are no membership changes or snapshots.
  *
- * | | messages | delays | forced writes | of these one after the other |
+ * **Assumptions.** Term, vote and log survive a crash. Messages are not forged. A server that loses its disk rejoins
+ * under a new name. A client has one request outstanding. Safety needs no clocks, except with a lease.
+ *
+ * **Reads** go through the log by default. With `reads`, the leader has a majority confirm its leadership and answers
+ * from its state machine, without a write. With a `lease`, it skips that round for a while, which assumes bounded clock
+ * drift. The suite `replication/raft-reads` checks both.
+ *
+ * | rule | without it | configuration |
+ * |---|---|---|
+ * | the leader confirms its leadership | a deposed leader serves a stale read | `raft-reads/sabotage-reads-alone` |
+ * | it first commits an entry of its own term | a new leader serves a stale read | `raft-reads/sabotage-reads-early` |
+ * | the lease ends before the election timeout on every clock | two leaders, and a stale read | `raft-reads/clocks-apart`, `raft-reads/clocks-apart-read`, `raft-reads/sabotage-lease-rounded-up` |
+ * | the lease starts when the round does | the same | `raft-reads/sabotage-confirmed-late` |
+ * | a new read does not restart the round of older ones | concurrent reads starve | `raft-reads/sabotage-reads-restart` |
+ * | pending reads are re-examined after a membership change | a read is never answered | `raft-reads/sabotage-read-stranded` |
+ *
+ * **Cost**, with *n* > 1 servers and no failures:
+ *
+ * | | messages | message delays | forced writes | sequential forced writes |
  * |---|---|---|---|---|
- * | a request, with a leader that stays | 2 *n* | 4 | *n* | 2 |
- * | a new leader, once | 2 (*n* − 1) | 2 | *n* | 2 |
+ * | a request, with a stable leader | 2 *n* | 4 | *n* | 2 |
+ * | an election | 4 (*n* − 1) | 4 | *n* | 2 |
+ * | an election without pre-vote | 2 (*n* − 1) | 2 | *n* | 2 |
  *
- * A read that is told apart takes 2 *n* messages and 4 delays too, but no forced write; with a lease, 2 messages and 2 delays.
+ * A ReadIndex read also takes 2 *n* messages and 4 delays, but no forced write. A lease read takes 2 messages and 2
+ * delays. A new leader immediately sends each server a heartbeat, which is acknowledged, and each client an announcement.
  *
- * A new leader moreover says at once that it is there: a heartbeat to each server, which is answered, and a message to each client.
+ * **Clients** wait for a leader's announcement by default. With `seeking`, they send to any server, follow its hint, and
+ * try the next one after a timeout; they then tolerate lost messages too. Both kinds may crash.
  *
- * **Clients** are told by each new leader that it leads; or they ask any server, and another one when they are not answered in time (`seeking`). Those may
- * crash, and so may messages to and from them be lost.
+ * **Differences from the paper.** Leaders announce themselves to clients that are not `seeking`. A vote request of the
+ * current term is rejected silently. A response to `AppendEntries` names its index, since requests and responses are
+ * separate messages. A follower stays loyal until its own election timer fires, not just for the minimum timeout. With
+ * a clock, that timer is drawn from a hash of the server's name and term; without one, the runtime draws it. `terms`
+ * exists only to keep a model finite.
  *
- * **Not in the paper**: a new leader tells the clients, unless they are seeking, where in the paper they ask any server and are sent on; who refuses a vote in its own term says
- * nothing; an answer to `AppendEntries` says up to which entry it is meant, since calls and answers are messages here; and `terms`, by which a model has an
- * end.
- *
- * **It does not offer** more than one change of the members at a time (joint consensus).
+ * **Not implemented:** joint consensus, and leadership transfer.
  *
  * @module
  */
 import type { Recording } from "../history/history.ts"
-import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
@@ -88,28 +107,29 @@ import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import type { HeartbeatClock } from "./heartbeat.ts"
 import { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
-import type { RaftReads } from "./raft-cluster/reads.ts"
+import type { RaftOptions } from "./raft-cluster/options.ts"
 import { raftServer } from "./raft-cluster/server.ts"
-import { checkTiming, type RaftTiming } from "./raft-cluster/timing.ts"
+import { checkTiming } from "./raft-cluster/timing.ts"
 import { refuseUnknown, replicaSet } from "./replica-set.ts"
 
 export { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
 export { RaftLogEntry, RaftMessage } from "./raft-cluster/message.ts"
-export type { RaftReads } from "./raft-cluster/reads.ts"
+export type { RaftLimits, RaftOptions, RaftReads } from "./raft-cluster/options.ts"
 export { raftServer } from "./raft-cluster/server.ts"
+export { raftObject } from "./raft-cluster/state-machine.ts"
 export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timing.ts"
 
 /**
- * A service that Raft keeps running: the `servers`, and clients `c1`, `c2`, ….
+ * A service replicated by Raft: the `servers`, and clients `c1`, `c2`, ….
  *
- * @param definition - the `object` that is replicated; the `servers`; those that are `members` at first, all unless given, and how many `changes` of
- *   them a log may have, none unless given; by name, the last term in which each becomes a candidate (`terms`), any unless given; the `clients`, each with
- *   what it does; how they find the leader themselves (`seeking`), which tells them that it leads unless this is given; how operations are answered that only read (`reads`), through the log unless given; whether servers take snapshots of their logs when
- *   their environment wants to (`takesSnapshots`), as they do not unless given; their `timing`, which matters only where there is a `clock`; `mayBeWrong`,
- *   which permits time-outs that are too short, and leases that are too long; the `network` and the `faults`, which are none unless given; what a history
- *   notes (`recording`), if there is one.
- * @throws InvalidReplicaSet when a server is named twice or does not exist, or there is none; {@link TimeoutTooShort} when a server may wait for less than
- *   a heartbeat; {@link LeaseTooLong} when clocks may run apart by more than a lease allows for.
+ * @param definition - the servers' {@link RaftOptions}; the workload of each of the `clients`; `seeking`, with which they
+ *   find the leader themselves; the `network`, the `faults` (none by default), a `clock` and a `recording` of the
+ *   history; per server, the last term in which it may be a candidate (`terms`, unbounded by default); and
+ *   `mayBeWrong`, which accepts unsafe timeouts and leases.
+ * @throws InvalidReplicaSet if a server is unknown or named twice, or there is none; {@link TimeoutTooShort} if an
+ *   election timeout may expire between two heartbeats; {@link LeaseTooLong} if the lease is too long for the clocks'
+ *   drift; InvalidDefinition if an option is out of range.
+ * @category Raft
  *
  * @example
  * ```ts
@@ -127,73 +147,40 @@ export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timi
  * ```
  */
 export const raftCluster = <R extends Recording | undefined = undefined>(
-  {
-    changes = 0,
-    clients,
-    clock,
-    faults = {},
-    mayBeWrong = false,
-    network,
-    object,
-    reads,
-    recording,
-    seeking,
-    servers,
-    members = servers,
-    takesSnapshots = false,
-    terms = {},
-    timing = { heartbeat: 1, election: 2 },
-  }: {
-    readonly object: SequentialObject<any, any, any>
-    readonly servers: ReadonlyArray<string>
-    readonly terms?: { readonly [server: string]: Budget }
-    readonly clients: ReadonlyArray<ServiceRequests>
-    readonly seeking?: RaftSeeking
-    readonly reads?: RaftReads
-    readonly timing?: RaftTiming
-    readonly takesSnapshots?: boolean
-    readonly members?: ReadonlyArray<string>
-    readonly changes?: Budget
-    readonly mayBeWrong?: boolean
-    readonly clock?: HeartbeatClock
-    readonly network: Network
-    readonly faults?: Faults
-    readonly recording?: R
-  },
+  { clients, clock, faults = {}, mayBeWrong = false, network, recording, seeking, terms = {}, ...options }:
+    & RaftOptions
+    & {
+      readonly terms?: { readonly [server: string]: Budget }
+      readonly clients: ReadonlyArray<ServiceRequests>
+      readonly seeking?: RaftSeeking
+      readonly mayBeWrong?: boolean
+      readonly clock?: HeartbeatClock
+      readonly network: Network
+      readonly faults?: Faults
+      readonly recording?: R
+    },
 ) => {
+  const { maxSessions, reads, servers, members = servers, timing = { heartbeat: 1, election: 2 } } = options
   replicaSet(servers, members)
   refuseUnknown(servers, Object.keys(terms))
   if (!mayBeWrong) checkTiming({ ...timing, lease: reads?.lease ?? 0, clock })
   const clientNames = names("c", clients.length)
-  /** Nobody leads yet, so a client has nobody to ask. */
+  const sessions = { maxSessions, needsSession: (operation: unknown) => reads?.isRead(operation) !== true }
+  const routing = seeking === undefined
+    ? { clients: clientNames }
+    : { clients: [], leaderHints: seeking.hints ?? true }
+  // There is no leader yet, so a client that waits for announcements has no server to send to.
   const view = { number: 0, members: [], complete: [] }
   return system({
     name: "Raft cluster",
     processes: [
-      ...servers.map((self) =>
-        named(
-          self,
-          raftServer({
-            self,
-            servers,
-            // Who seeks is told nothing.
-            clients: seeking === undefined ? clientNames : [],
-            object,
-            terms: terms[self],
-            timing,
-            takesSnapshots,
-            members,
-            changes,
-            ...reads !== undefined && { reads },
-          }),
-        )
-      ),
+      ...servers.map((self) => named(self, raftServer({ ...options, ...routing, self, terms: terms[self] }))),
       ...clientNames.map((name, index) =>
         named(
           name,
           seeking === undefined
-            ? serviceClient({ ...clients[index]!, view, serverFor: ([leader]) => leader })
-            : raftClient({ ...clients[index]!, ...seeking, servers }),
+            ? serviceClient({ ...clients[index]!, ...sessions, view, serverFor: ([leader]) => leader })
+            : raftClient({ ...clients[index]!, ...sessions, ...seeking, servers }),
         )
       ),
     ],

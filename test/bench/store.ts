@@ -4,6 +4,8 @@
  * Both have servers of the same number, each a process that writes to the same disk, and clients in this process that write one value after the other. They take turns, since a
  * machine may have other things to do.
  *
+ * `npm run bench:store growth [WRITES]` measures instead whether the cost of a write grows with the store: see `store-growth.ts`.
+ *
  * @module
  */
 import { Agent, request } from "node:http"
@@ -11,6 +13,12 @@ import { text } from "node:stream/consumers"
 import { Cluster } from "../../docs/demo/cluster.ts"
 import { run, type RunningNode } from "../../src/runtime/index.ts"
 import { etcdCluster } from "../conformance/servers/etcd.ts"
+import { growth } from "./store-growth.ts"
+
+if (process.argv[2] === "growth") {
+  await growth(Number(process.argv[3] ?? 20_000))
+  process.exit()
+}
 
 const [seconds = 5, clients = 8] = process.argv.slice(2).map(Number)
 const ROUNDS = 3

@@ -1,18 +1,33 @@
 /**
- * Raft: servers that elect leaders and replicate a log, for clients that increment a counter; and ways to break it.
+ * Raft with messages: leader election and log replication for a counter, the extensions of the dissertation, and seeded
+ * bugs.
  *
  * @module
  */
 import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { fifo } from "../../../src/index.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
+import { atSomeServer, leaderChange, membership, progress, reads } from "./raft-cluster/pairwise.ts"
 import type { Past } from "./raft-cluster/past.ts"
 import { raftSabotage } from "./raft-cluster/sabotage.ts"
+import {
+  afterCrash,
+  deafLeader,
+  everything,
+  extended,
+  inLockstep,
+  removedServer,
+  tinyMessages,
+  unhurried,
+  unreachableJoiner,
+} from "./raft-cluster/scenarios.ts"
 import {
   achieves,
   answers,
   askingLeaders,
+  basicRaft,
+  bounded,
   broken,
   catches,
   changes,
@@ -20,19 +35,25 @@ import {
   claiming,
   constants,
   crashing,
+  elects,
   fallingBehind,
+  fuzzable,
   inTime,
   lemmas,
   looksLikeOne,
   patience,
   patient,
+  reaching,
   repeating,
   retrying,
   safe,
+  safeIfSkipped,
   seek,
+  served,
   settled,
   simulated,
   simulates,
+  stable,
   violating,
   watched,
 } from "./raft-cluster/service.ts"
@@ -42,17 +63,17 @@ const sabotage = raftSabotage(counter)
 const base = { terms: [1, 0, 0], clients: 1, requests: 1, crashes: 0 }
 /** The first two servers lead in turn. */
 const changing = { ...base, terms: [1, 2, 0] }
-/** The first two servers lead in turn, and nobody asks for anything. */
+/** The first two servers lead in turn, without clients. */
 const undisturbed = { ...changing, clients: 0, requests: 0 }
-/** All servers may lead, and nobody asks for anything. */
+/** All servers may lead, without clients. */
 const elections = { terms: [1, 1, 1], clients: 0, requests: 0, crashes: 0 }
 
-/** What is set aside is used up in a crash: so it is as little as can be. */
+/** A crash skips the reserved sequence numbers, so clients reserve one at a time. */
 const seeking = { numbers: 1 }
 
 /**
- * Like figure 7 of the paper. All have the first entry. The second server has led the second term, and the first one the third, and no other has what they took then. The
- * third server has voted for both.
+ * Like figure 7 of the paper. All servers have the first entry. s2 led term 2 and s1 term 3, both with the vote of s3,
+ * and neither replicated its entries.
  */
 const diverged: Past = {
   s1: { term: 3, votedFor: "s1", log: [1, 3] },
@@ -60,7 +81,10 @@ const diverged: Past = {
   s3: { term: 3, votedFor: "s1", log: [1] },
 }
 
-/** The first server has committed two entries with the third one, which hears nothing any more, and has taken a snapshot. The second one has others, of the first term. */
+/**
+ * s1 has committed two entries with s3, which is now unreachable, and has taken a snapshot. s2 has conflicting entries
+ * of term 1.
+ */
 const compacted: Past = {
   s1: { term: 2, votedFor: "s1", log: [1, 2, 2], compacted: 2 },
   s2: { term: 1, votedFor: "s2", log: [1, 1, 1] },
@@ -70,24 +94,53 @@ const compacted: Past = {
 /** The second server has missed two terms. */
 const ahead = { term: 2, votedFor: "s1", log: [] }
 
+/** s1 has a snapshot of two entries, and s2 an empty log. */
+const lagging: Past = {
+  s1: { term: 1, votedFor: "s1", log: [1, 1, 1], compacted: 2 },
+  s2: { term: 1, votedFor: "s1", log: [] },
+}
+
+/** Messages are limited, and the rules of servers check that. */
+const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
+
+const mayPreVote = ({ role }: any) => role?._tag === "PreCandidate" && role.votes.length === 1
+const mayGetChunks = ({ role }: any) => role?.incoming?.data.length > tinyMessages.batchBytes / 3
+const mayLearn = ({ role }: any) => role?.learner !== undefined
+
+/** The leader of two servers may remove itself, and crash. */
+const selfRemoval = { ...undisturbed, terms: [3, 2], crashes: 1 }
+
+const features = {
+  leaderChange,
+  membership,
+  reads,
+  snapshots: atSomeServer(({ snapshot }) => snapshot.lastIncludedIndex > 0),
+  sessionExpiry: atSomeServer(({ sessions }) => (sessions.expiry?.upTo ?? 0) > 0),
+  clientRestart: ({ leftOf }: any) =>
+    Object.keys(leftOf.crashRecovery).some((name) => name.startsWith("c") && leftOf.crashRecovery[name] === 0),
+}
+
 /** The suite `replication/raft-cluster`. */
 export const raftClusterSuite: Suite = suite({
   name: "replication/raft-cluster",
-  description: "Servers that elect leaders and replicate a log by Raft, for clients that increment a counter",
-  source: "Ongaro and Ousterhout, In search of an understandable consensus algorithm (2014)",
+  description:
+    "Raft with messages: leader election, log replication, snapshots and membership changes, for a replicated counter",
+  source:
+    "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), and Ongaro, Consensus: Bridging Theory and Practice (2014)",
   constants,
   page: raftClusterPage,
   unreachable: {
-    "s3.change": "the third server does not lead where members change",
+    "s3.change": "s3 never leads in a configuration with membership changes",
     ...Object.fromEntries(
-      ["s1", "s2", "s3"].map((server) => [`${server}.compactAndCrash`, "who takes a snapshot sends nothing"]),
+      ["s1", "s2", "s3"].map((server) => [`${server}.compactAndCrash`, "taking a snapshot sends nothing"]),
     ),
-    "s1 receives InstallSnapshot": "the first server leads where another one falls behind a snapshot",
+    "s1 receives InstallSnapshot": "s1 is the leader wherever a follower needs a snapshot",
     ...Object.fromEntries(
       ["Confirm is sent", "Confirmed is sent", ...["s1", "s2", "s3"].map((server) => `${server}: timer lease`)]
-        .map((event) => [event, "reads go through the log here; replication/raft-reads has the others"]),
+        .map((event) => [event, "replication/raft-reads checks the reads that bypass the log"]),
     ),
   },
+  pairwise: { features, progress, excluded: { replacement: { violated: "disk-lost" } } },
   configurations: [
     holds("one-leader", { ...base, requests: 2 }, claiming(repeating, safe), 24418, 294128, 27),
     holds("answered-in-the-end", base, claiming(repeating, answers), 6310, 57056, 21),
@@ -99,7 +152,7 @@ export const raftClusterSuite: Suite = suite({
       34281,
       25,
     ),
-    // The client asks the first server, and the second one leads.
+    // The client starts with s1, but s2 leads.
     holds(
       "client-asks-another",
       { ...base, terms: [0, 1] },
@@ -108,7 +161,7 @@ export const raftClusterSuite: Suite = suite({
       241,
       14,
     ),
-    // A request that its client has forgotten may come after the next one, and is not executed then.
+    // A request from before the crash may arrive after a later one, and is then skipped.
     holds(
       "client-crashes",
       { ...base, terms: [1, 0], requests: 2, crashes: 1 },
@@ -319,6 +372,273 @@ export const raftClusterSuite: Suite = suite({
     ),
     holds("every-tick", { ...undisturbed, terms: [1] }, claiming({ clock: {} }, safe, inTime), 5, 6, 5),
     holds("members-change", undisturbed, claiming({ changes: 2, timers: patient }, safe, changes), 67606, 208707, 35),
+    covering(
+      holds(
+        "leader-crashes",
+        { ...changing, crashes: 1 },
+        claiming(crashing({ of: ["s1"], timers: afterCrash }), safe, achieves),
+        23059,
+        67160,
+        38,
+      ),
+      "leaderChange + crashRecovery",
+    ),
+    {
+      ...covering(
+        holds("crash-two-candidates", { ...changing, crashes: 1 }, claiming(crashing(), safe, achieves)),
+        "leaderChange + crashRecovery",
+      ),
+      long: true,
+    },
+    // Figure 4.6 of the dissertation.
+    holds(
+      "removed-leader-crashes",
+      selfRemoval,
+      claiming(
+        crashing({ of: ["s1"], changes: 1, isWatched: true }),
+        safe,
+        lemmas,
+        changes,
+        achieves,
+        reaching({
+          mayLeadAsNonMember: ({ currentTerm, log, role }) =>
+            role._tag === "Leader" && role.nextIndex.s2 > 0 &&
+            log.some(({ members, term }: any) => members?.includes("s1") === false && term < currentTerm),
+        }),
+      ),
+      3900,
+      8116,
+      22,
+    ),
+    holds(
+      "pre-vote",
+      { ...undisturbed, terms: [2, 2, 0] },
+      claiming(
+        { isWatched: true, options: extended, timers: unhurried },
+        safe,
+        lemmas,
+        reaching({
+          mayPreVote,
+          mayLeadAgain: ({ currentTerm, role }) => role._tag === "Leader" && currentTerm === 2,
+        }),
+      ),
+      737,
+      1395,
+      34,
+    ),
+    holds(
+      "pre-vote-repeated",
+      { ...undisturbed, terms: [1, 2] },
+      claiming({ ...repeating, isWatched: true, options: extended }, safe, lemmas, reaching({ mayPreVote })),
+      10274,
+      64485,
+      25,
+    ),
+    holds(
+      "pre-vote-logs-differ",
+      { ...undisturbed, terms: [4, 4, 4] },
+      claiming({ isWatched: true, past: diverged, options: { preVote: true }, timers: unhurried }, safe, lemmas),
+      248,
+      484,
+      23,
+    ),
+    holds(
+      "removed-server",
+      { ...undisturbed, terms: [1, 0, 2] },
+      claiming(
+        removedServer,
+        safe,
+        stable,
+        changes,
+        reaching({
+          removedMayCampaign: ({ currentTerm, role }) => role._tag === "PreCandidate" && currentTerm === 1,
+        }),
+      ),
+      168,
+      328,
+      28,
+    ),
+    holds("check-quorum", changing, claiming(deafLeader, safe, served), 659, 1741, 32),
+    holds(
+      "random-timeouts",
+      { ...undisturbed, terms: [3, 3] },
+      claiming(inLockstep(5), safe, elects, reaching({ mayLead: ({ role }) => role._tag === "Leader" })),
+      101,
+      119,
+      53,
+    ),
+    holds(
+      "learner-joins",
+      { ...base, terms: [1, 0] },
+      claiming(
+        { isWatched: true, members: ["s1"], changes: 1, options: extended, timers: unhurried },
+        safe,
+        lemmas,
+        changes,
+        reaching({ mayLearn }),
+      ),
+      160,
+      254,
+      19,
+    ),
+    holds(
+      "learner-unreachable",
+      { ...base, terms: [1, 0] },
+      claiming(unreachableJoiner(true), safe, served, reaching({ mayLearn })),
+      36,
+      70,
+      10,
+    ),
+    holds(
+      "batches",
+      { ...base, terms: [2, 0] },
+      claiming(
+        { ...limited, past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } }, timers: askingLeaders },
+        safe,
+        lemmas,
+        bounded,
+        achieves,
+        reaching({ mayBeBehind: ({ role }) => role?.behind !== undefined }),
+      ),
+      55,
+      83,
+      21,
+    ),
+    holds(
+      "chunks-repeated",
+      { ...undisturbed, terms: [2, 0] },
+      claiming({ ...repeating, ...limited, past: lagging }, safe, lemmas, bounded, reaching({ mayGetChunks })),
+      21,
+      122,
+      15,
+    ),
+    holds(
+      "chunks-crash",
+      { ...base, terms: [2, 0], crashes: 1 },
+      claiming(
+        crashing({ ...limited, of: ["s2"], past: lagging, timers: askingLeaders }),
+        safe,
+        lemmas,
+        bounded,
+        achieves,
+        reaching({ mayGetChunks }),
+      ),
+      283,
+      591,
+      25,
+    ),
+    covering(
+      holds(
+        "automatic-snapshots",
+        { ...base, terms: [2, 0], requests: 2, crashes: 1 },
+        claiming(crashing({ isWatched: true, options: { limits: { snapshotEntries: 1 } } }), safe, lemmas, achieves),
+        896,
+        1851,
+        29,
+      ),
+      "snapshots + crashRecovery + leaderChange",
+    ),
+    holds(
+      "client-redirected",
+      { ...base, terms: [0, 1] },
+      claiming(
+        { ...repeating, seeking: { ...seeking, hints: true } },
+        safe,
+        seek,
+        reaching({ mayBeRedirected: ({ isRedirected }) => isRedirected === true }),
+      ),
+      95,
+      568,
+      15,
+    ),
+    covering(
+      holds(
+        "session-expires",
+        { ...base, terms: [1], clients: 2 },
+        claiming({ ...repeating, seeking, options: { maxSessions: 1 } }, safeIfSkipped),
+        70,
+        423,
+        13,
+      ),
+      "sessionExpiry",
+    ),
+    // Clients that wait for a leader's announcement restart safely too.
+    holds(
+      "announced-client-crashes",
+      { ...base, terms: [1], crashes: 1 },
+      claiming(
+        crashing({ ...repeating, of: ["c1"] }),
+        safeIfSkipped,
+        reaching({
+          mayAskAfterRestart: ({ asked, session, waiting }) => session !== undefined && asked !== null && !waiting,
+        }),
+      ),
+      45,
+      80,
+      11,
+    ),
+    fuzzed(
+      "everything-2",
+      { terms: [6, 6], clients: 3, requests: 3, crashes: 3 },
+      claiming(everything, fuzzable, reaching({ mayLearn, mayGetChunks })),
+      { walks: 120, depth: 150 },
+      "leaderChange + membership + clientRestart + crashRecovery + loss",
+      "leaderChange + snapshots + duplication + partitions",
+      "leaderChange + reads",
+      "leaderChange + sessionExpiry",
+      "reads + sessionExpiry",
+      "snapshots + clientRestart + crashRecovery + loss",
+      "sessionExpiry + clientRestart + crashRecovery",
+      "sessionExpiry + snapshots + loss",
+      "reads + clientRestart + crashRecovery + duplication + partitions + loss",
+      "membership + reads + snapshots",
+      "membership + duplication + partitions",
+      "membership + sessionExpiry",
+      "sessionExpiry + duplication + partitions",
+    ),
+    fuzzed(
+      "everything-5",
+      { terms: [6, 6, 6, 6, 6], clients: 2, requests: 4, crashes: 3 },
+      claiming(everything, fuzzable, reaching({ mayLearn })),
+      { walks: 20, depth: 250 },
+      "snapshots + crashRecovery",
+    ),
+    {
+      ...fuzzed(
+        "everything-5-long",
+        { terms: [6, 6, 6, 6, 6], clients: 2, requests: 4, crashes: 3 },
+        claiming(everything, fuzzable, reaching({ mayLearn, mayGetChunks })),
+        { walks: 400, depth: 400 },
+        "leaderChange + membership + crashRecovery",
+        "snapshots + reads + loss + duplication + partitions",
+      ),
+      long: true,
+    },
+    broken(
+      "sabotage-removed-never-campaigns",
+      selfRemoval,
+      "achievesWhileLed",
+      9,
+      "s",
+      sabotage.removedNeverCampaigns,
+      crashing({ of: ["s1"], changes: 1 }),
+    ),
+    violating("sabotage-removed-disrupts", { ...undisturbed, terms: [1, 0, 2] }, "leaderStays", 14, {
+      ...removedServer,
+      options: basicRaft,
+    }),
+    violating("sabotage-no-check-quorum", changing, "nobodyWaits", 16, {
+      ...deafLeader,
+      options: { ...extended, checkQuorum: false },
+    }),
+    violating("sabotage-equal-timeouts", { ...undisturbed, terms: [3, 3] }, "splitVotesEnd", 45, inLockstep(0)),
+    violating("sabotage-no-catch-up", { ...base, terms: [1, 0] }, "nobodyWaits", 6, unreachableJoiner(false)),
+    violating("sabotage-unbounded-messages", { ...undisturbed, terms: [2, 0] }, "messagesAreBounded", 7, {
+      ...limited,
+      options: {},
+      past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } },
+      timers: patient,
+    }),
     broken(
       "sabotage-changes-at-once",
       undisturbed,

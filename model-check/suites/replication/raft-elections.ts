@@ -1,5 +1,5 @@
 /**
- * Elections of Raft, where servers are only partly connected.
+ * Raft's elections under partial network partitions.
  *
  * @module
  */
@@ -11,11 +11,11 @@ import { raftElectionsPage } from "./raft-elections/page.ts"
 
 const constants = {
   servers: atLeast(1, "servers"),
-  links: Schema.Array(Schema.String).annotate({ description: "the pairs of servers that are connected: s1-s2" }),
+  links: Schema.Array(Schema.String).annotate({ description: "the working links, such as s1-s2" }),
   preVote: Schema.Boolean.annotate({
-    description: "whether a server asks whether it would be elected, before it begins a new term",
+    description: "whether a server collects pre-votes before it starts a new term",
   }),
-  checkQuorum: Schema.Boolean.annotate({ description: "whether a leader steps down that does not reach a majority" }),
+  checkQuorum: Schema.Boolean.annotate({ description: "whether a leader steps down if it cannot reach a majority" }),
 }
 
 const plain = { preVote: false, checkQuorum: false }
@@ -31,7 +31,7 @@ const row = { servers: 4, links: ["s1-s2", "s2-s3", "s3-s4"] }
 /** The suite `replication/raft-elections`. */
 export const raftElectionsSuite: Suite = suite({
   name: "replication/raft-elections",
-  description: "Elections of Raft among servers of which some cannot reach each other",
+  description: "Raft's leader election under partial network partitions, with and without pre-vote and check-quorum",
   source: "Howard and Abraham, Raft does not guarantee liveness in the face of network faults (2020)",
   constants,
   page: raftElectionsPage,

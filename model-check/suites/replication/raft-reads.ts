@@ -1,5 +1,5 @@
 /**
- * Reads of a Raft cluster that are not in its log: a leader that asks whether it still leads, and one with a lease.
+ * Raft's reads that bypass the log: ReadIndex, and lease reads.
  *
  * @module
  */
@@ -11,6 +11,7 @@ import { leaseRules, raftLemmas, raftRules, readLemmas } from "../../../spec/rep
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
   type Budget,
+  type Faults,
   fifo,
   isQuiet,
   type Model,
@@ -24,23 +25,32 @@ import {
   unordered,
   variant,
 } from "../../../src/index.ts"
-import { type HeartbeatClock, longestLease, raftCluster, type raftServer } from "../../../src/replication/index.ts"
+import {
+  type HeartbeatClock,
+  longestLease,
+  raftCluster,
+  type RaftOptions,
+  type raftServer,
+} from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { changed, type Instead, sabotaged, without } from "../sabotage.ts"
-import { stepsWhen } from "./raft-cluster/steps-when.ts"
+import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster/pairwise.ts"
+import { extended } from "./raft-cluster/scenarios.ts"
+import { basicRaft } from "./raft-cluster/service.ts"
+import { dropping, stepsWhen } from "./raft-cluster/steps-when.ts"
 import { raftReadsPage } from "./raft-reads/page.ts"
 import { raftReadsSabotage } from "./raft-reads/sabotage.ts"
 
 const constants = {
   terms: Schema.Array(Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))).annotate({
-    description: "for each server the last term in which it becomes a candidate",
+    description: "per server, the last term in which it may be a candidate",
   }),
-  writes: atLeast(0, "writes of the first client"),
-  reads: atLeast(0, "reads of the second client"),
+  writes: atLeast(0, "writes of the writing client"),
+  reads: atLeast(0, "reads of each reading client"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -49,12 +59,15 @@ interface Circumstances extends Timing {
   readonly clock?: HeartbeatClock
   readonly lease?: number
   readonly network?: Network
-  /** The time-out of a follower. */
+  /** The election timeout. */
   readonly election?: number
-  /** How many clients read; one unless given. */
+  /** The number of reading clients. Default: 1. */
   readonly readers?: number
-  /** Whether it is remembered which rules servers break. */
+  /** Whether a ghost records the rules that servers break. */
   readonly isWatched?: boolean
+  readonly faults?: Faults
+  /** Options that override {@link basicRaft}. */
+  readonly options?: Partial<RaftOptions>
 }
 
 type Server = StateOf<ReturnType<typeof raftServer>>
@@ -64,12 +77,13 @@ const isRead = ({ _tag }: { readonly _tag: string }): boolean => _tag === "Read"
 
 const rulesOf = (lease: number | undefined) => ({ ...raftRules, ...leaseRules(lease !== undefined) })
 
-/** A leader that sends no heartbeats: nobody would replace it otherwise, where messages take no longer than they may. */
+/** A leader without periodic heartbeats. With bounded delays, it would otherwise never be replaced. */
 const silent: Instead = (usual) => without(usual(), ({ _tag, timer }) => _tag === "SetTimer" && timer === "heartbeat")
 
 const clusters = (
   { reads, terms, writes }: Constants,
-  { clock, election = 2, isWatched = false, lease, network = fifo(), readers = 1 }: Circumstances,
+  { clock, election = 2, isWatched = false, lease, network = fifo(), readers = 1, faults = {}, options = {} }:
+    Circumstances,
 ) => {
   const servers = names("s", terms.length)
   const { definition } = raftCluster({
@@ -81,7 +95,10 @@ const clusters = (
       ...writes > 0 ? [{ operations: [{ _tag: "Write", value: "v1" }], requests: writes }] : [],
     ],
     reads: { isRead, ...lease !== undefined && { lease } },
-    timing: { heartbeat: 1, election },
+    timing: { heartbeat: 1, election, jitter: 0 },
+    ...basicRaft,
+    ...options,
+    faults,
     mayBeWrong: true,
     ...clock !== undefined && { clock },
     network,
@@ -99,7 +116,7 @@ type Claims = Claim<ReturnType<typeof clusters>, Constants, Circumstances>
 const safe: Claims = (system, { reads, writes }, { readers = 1 }) =>
   replicatedService(system, { object, requests: readers * reads + writes })
 
-/** Where the first server is asked again when it leads no more: it cannot answer. */
+/** For a deposed leader that receives another read, which it cannot answer. */
 const unanswered: Claims = (system, constants, circumstances) => {
   const { mayAnswerAll: _, ...others } = safe(system, constants, circumstances) as Properties
   const mayBeAskedAgain = system.reachable(({ state }) => {
@@ -109,7 +126,7 @@ const unanswered: Claims = (system, constants, circumstances) => {
   return { ...others, mayBeAskedAgain }
 }
 
-/** Why it is safe, where servers are watched. */
+/** The lemmas and rules. The servers must be watched. */
 const lemmas: Claims = (system, { terms }, { lease }) => {
   const servers = names("s", terms.length)
   return {
@@ -119,31 +136,49 @@ const lemmas: Claims = (system, { terms }, { lease }) => {
   }
 }
 
-/** How long the first server waits. */
+/** The lengths of the first server's timers. */
 const inTime: Claims = (system, _, { election = 2, lease = 0 }) => lasts(system, "s1", { election, lease })
 
 const leased: Claims = (system, { terms }) => ({
   leaseIsExclusive: leaseIsExclusive(system, names("s", terms.length)),
 })
 
-/** Where nobody writes. */
+/** One round suffices for all reads, if there are no writes. */
 const once: Claims = (system, { reads, terms }) => ({
   asksOnce: asksOnce(system, { reads, servers: names("s", terms.length) }),
 })
 
-/** Where one server leads, or several in turn. */
+/** Progress. */
 const achieves: Claims = (system, { terms, writes }, { readers = 1 }) => ({
   achievesWhileLed: achievesWhileLed(system, {
     clients: names("c", readers + Math.min(writes, 1)),
     servers: names("s", terms.length),
+    terms: Object.fromEntries(terms.map((last, index) => [`s${index + 1}`, last])),
   }),
 })
 
-const { broken, claiming, violating } = claims(clusters, [safe, leased, achieves], {})
+/** In a terminal state, some read has been answered. */
+const oldest: Claims = ({ deadlockFree }) => ({
+  oldestReadAnswered: deadlockFree(({ history }) =>
+    Object.values(history).some(({ completed }) => completed.length > 0)
+  ),
+})
+
+/** Linearizability alone, for a scenario in which not all reads complete. */
+const linearizable: Claims = (system, constants, circumstances) => ({
+  linearizable: (safe(system, constants, circumstances) as Properties)["linearizable"]!,
+})
+
+/** Two rounds with reads can be in flight together. */
+const overlapping: Claims = ({ reachable }) => ({
+  roundsMayOverlap: reachable(atSomeServer(({ role }) => role._tag === "Leader" && role.earlier !== undefined)),
+})
+
+const { broken, claiming, violating } = claims(clusters, [safe, leased, achieves, oldest], {})
 
 const sabotage = raftReadsSabotage(object)
 
-/** The second server asks for votes when the first one leads, and all that was sent has arrived. */
+/** s2 campaigns once s1 has committed and no message is in flight. */
 const inTurn = (model: Model<any>): Model<any> =>
   withTiming(
     model,
@@ -153,7 +188,7 @@ const inTurn = (model: Model<any>): Model<any> =>
       timer !== "election" || process !== "s2" || (isQuiet(s) && (s.state["s1"] as Server).commitIndex > 0),
   )
 
-/** Moreover the first server has asked for a lease by then, and the second client writes when the second server leads. */
+/** Like `inTurn`, but s1 has requested a lease by then, and c2 writes while s2 leads. */
 const writeInTurn = (model: Model<any>): Model<any> => {
   const { "c2.ask": ask } = model.actions
   const leased = withTiming(
@@ -174,8 +209,8 @@ const writeInTurn = (model: Model<any>): Model<any> => {
 }
 
 /**
- * The first server answers a read, and then the second one leads and takes a write. Neither the first server nor its reader ever hears of that, and the reader asks
- * again.
+ * s1 answers a read; then s2 takes over and commits a write. Neither s1 nor its reader learns of that, and the reader
+ * reads again.
  */
 const replaced = (model: Model<any>): Model<any> => {
   const completed = (s: any, client: string): number => s.history[client]?.completed.length ?? 0
@@ -193,7 +228,7 @@ const replaced = (model: Model<any>): Model<any> => {
   )
 }
 
-/** The second server asks for votes while a read waits at the first one, and that asks again in the term after. */
+/** s2 campaigns while a read is pending at s1, and s1 leads again in the next term. */
 const interrupted = (model: Model<any>): Model<any> =>
   withTiming(
     model,
@@ -205,15 +240,43 @@ const interrupted = (model: Model<any>): Model<any> =>
     },
   )
 
+/** Under a steady stream of reads, the latest round is always unconfirmed. Here that is every round but the first. */
+const underLoad: Circumstances = {
+  readers: 2,
+  timers: (model) =>
+    stepsWhen(model, "under load", "only the first round of confirmations is delivered", {
+      deliver: ({ channels }, { channel: { from, to } }) => !(channels[`${from} → ${to}`][0]?.asked > 1),
+    }),
+}
+
+/** The second server fails, and the leader removes it, possibly while a read waits for its confirmation. */
+const shrinking: Circumstances = {
+  options: { changes: 1 },
+  timers: (model) =>
+    dropping(
+      stepsWhen(model, "s2 is removed", "the only membership change removes s2", {
+        "s1.change": (_, { server }) => server === "s2",
+      }),
+      "s2 receives nothing after the first commit",
+      ({ state }, { to }) => to === "s2" && state.s1.commitIndex > 0,
+    ),
+}
+
+const features = {
+  leaderChange,
+  membership,
+  lease: atSomeServer(({ role }) => role._tag === "Leader" && role.lease === "held"),
+}
+
 const base = { terms: [1, 2, 0], writes: 1, reads: 1 }
 /** Nobody writes. */
 const alone = { ...base, writes: 0 }
 
 /** Clocks of which one may run twice as fast as another. */
 const clock = { rate: { min: 1, max: 2 } }
-/** With such clocks, and this time-out: the longest lease. */
+/** The longest lease for such clocks and this timeout. */
 const drifting = { clock, election: 3, lease: longestLease(3, clock) }
-/** With a shorter time-out: a lease that is one tick too long. */
+/** A lease that is one tick too long. */
 const tooLong = { clock, election: 2, lease: longestLease(2, clock) + 1 }
 
 const watched = { isWatched: true }
@@ -221,18 +284,19 @@ const watched = { isWatched: true }
 /** The suite `replication/raft-reads`. */
 export const raftReadsSuite: Suite = suite({
   name: "replication/raft-reads",
-  description: "Reads of a Raft cluster that are not in its log",
-  source: "Ongaro, Consensus: bridging theory and practice (2014), section 6.4",
+  description: "Raft's linearizable reads that bypass the log: ReadIndex and leader leases",
+  source: "Ongaro, Consensus: Bridging Theory and Practice (2014), section 6.4",
   constants,
   page: raftReadsPage,
   unreachable: {
-    "InstallSnapshot is sent": "nobody takes snapshots here; replication/raft-cluster has them",
-    ...Object.fromEntries(["s1", "s2", "s3"].map((s) => [`${s}: timer heartbeat`, "its heartbeats are lost"])),
+    "InstallSnapshot is sent": "replication/raft-cluster checks snapshots",
+    ...Object.fromEntries(["s1", "s2", "s3"].map((s) => [`${s}: timer heartbeat`, "periodic heartbeats are left out"])),
     ...Object.fromEntries(
       ["s3 receives Vote", "s3 receives Appended", "s3 receives Confirmed", "s3 receives Request", "s3: timer lease"]
-        .map((event) => [event, "the third server never leads"]),
+        .map((event) => [event, "s3 never leads"]),
     ),
   },
+  pairwise: { features, progress },
   configurations: [
     holds("asks-each-time", { terms: [1, 0, 0], writes: 1, reads: 2 }, claiming({}, safe, achieves), 8523, 24511, 33),
     holds(
@@ -256,8 +320,8 @@ export const raftReadsSuite: Suite = suite({
       "two-readers",
       { terms: [1, 0], writes: 0, reads: 1 },
       claiming({ ...watched, readers: 2 }, safe, lemmas, achieves),
-      126,
-      263,
+      122,
+      259,
       18,
     ),
     holds(
@@ -313,6 +377,71 @@ export const raftReadsSuite: Suite = suite({
       ),
       long: true,
     },
+    holds(
+      "under-load",
+      { ...alone, terms: [1, 0, 0] },
+      claiming(underLoad, linearizable, oldest, overlapping),
+      1286,
+      4159,
+      21,
+    ),
+    holds(
+      "two-readers-lease",
+      { ...alone, terms: [1, 0] },
+      claiming(
+        { ...watched, readers: 2, clock: {}, lease: 2, network: unordered() },
+        safe,
+        leased,
+        lemmas,
+        overlapping,
+      ),
+      1182,
+      3239,
+      27,
+    ),
+    covering(
+      holds("members-shrink", { ...alone, terms: [1, 0] }, claiming(shrinking, safe, achieves), 36, 64, 12),
+      "membership",
+    ),
+    fuzzed(
+      "everything-5",
+      { terms: [4, 4, 4, 4, 4], writes: 3, reads: 4 },
+      claiming(
+        {
+          clock: {},
+          election: 4,
+          lease: 4,
+          readers: 2,
+          network: unordered({ loss: 2, duplication: 2 }),
+          faults: { crashRecovery: { total: 2, of: names("s", 5) } },
+          options: { ...extended, changes: 2, members: names("s", 4), timing: { heartbeat: 1, election: 4 } },
+        },
+        linearizable,
+        leased,
+      ),
+      { walks: 30, depth: 200 },
+      "lease + membership + loss + duplication",
+      "lease + leaderChange + crashRecovery",
+      "leaderChange + membership + loss + duplication + crashRecovery",
+    ),
+    broken(
+      "sabotage-reads-restart",
+      { ...alone, terms: [1, 0, 0] },
+      "oldestReadAnswered",
+      19,
+      "s",
+      sabotage.readsRestart,
+      underLoad,
+    ),
+    broken(
+      "sabotage-read-stranded",
+      { ...alone, terms: [1, 0] },
+      "achievesWhileLed",
+      11,
+      "s",
+      sabotage.readStranded,
+      shrinking,
+    ),
     // The time-out would do for clocks that do not run apart.
     violating("clocks-apart", alone, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
     violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {

@@ -1,30 +1,38 @@
 /**
- * Raft, before anybody sends a message; and what each of its rules is for.
+ * The abstract Raft, without messages, and a seeded bug for each of its rules.
  *
  * @module
  */
 import { Schema } from "effect"
 import { Raft, type RaftRule } from "../../../spec/replication/index.ts"
-import { variant } from "../../../src/index.ts"
+import { type Model, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { stepsWhen } from "./raft-cluster/steps-when.ts"
 import { raftPage } from "./raft/page.ts"
 
 const constants = {
   servers: atLeast(1, "servers"),
-  members: atLeast(1, "servers that are members at first"),
+  members: atLeast(1, "servers in the initial configuration"),
   terms: atLeast(1, "terms"),
-  entries: atLeast(1, "entries that a log may have"),
-  changes: Schema.Boolean.annotate({ description: "whether leaders also change the members" }),
+  entries: atLeast(1, "entries in a log, at most"),
+  changes: Schema.Boolean.annotate({ description: "whether leaders make membership changes" }),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** The row of a Raft without one of its rules, of whose properties only one is looked at. */
-const without = (name: string, rule: RaftRule, given: Constants, property: string, steps: number): Row<Constants> => {
+/** The row of a Raft that lacks one rule. Only one property is checked. */
+const without = (
+  name: string,
+  rule: RaftRule,
+  given: Constants,
+  property: string,
+  steps: number,
+  modelOf: (constants: Constants, missing: RaftRule) => Model<any> = Raft,
+): Row<Constants> => {
   const model = (constants: Constants) => {
-    const raft = Raft(constants, rule)
+    const raft = modelOf(constants, rule)
     return variant(
       raft,
       `${raft.name} without ${rule}`,
@@ -41,27 +49,64 @@ const changing = { ...base, entries: 3, changes: true }
 /** A fifth server may become a member. */
 const fifth = { ...changing, servers: 5, members: 4 }
 
+/**
+ * The scenario of the membership bug of 2015: two leaders each append a change that the other has not seen. With the fix,
+ * the second leader first commits a no-op, so logs need three entries. Leaders take turns to keep the model small.
+ */
+const rivalChanges = (constants: Constants, missing?: RaftRule): Model<any> => {
+  const raft = Raft(constants, missing)
+  const servers = names("s", constants.servers)
+  const witnessed = variant(raft, raft.name, ({ reachable }) => ({
+    properties: {
+      ...raft.properties,
+      rivalChangeCommitted: reachable(({ committed, log }) =>
+        committed.some(({ members, term }) => members !== null && term === 2) &&
+        servers.some((server) =>
+          log[server]!.some(({ members, term }, index) =>
+            members !== null && term === 1 && committed[index]?.term === 2
+          )
+        )
+      ),
+    },
+  }))
+  return stepsWhen(
+    witnessed,
+    "rival changes",
+    "s1 wins odd terms and s2 even ones; a leader's only command is its no-op",
+    {
+      win: (_, { s, t }) => s === (t % 2 === 1 ? "s1" : "s2"),
+      take: ({ log, term }, { s }) => log[s].at(-1)?.term !== term[s],
+    },
+  )
+}
+
+/** The smallest cluster with the bug of 2015: two removals from four servers leave disjoint majorities. */
+const four = { ...changing, servers: 4, members: 4 }
+
 /** The suite `replication/raft`. */
 export const raftSuite: Suite = suite({
   name: "replication/raft",
   page: raftPage,
   aliases: ["raft"],
-  description: "What Raft does to the logs of its servers, without messages",
+  description: "Raft's elections, log replication and membership changes, as an abstract model without messages",
   source:
-    "Ongaro and Ousterhout, In search of an understandable consensus algorithm (2014); Ongaro, Consensus: bridging theory and practice (2014), section 4.1",
+    "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), and Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 4",
   constants,
   configurations: [
     holds("3-terms", base, Raft, 14821, 68956, 12),
     holds("4-terms", { ...base, terms: 4 }, Raft, 89221, 426793, 13),
-    holds("changes", changing, Raft, 154126, 1007629, 17),
-    holds("fifth-server", { ...fifth, entries: 2, terms: 2 }, Raft, 116397, 999997, 15),
+    holds("changes", changing, Raft, 163060, 1068082, 17),
+    holds("fifth-server", { ...fifth, entries: 2, terms: 2 }, Raft, 122337, 1052017, 15),
     { ...holds("fifth-server-3-terms", { ...fifth, entries: 2 }, Raft, 1549401, 13811209, 17), long: true },
+    holds("rival-changes", four, rivalChanges, 28160, 266378, 19),
     without("two-votes", "oneVote", base, "electionSafety", 2),
     without("any-log-wins", "upToDate", base, "leaderCompleteness", 5),
     // Figure 8 of the paper.
     without("earlier-term-committed", "ownTerm", { ...base, terms: 4 }, "leaderCompleteness", 8),
     without("two-changes-at-once", "oneChange", changing, "leaderCompleteness", 5),
-    // The mistake of 2015: two leaders change the members, each once.
+    // The bug of 2015: two leaders make one membership change each.
     without("change-before-commit", "committedFirst", { ...fifth, entries: 1 }, "leaderCompleteness", 7),
+    // The constants and assumptions of `rival-changes`, which therefore depends on the fix.
+    without("rival-changes-before-commit", "committedFirst", four, "leaderCompleteness", 7, rivalChanges),
   ],
 })

@@ -1,5 +1,5 @@
 /**
- * Raft with its messages, as others have specified it: the counts that TLC reports; and a leader that asks nobody.
+ * Raft's public TLA+ specification, with the state counts that TLC reports, and one seeded bug.
  *
  * @module
  */
@@ -13,11 +13,11 @@ import { standardRaftPage } from "./raft/page.ts"
 const constants = {
   servers: atLeast(1, "servers"),
   values: atLeast(0, "values that clients send, each once"),
-  elections: atLeast(0, "elections that begin"),
+  elections: atLeast(0, "elections, at most"),
   restarts: atLeast(0, "restarts of servers"),
 }
 
-/** A leader commits whatever it has. */
+/** A leader commits its whole log without waiting for a majority. */
 const commitsAlone = (given: ConstantsOf<typeof constants>): Model<StandardRaft> =>
   variant(StandardRaft(given), "Raft, whose leader commits alone", ({ action }) => ({
     actions: {

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { keyed } from "../keyed.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
@@ -85,7 +86,7 @@ export const keyValueStore = (
     isTooLate: (state, { key }, result) =>
       result?._tag === "GetOk" &&
       !textOf(result.value).startsWith(textOf(Object.hasOwn(state, key) ? state[key] : absent)),
-    apply: (state, operation) => {
+    apply: keyed<KeyValueState, KeyValueOperation, KeyValueResult>(({ key }) => String(key), (state, operation) => {
       const { key } = operation
       const value = Object.hasOwn(state, key) ? state[key] : absent
       switch (operation._tag) {
@@ -100,5 +101,5 @@ export const keyValueStore = (
           return [others, { _tag: "DeleteOk" }]
         }
       }
-    },
+    }),
   })

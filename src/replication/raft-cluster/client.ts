@@ -1,5 +1,6 @@
 /**
- * The client of Raft that finds the leader by itself: section 8 of the paper, and Ongaro, *Consensus: bridging theory and practice* (2014), section 6.2.
+ * The Raft client that finds the leader itself: section 8 of the paper, and sections 6.2 and 6.3 of Ongaro's
+ * dissertation.
  *
  * @module
  */
@@ -8,42 +9,54 @@ import { atMost } from "../../system/budget.ts"
 import { machine, type MachineState } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
 import { wholeTicks } from "../../system/ticks.ts"
+import { clientSession, clientSessionFields, type SessionStep } from "../client-session.ts"
 import { ServiceMessage, type ServiceRequests } from "../client.ts"
+import type { SessionLimit } from "../sessions.ts"
+import { NotLeader } from "./message.ts"
+import { withField } from "./state.ts"
 
-/** How a client asks that finds the leader by itself. */
+/**
+ * The options of a client that finds the leader itself.
+ *
+ * @category Raft
+ */
 export interface RaftSeeking {
-  /** After how many ticks without an answer it asks the next server; 1 unless given. */
+  /** The ticks without a response after which the client tries the next server. Default: 1. */
   readonly patience?: number
-  /** How many numbers of requests it sets aside with one forced write; 1,000 unless given. A crash uses up those that are left. */
+  /** How many sequence numbers one forced write reserves. A crash skips the unused ones. Default: 1,000. */
   readonly numbers?: number
+  /** Whether followers redirect the client to the leader. Default: true. */
+  readonly hints?: boolean
 }
 
 const client = machine({
   durable: {
-    /** The last number that is set aside. It has given its requests no greater one, in none of its lives. */
+    /** No incarnation of the client has used a greater sequence number. */
     reserved: Schema.Int,
   },
   volatile: {
-    /** Whom it asks. */
+    /** The server that receives the next request. */
     server: Schema.String,
-    /** Its last request. */
-    asked: Schema.NullOr(Schema.Struct({ sequence: Schema.Int, operation: Schema.Json })),
-    /** Whether it waits for the answer. */
-    waiting: Schema.Boolean,
+    /** Present if the client has followed a hint since its retry timer was set. */
+    isRedirected: Schema.optionalKey(Schema.Literal(true)),
+    ...clientSessionFields,
   },
-  messages: ServiceMessage,
+  messages: Schema.Union([ServiceMessage, NotLeader]),
   timers: ["retry"],
   replies: Schema.Json,
 })
 
 /**
- * A client, which asks for one operation after the other when its environment wants to (input `ask`), and replies with the result. It asks one server; and where
- * it is not answered in time, the next one, for the same request. Only a leader answers.
+ * A Raft client that runs one operation at a time (input `ask`) and replies with its result. It sends the request to one
+ * server, follows that server's leader hint, and tries the next server after a timeout.
  *
- * It may crash: no two requests have the same number, also of different lives.
+ * The client may crash and restart: it never reuses a sequence number.
  *
- * @param definition - the `servers`; the `operations` that it may be asked for; how many `requests` it makes at most; and how it asks: see {@link RaftSeeking}.
- * @throws InvalidBudget, and InvalidDefinition where `patience` or `numbers` is no whole number, at least 1.
+ * @param definition - the `servers`; the workload ({@link ServiceRequests}), whose `requests` bounds the sequence numbers
+ *   of all incarnations together; the options of {@link RaftSeeking}; the servers' `maxSessions`
+ *   ({@link SessionLimit}); and `needsSession`, which is false for reads that bypass the log.
+ * @throws InvalidBudget; InvalidDefinition if `patience` or `numbers` is not a positive integer.
+ * @category Raft
  *
  * @example
  * ```ts
@@ -58,46 +71,67 @@ const client = machine({
  * ```
  */
 export const raftClient = (
-  { numbers = 1_000, operations, patience = 1, requests, servers }:
+  {
+    hints = true,
+    maxSessions,
+    needsSession = () => true,
+    numbers = 1_000,
+    operations,
+    patience = 1,
+    requests,
+    servers,
+  }:
     & ServiceRequests
     & RaftSeeking
-    & { readonly servers: ReadonlyArray<string> },
+    & SessionLimit
+    & { readonly servers: ReadonlyArray<string>; readonly needsSession?: (operation: any) => boolean },
 ) => {
   wholeTicks("the patience of a client", patience, 1)
-  wholeTicks("the numbers that a client sets aside", numbers, 1)
-  const most = atMost("requests", requests)
+  wholeTicks("the numbers that a client reserves", numbers, 1)
+  const expires = maxSessions !== undefined
+  const session = clientSession({ most: atMost("requests", requests), block: numbers, expires, needsSession })
   const { cancelTimer, input, next, process, reply, send, setTimer } = client
   type State = MachineState<typeof client>
 
-  const ask = (state: State, asked: NonNullable<State["asked"]>) =>
-    next(
-      { ...state, asked, waiting: true },
-      send(state.server, { _tag: "Request", view: 0, ...asked }),
-      setTimer("retry", patience),
-    )
+  const request = ({ asked, server }: State) =>
+    asked === null ? [] : [send(server, { _tag: "Request", view: 0, ...asked })]
+
+  const transmit = (state: State) =>
+    next(withField(state, "isRedirected", undefined), request(state), setTimer("retry", patience))
+
+  const perform = (step: SessionStep<State> | undefined) => {
+    if (step === undefined) return ignore
+    if (step._tag === "Send") return transmit(step.state)
+    return next(withField(step.state, "isRedirected", undefined), cancelTimer("retry"), reply(step.result))
+  }
 
   return process({
     initial: { reserved: 0, server: servers[0] ?? "", asked: null, waiting: false },
     inputs: {
       ask: input({ operation: operations }, (state, { operation }) => {
-        const sequence = (state.asked?.sequence ?? state.reserved) + 1
-        if (state.waiting || sequence > most) return ignore
-        const reserved = sequence > state.reserved ? state.reserved + numbers : state.reserved
-        return ask({ ...state, reserved }, { sequence, operation })
+        const invoked = session.invoked(state, operation)
+        return invoked === undefined ? ignore : transmit(invoked)
       }),
     },
     receive: {
-      Response: (state, { result, sequence }) =>
-        state.waiting && state.asked?.sequence === sequence
-          ? next({ ...state, waiting: false }, cancelTimer("retry"), reply(result))
-          : ignore,
+      Response: (state, response) => perform(session.responded(state, response)),
+      ...expires && { SessionExpired: (state, expiry) => perform(session.expired(state, expiry)) },
+      NotLeader: (state, { leader, sequence }, { from }) => {
+        // The hint answers an earlier attempt, or names a server that this client must not use.
+        const isCurrent = state.waiting && state.asked?.sequence === sequence && from === state.server
+        if (!hints || !isCurrent || !servers.includes(leader)) return ignore
+        // Hints may be stale, and two servers may name each other. So the client follows one hint per timeout.
+        if (state.isRedirected) return ignore
+        const redirected: State = { ...state, server: leader, isRedirected: true }
+        return next(redirected, request(redirected), setTimer("retry", patience))
+      },
     },
     timers: {
-      retry: (state) => {
-        if (!state.waiting || state.asked === null) return ignore
-        const server = servers[(servers.indexOf(state.server) + 1) % servers.length] as string
-        return ask({ ...state, server }, state.asked)
-      },
+      // The sequence number stays, so that the servers can deduplicate the request.
+      retry: (state) =>
+        state.waiting
+          ? transmit({ ...state, server: servers[(servers.indexOf(state.server) + 1) % servers.length] as string })
+          : ignore,
     },
   })
 }

@@ -1,112 +1,170 @@
 /**
- * The election of a leader: sections 5.2 and 5.4.1 of the paper.
+ * Leader election: sections 5.2 and 5.4.1 of the paper. Pre-vote (9.6), leader stickiness (4.2.3) and the candidacy of
+ * a server that is being removed (4.2.2) are from Ongaro's dissertation.
  *
  * @module
  */
 import { andThen, ignore } from "../../system/process.ts"
 import type { MachineRole } from "../../system/role.ts"
-import { isMajority, membersOf } from "./members.ts"
-import { lastIndex, server, type State, type Step, termAt } from "./state.ts"
-import type { RaftTiming } from "./timing.ts"
+import { checkQuorum } from "./check-quorum.ts"
+import { committedMembers, isMajority, membersOf, peersOf } from "./members.ts"
+import { checkLearner } from "./membership.ts"
+import type { Settings } from "./options.ts"
+import { becomeLeader } from "./replication.ts"
+import { including, lastIndex, server, type State, type Step, termAt, withField } from "./state.ts"
+import { resetElectionTimer, stepDown } from "./timers.ts"
 
-const { broadcast, cancelTimer, next, send, setTimer } = server
+const { broadcast, cancelTimer, next, send } = server
 
-/** A server waits anew before it becomes a candidate, if it still may, or before its promise is over. */
-export const waiting = (lastTerm: number, { election }: RaftTiming) => (state: State): Step =>
-  next(
-    state,
-    state.currentTerm < lastTerm || state.isLoyal ? setTimer("election", election) : cancelTimer("election"),
-  )
+type Position = { readonly lastLogIndex: number; readonly lastLogTerm: number }
+type Termed = { readonly term: number }
 
-/** What a server does in elections. */
-export const election = ({ hasLeases, lastTerm, lead, self, wait }: {
-  readonly self: string
-  /** The last term in which it becomes a candidate. */
-  readonly lastTerm: number
-  readonly wait: (state: State) => Step
-  /** Whether leaders read without asking, for some time. */
-  readonly hasLeases: boolean
-  /** What it does when it has won. */
-  readonly lead: (state: State) => Step
-}): ReadonlyArray<MachineRole<typeof server>> => {
-  /** Whoever sees a later term than its own takes that, and follows. */
-  const seeTerm = (state: State, { term }: { readonly term: number }) => {
-    if (term <= state.currentTerm) return ignore
-    const after: State = { ...state, currentTerm: term, votedFor: null, role: { _tag: "Follower" } }
-    return andThen(next(after, cancelTimer("heartbeat"), cancelTimer("lease")), wait)
+const positionOf = (state: State): Position => ({
+  lastLogIndex: lastIndex(state),
+  lastLogTerm: termAt(state, lastIndex(state)),
+})
+
+/** The election restriction. A majority stores each committed entry, so a candidate that lacks one cannot win. */
+const isUpToDate = ({ lastLogIndex, lastLogTerm }: Position, voter: State): boolean => {
+  const own = positionOf(voter)
+  return lastLogTerm > own.lastLogTerm || (lastLogTerm === own.lastLogTerm && lastLogIndex >= own.lastLogIndex)
+}
+
+/** The rules for terms, which apply before any other rule, and the rules for elections. */
+export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof server>> => {
+  const { lastTerm, leaderHints, lease, preVote, self, stickyLeader } = settings
+  const wait = (state: State) => resetElectionTimer(settings, state)
+
+  /** A later term makes any server a follower that has not voted yet. */
+  const seeTerm = (state: State, { term }: Termed) =>
+    term <= state.currentTerm ? ignore : stepDown(settings, { ...state, currentTerm: term, votedFor: null })
+
+  /**
+   * A server with a current leader ignores vote requests, and their terms too. Otherwise a removed server, which gets
+   * no heartbeats, could depose every leader; and a new leader could write while the old one serves lease reads.
+   */
+  const ignoresCandidates = ({ isLoyal, role }: State): boolean => isLoyal || (stickyLeader && role._tag === "Leader")
+
+  const seeCandidate = (state: State, message: Termed) => ignoresCandidates(state) ? ignore : seeTerm(state, message)
+
+  /** The sender leads the current term, so any candidacy for it is lost. */
+  const follow = (state: State, { term }: Termed, { from: leader }: { readonly from: string }) => {
+    // A deposed leader must not postpone an election.
+    if (term < state.currentTerm) return ignore
+    const role = state.role._tag === "Follower" ? state.role : { _tag: "Follower" } as const
+    return wait({ ...state, role: leaderHints ? { ...role, leader } : role, isLoyal: state.isLoyal || stickyLeader })
   }
 
-  /** Somebody else leads this term. */
-  const follow = (state: State, { term }: { readonly term: number }) =>
-    term < state.currentTerm ? ignore : wait({ ...state, role: { _tag: "Follower" } })
+  /**
+   * A server whose removal is not known to be committed may have the only log that can win, so it still campaigns
+   * (figure 4.6). `isMajority` does not count its own vote.
+   */
+  const mayCampaign = (state: State): boolean =>
+    state.currentTerm < lastTerm && (membersOf(state).includes(self) || committedMembers(state).includes(self))
 
-  const count = (state: State): Step =>
-    state.role._tag === "Candidate" && isMajority(state, state.role.votes)
-      ? andThen(next(state, cancelTimer("election")), lead)
-      : next(state)
+  const campaign = (state: State): Step => {
+    const term = state.currentTerm + 1
+    return andThen(
+      next(
+        { ...state, currentTerm: term, votedFor: self, role: { _tag: "Candidate", votes: [self] } },
+        broadcast(peersOf(state, self), { _tag: "RequestVote", term, ...positionOf(state) }),
+      ),
+      wait,
+      tally,
+    )
+  }
+
+  /** The term stays, so a server that cannot win does not depose the leader when it is reachable again. */
+  const preCampaign = (state: State): Step =>
+    andThen(
+      next(
+        { ...state, role: { _tag: "PreCandidate", votes: [self] } },
+        broadcast(peersOf(state, self), { _tag: "RequestPreVote", term: state.currentTerm, ...positionOf(state) }),
+      ),
+      wait,
+      tally,
+    )
+
+  const tally = (state: State): Step => {
+    const { role } = state
+    if (!("votes" in role) || !isMajority(state, role.votes)) return next(state)
+    return role._tag === "PreCandidate"
+      ? campaign(state)
+      : andThen(next(state, cancelTimer("election")), (state) => becomeLeader(settings, state))
+  }
+
+  const count = (phase: "PreCandidate" | "Candidate") =>
+  (
+    state: State,
+    { term, voteGranted }: Termed & { readonly voteGranted: boolean },
+    { from: voter }: { readonly from: string },
+  ) => {
+    const { currentTerm, role } = state
+    // A vote counts only in its own phase and term, and once.
+    if (role._tag !== phase || term !== currentTerm || !voteGranted || role.votes.includes(voter)) return ignore
+    return tally({ ...state, role: { ...role, votes: including(role.votes, voter) } })
+  }
 
   return [
     {
       receive: {
-        RequestVote: (state, message) => state.isLoyal ? ignore : seeTerm(state, message),
+        RequestVote: seeCandidate,
         Vote: seeTerm,
         AppendEntries: seeTerm,
         Appended: seeTerm,
         InstallSnapshot: seeTerm,
         Confirm: seeTerm,
         Confirmed: seeTerm,
+        // This is the sender's current term, not the one that it would start.
+        RequestPreVote: seeCandidate,
+        PreVote: seeTerm,
+        SnapshotChunk: seeTerm,
+        ChunkReceived: seeTerm,
       },
     },
     {
       start: wait,
       receive: {
-        RequestVote: (state, { lastLogIndex, lastLogTerm, term }, { from: candidate }) => {
-          const { currentTerm, votedFor } = state
+        RequestVote: (state, message, { from: candidate }) => {
+          const { currentTerm, role, votedFor } = state
           const vote = (voteGranted: boolean) => send(candidate, { _tag: "Vote", term: currentTerm, voteGranted })
-          if (state.isLoyal) return ignore
-          if (term < currentTerm) return next(state, vote(false))
-          const ownLastTerm = termAt(state, lastIndex(state))
-          const isUpToDate = lastLogTerm > ownLastTerm ||
-            (lastLogTerm === ownLastTerm && lastLogIndex >= lastIndex(state))
-          // A candidate can do nothing with a refusal in its own term, and is sent none.
-          if (!isUpToDate || (votedFor !== null && votedFor !== candidate)) return ignore
-          return andThen(next({ ...state, votedFor: candidate }, vote(true)), wait)
+          if (ignoresCandidates(state)) return ignore
+          // The rejection tells the candidate the current term.
+          if (message.term < currentTerm) return next(state, vote(false))
+          // One vote per term gives at most one leader per term. A rejection would tell the candidate nothing.
+          if (!isUpToDate(message, state) || (votedFor !== null && votedFor !== candidate)) return ignore
+          // The voter gives the candidate a whole timeout to win, and does not compete with it meanwhile.
+          const voter: State = role._tag === "PreCandidate" ? { ...state, role: { _tag: "Follower" } } : state
+          return andThen(next({ ...voter, votedFor: candidate }, vote(true)), wait)
         },
-        Vote: (state, { term, voteGranted }, { from: voter }) => {
-          const { currentTerm, role } = state
-          if (role._tag !== "Candidate" || term !== currentTerm || !voteGranted) return ignore
-          if (role.votes.includes(voter)) return ignore
-          return count({ ...state, role: { ...role, votes: [...role.votes, voter].toSorted() } })
+        Vote: count("Candidate"),
+        RequestPreVote: (state, message, { from: candidate }) => {
+          const { currentTerm: term } = state
+          const vote = (voteGranted: boolean) => next(state, send(candidate, { _tag: "PreVote", term, voteGranted }))
+          if (ignoresCandidates(state)) return ignore
+          // Without this rejection, a server with the best log but an old term could never start an election.
+          if (message.term < term) return vote(false)
+          // The server has not voted in the next term, and a pre-vote is neither recorded nor exclusive.
+          return isUpToDate(message, state) ? vote(true) : ignore
         },
+        PreVote: count("PreCandidate"),
         AppendEntries: follow,
         InstallSnapshot: follow,
-        /** Who confirms a leader that wants a lease is loyal to it. */
-        Confirm: (state, { term }) =>
-          !hasLeases || term < state.currentTerm
-            ? ignore
-            : wait({ ...state, role: { _tag: "Follower" }, isLoyal: true }),
+        SnapshotChunk: follow,
+        // A confirmation grants a lease, which is safe only if the follower votes for nobody until it has expired.
+        Confirm: (state, message, context) =>
+          lease > 0 ? follow({ ...state, isLoyal: true }, message, context) : ignore,
       },
       timers: {
-        /** It has heard of no leader, or has not won. */
         election: (given) => {
-          const state = { ...given, isLoyal: false }
-          if (state.currentTerm >= lastTerm || !membersOf(state).includes(self)) return wait(state)
-          const term = state.currentTerm + 1
-          const lastLogIndex = lastIndex(state)
-          const lastLogTerm = termAt(state, lastLogIndex)
-          return andThen(
-            next(
-              { ...state, currentTerm: term, votedFor: self, role: { _tag: "Candidate", votes: [self] } },
-              broadcast(membersOf(state).filter((name) => name !== self), {
-                _tag: "RequestVote",
-                term,
-                lastLogIndex,
-                lastLogTerm,
-              }),
-            ),
-            wait,
-            count,
-          )
+          if (given.role._tag === "Leader") {
+            return andThen(checkQuorum(settings, given), (state) => wait(checkLearner(state)))
+          }
+          // The leader has been silent for a whole timeout, or the election has no winner.
+          const role = given.role._tag === "Follower" ? withField(given.role, "leader", undefined) : given.role
+          const state = { ...given, role, isLoyal: false }
+          if (!mayCampaign(state)) return wait(state)
+          return preVote ? preCampaign(state) : campaign(state)
         },
       },
     },

@@ -1,17 +1,30 @@
 /**
- * Changes of the members, one server at a time: Ongaro, *Consensus: bridging theory and practice* (2014), chapter 4, with the correction that he
- * announced in 2015: a leader changes nothing before it has committed an entry of its own term.
+ * Configurations and quorums: Ongaro, *Consensus: Bridging Theory and Practice* (2014), section 4.1.
  *
  * @module
  */
-import type { State } from "./state.ts"
+import { entriesAfter, type State } from "./state.ts"
 
-/** The members as the last change in its log has them, committed or not. */
-export const membersOf = ({ log, snapshot }: Pick<State, "log" | "snapshot">): ReadonlyArray<string> =>
+type Log = Pick<State, "log" | "snapshot">
+
+/** The latest configuration in a log. It takes effect when it is appended, not when it is committed. */
+export const membersOf = ({ log, snapshot }: Log): ReadonlyArray<string> =>
   log.findLast(({ members }) => members !== null)?.members ?? snapshot.members
 
-/** Whether these are a majority of the members. */
-export const isMajority = (state: Pick<State, "log" | "snapshot">, some: ReadonlyArray<string>): boolean => {
+/** The latest configuration that a server knows to be committed. */
+export const committedMembers = (state: State): ReadonlyArray<string> =>
+  membersOf({ ...state, log: entriesAfter(state, state.snapshot.lastIncludedIndex, state.commitIndex) })
+
+/** Whether the log has a configuration that is not known to be committed. */
+export const hasOpenChange = (state: State): boolean =>
+  entriesAfter(state, state.commitIndex).some(({ members }) => members !== null)
+
+/** Whether some servers include a majority of the members. Other servers do not count, not even the leader itself. */
+export const isMajority = (state: Log, some: ReadonlyArray<string>): boolean => {
   const members = membersOf(state)
   return 2 * members.filter((name) => some.includes(name)).length > members.length
 }
+
+/** The members other than `self`. */
+export const peersOf = (state: Log, self: string): ReadonlyArray<string> =>
+  membersOf(state).filter((name) => name !== self)

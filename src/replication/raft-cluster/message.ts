@@ -1,5 +1,5 @@
 /**
- * The log of Raft, and the messages of its servers: the calls of figure 2 of the paper, and their answers.
+ * Raft's log entries and messages: the RPCs of figures 2 and 13 of the paper, as requests and responses.
  *
  * @module
  */
@@ -8,16 +8,25 @@ import { ServiceMessage } from "../client.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { ViewMessage } from "../view-service.ts"
 
-/** An entry of the log: the term of the leader that took it, and what a client has asked for, the new members, or neither. */
+/**
+ * A log entry: a client's request, a new configuration (`members`), or a no-op if both are `null`. `term` is that of
+ * the leader that appended it.
+ *
+ * @category Raft
+ */
 export const RaftLogEntry = Schema.Struct({
   term: Schema.Int,
   request: Schema.NullOr(ClientRequest),
   members: Schema.NullOr(Schema.Array(Schema.String)),
 })
-/** The type of {@link RaftLogEntry}. */
+/**
+ * The type of {@link RaftLogEntry}.
+ *
+ * @category Raft
+ */
 export type RaftLogEntry = typeof RaftLogEntry.Type
 
-/** What stands for the entries up to an index: the object after them, with what clients were answered; and the members. */
+/** Replaces the entries up to an index: the state machine with its client sessions, and the configuration. */
 export const RaftSnapshot = Schema.Struct({
   lastIncludedIndex: Schema.Int,
   lastIncludedTerm: Schema.Int,
@@ -27,13 +36,17 @@ export const RaftSnapshot = Schema.Struct({
 /** The type of {@link RaftSnapshot}. */
 export type RaftSnapshot = typeof RaftSnapshot.Type
 
-/** What the servers of Raft say to each other. Indexes count from 1, as in the paper; 0 is before the first entry. */
+/**
+ * The messages between Raft servers. `term` is always the sender's current term. Log indexes start at 1, as in the paper.
+ *
+ * @category Raft
+ */
 export const RaftMessage = Schema.TaggedUnion({
-  /** A candidate asks for a vote, and says how up to date its log is. */
+  /** A candidate requests a vote, and says how up to date its log is. */
   RequestVote: { term: Schema.Int, lastLogIndex: Schema.Int, lastLogTerm: Schema.Int },
-  /** The answer. */
+  /** The response to `RequestVote`. */
   Vote: { term: Schema.Int, voteGranted: Schema.Boolean },
-  /** The leader gives a follower the entries after `prevLogIndex`, or none: a heartbeat. */
+  /** The leader sends the entries after `prevLogIndex`. Without entries, this is a heartbeat. */
   AppendEntries: {
     term: Schema.Int,
     prevLogIndex: Schema.Int,
@@ -41,15 +54,41 @@ export const RaftMessage = Schema.TaggedUnion({
     entries: Schema.Array(RaftLogEntry),
     leaderCommit: Schema.Int,
   },
-  /** The answer: the follower has the leader's log up to this `index`; or, without success, another entry there, or none. */
-  Appended: { term: Schema.Int, success: Schema.Boolean, index: Schema.Int },
-  /** The leader gives a follower its snapshot, in the place of entries that it no longer has. */
+  /**
+   * The response to entries or a snapshot. On success, the follower's log matches the leader's up to `index`. Otherwise
+   * it has no matching entry at `index`, and if it is far behind, it reports its `lastLogIndex`.
+   */
+  Appended: {
+    term: Schema.Int,
+    success: Schema.Boolean,
+    index: Schema.Int,
+    lastLogIndex: Schema.optionalKey(Schema.Int),
+  },
+  /** The leader sends a snapshot that fits into one message, in place of entries that it has discarded. */
   InstallSnapshot: { term: Schema.Int, snapshot: RaftSnapshot },
-  /** The leader asks, for the `asked`-th time in its term, whether it still leads. */
+  /** The leader checks that it still leads, in read round number `asked` of its term. */
   Confirm: { term: Schema.Int, asked: Schema.Int },
-  /** The answer: nobody leads a later term, as far as the follower knows. */
+  /** The response to `Confirm`: the follower knows of no later term. */
   Confirmed: { term: Schema.Int, asked: Schema.Int },
+  /** A pre-candidate asks whether it would get a vote in the term after `term`. */
+  RequestPreVote: { term: Schema.Int, lastLogIndex: Schema.Int, lastLogTerm: Schema.Int },
+  /** The response to `RequestPreVote`. It does not bind the sender. */
+  PreVote: { term: Schema.Int, voteGranted: Schema.Boolean },
+  /** A part of a larger snapshot: its JSON text from `offset` on. `done` marks the last chunk. */
+  SnapshotChunk: {
+    term: Schema.Int,
+    lastIncludedIndex: Schema.Int,
+    lastIncludedTerm: Schema.Int,
+    offset: Schema.Int,
+    data: Schema.String,
+    done: Schema.Boolean,
+  },
+  /** The response to a chunk that does not complete the snapshot: the `offset` that the follower needs next. */
+  ChunkReceived: { term: Schema.Int, lastIncludedIndex: Schema.Int, offset: Schema.Int },
 })
 
-/** The messages of a Raft cluster. */
-export const RaftClusterMessage = Schema.Union([ServiceMessage, ViewMessage, RaftMessage])
+/** A follower's response to a client's request: the server that it believes to be the leader. */
+export const NotLeader = Schema.TaggedStruct("NotLeader", { sequence: Schema.Int, leader: Schema.String })
+
+/** All messages of a Raft cluster. */
+export const RaftClusterMessage = Schema.Union([ServiceMessage, ViewMessage, RaftMessage, NotLeader])

@@ -1,86 +1,130 @@
 /**
- * Reads that are not in the log: Ongaro, *Consensus: bridging theory and practice* (2014), section 6.4.
+ * Reads that bypass the log: Ongaro, *Consensus: Bridging Theory and Practice* (2014), section 6.4.
  *
- * A leader cannot know by itself that it still leads. So it asks a majority, and then answers with what it has applied. A server that confirms that may moreover
- * promise to help nobody else to lead until its own time-out is over: so the leader has a *lease*, during which it need not ask again.
+ * A leader may have been deposed without knowing it. So it answers a read only after a majority has confirmed its
+ * leadership in a round that started after the read arrived (*ReadIndex*). Rounds overlap, as in etcd: confirming one
+ * confirms all earlier ones, so a new read never delays an older one.
+ *
+ * With a *lease*, a follower that confirms also ignores vote requests until its election timer fires, and the leader
+ * answers without a round for a slightly shorter time (6.4.1).
  *
  * @module
  */
-import type { SequentialObject } from "../../history/sequential-object.ts"
 import { andThen, defer, ignore } from "../../system/process.ts"
 import type { MachineRole } from "../../system/role.ts"
 import type { ClientRequest } from "../sessions.ts"
-import { isMajority, membersOf } from "./members.ts"
-import { server, type State, type Step, termAt } from "./state.ts"
+import { isMajority, peersOf } from "./members.ts"
+import type { Settings } from "./options.ts"
+import { query } from "./state-machine.ts"
+import { hasCommittedInTerm, including, type Leader, server, type State, type Step, withField } from "./state.ts"
 
 const { broadcast, next, send, setTimer } = server
 
-/** Reads that are not in the log. */
-export interface RaftReads {
-  /** Whether an operation only reads. */
-  readonly isRead: (operation: any) => boolean
-  /** For how many ticks of the leader's clock the confirmation of a majority is good. It asks for each read, unless given. */
-  readonly lease?: number
+type Round = NonNullable<Leader["earlier"]>[number]
+
+/** The rounds of a leader, oldest first. */
+const roundsOf = ({ asked, confirmed, earlier = [], reads }: Leader): ReadonlyArray<Round> => [
+  ...earlier,
+  { asked, confirmed, reads, grantsLease: true },
+]
+
+const withRounds = (role: Leader, rounds: ReadonlyArray<Round>): Leader => {
+  const { asked, confirmed, reads } = rounds.at(-1)!
+  const earlier = rounds.slice(0, -1).filter(({ reads }) => reads.length > 0)
+  return withField({ ...role, asked, confirmed, reads }, "earlier", earlier.length > 0 ? earlier : undefined)
 }
 
-/** What a server does with reads. */
-export const reads = ({ isRead, lease = 0, object, self }: RaftReads & {
-  readonly self: string
-  readonly object: SequentialObject<any, any, any>
-}): MachineRole<typeof server> => {
-  const answer = ({ sessions }: State, { client, operation, sequence }: ClientRequest) =>
-    send(client, { _tag: "Response", sequence, result: object.apply(sessions.object, operation)[1] })
+/** Entries are applied when they are committed, so the state machine has reached the read index already. */
+const answer = (settings: Settings, state: State, { client, operation, sequence }: ClientRequest) =>
+  send(client, { _tag: "Response", sequence, result: query(settings, state, operation) })
 
-  /** Whoever confirms has promised later than the leader asked, so the lease ends before the promise. */
-  const answerIfConfirmed = (state: State, isOver: boolean): Step => {
-    const { role } = state
-    if (role._tag !== "Leader" || !isMajority(state, role.confirmed)) return next(state)
-    const after: State = {
-      ...state,
-      role: { ...role, reads: [], lease: role.lease === "asked" && !isOver ? "held" : "over" },
-    }
-    return next(after, role.reads.map((request) => answer(state, request)))
-  }
-
-  return {
-    receive: {
-      Request: (state, { operation, sequence }, { from: client, isDue = () => false }) => {
-        const { commitIndex, currentTerm, role } = state
-        if (role._tag !== "Leader" || !isRead(operation)) return ignore
-        // What is committed it knows for certain when an entry of its own term is.
-        if (termAt(state, commitIndex) !== currentTerm) return defer
-        const request = { client, sequence, operation }
-        if (role.lease === "held" && !isDue("lease")) return next(state, answer(state, request))
-        const asked = role.asked + 1
-        const waiting: State["role"] = {
-          ...role,
-          asked,
-          confirmed: [self],
-          reads: [...role.reads, request],
-          lease: lease > 0 ? "asked" : "over",
-        }
-        return andThen(
-          next(
-            { ...state, role: waiting },
-            broadcast(membersOf(state).filter((name) => name !== self), { _tag: "Confirm", term: currentTerm, asked }),
-            lease > 0 ? setTimer("lease", lease) : [],
-          ),
-          (after) => answerIfConfirmed(after, false),
-        )
-      },
-      Confirm: (state, { asked, term }, { from: leader }) =>
-        term < state.currentTerm ? ignore : next(state, send(leader, { _tag: "Confirmed", term, asked })),
-      Confirmed: (state, { asked, term }, { from: follower, isDue = () => false }) => {
-        const { currentTerm, role } = state
-        if (role._tag !== "Leader" || term !== currentTerm || asked !== role.asked) return ignore
-        if (role.confirmed.includes(follower) || isMajority(state, role.confirmed)) return ignore
-        const confirmed = [...role.confirmed, follower].toSorted()
-        return answerIfConfirmed({ ...state, role: { ...role, confirmed } }, isDue("lease"))
-      },
-    },
-    timers: {
-      lease: (state) =>
-        state.role._tag === "Leader" ? next({ ...state, role: { ...state.role, lease: "over" } }) : ignore,
-    },
-  }
+/** Answers the reads of all rounds that a majority has confirmed. */
+const answerConfirmed = (settings: Settings, state: State, role: Leader, hasExpired: boolean): Step => {
+  const rounds = roundsOf(role)
+  const done = rounds.filter(({ confirmed }) => isMajority(state, confirmed))
+  // The followers restarted their timers after the leader started its own, so the lease ends first.
+  const isGranted = role.lease === "asked" && done.some(({ grantsLease }) => grantsLease)
+  const lease = !isGranted ? role.lease : hasExpired ? "over" : "held"
+  const left = rounds.map((round) => done.includes(round) ? { ...round, reads: [] } : round)
+  return next(
+    { ...state, role: withRounds({ ...role, lease }, left) },
+    done.flatMap(({ reads }) => reads.map((request) => answer(settings, state, request))),
+  )
 }
+
+/** Sends the latest round to the members that have not confirmed it. */
+const requestConfirmations = ({ self }: Settings, state: State, { asked, confirmed }: Leader) =>
+  broadcast(
+    peersOf(state, self).filter((name) => !confirmed.includes(name)),
+    { _tag: "Confirm", term: state.currentTerm, asked },
+  )
+
+const hasPendingReads = (role: State["role"]): role is Leader =>
+  role._tag === "Leader" && roundsOf(role).some(({ reads }) => reads.length > 0)
+
+/**
+ * Continues pending reads after a membership change, or a lost message. In a smaller configuration their confirmations
+ * may be a majority already, and a new member has not been asked yet.
+ */
+export const reconfirmReads = (settings: Settings, state: State): Step =>
+  !hasPendingReads(state.role) ? next(state) : andThen(
+    // A lease whose time is up may be marked as held here; it is never used, since each read checks the timer.
+    answerConfirmed(settings, state, state.role, false),
+    (state) => next(state, hasPendingReads(state.role) ? requestConfirmations(settings, state, state.role) : []),
+  )
+
+/** The rules for reads. */
+export const reads = (settings: Settings): MachineRole<typeof server> => ({
+  receive: {
+    Request: (state, { operation, sequence }, { from: client, isDue = () => false }) => {
+      const { isRead, lease, self } = settings
+      const { role } = state
+      if (role._tag !== "Leader" || isRead?.(operation) !== true) return ignore
+      // A new leader has all committed entries, but may not have applied them yet.
+      if (!hasCommittedInTerm(state)) return defer
+      const request = { client, sequence, operation }
+      // After a pause, a request may be handled before an overdue timer.
+      const isTimerRunning = role.lease !== "over" && !isDue("lease")
+      if (role.lease === "held" && isTimerRunning) return next(state, answer(settings, state, request))
+
+      // A running timer is not restarted, or a steady stream of reads would keep the lease from ever being held.
+      const startsTimer = lease > 0 && !isTimerRunning
+      const earlier = roundsOf(role).map((round) => ({
+        ...round,
+        // A client has one request outstanding, so it no longer waits for its earlier ones.
+        reads: round.reads.filter((read) => read.client !== client || read.sequence >= sequence),
+        // Confirmations of an older round may predate the timer, and expire before it.
+        grantsLease: round.grantsLease && !startsTimer,
+      }))
+      // A retried read keeps its place. The new round then only serves as a retransmission.
+      const isRetry = earlier.some(({ reads }) => reads.some((read) => read.client === client))
+      const round = { asked: role.asked + 1, confirmed: [self], reads: isRetry ? [] : [request], grantsLease: true }
+      const asking = withRounds({ ...role, lease: lease > 0 ? "asked" : "over" }, [...earlier, round])
+      return andThen(
+        next(state, requestConfirmations(settings, state, asking), startsTimer ? setTimer("lease", lease) : []),
+        // The leader alone may be a majority.
+        (state) => answerConfirmed(settings, state, asking, false),
+      )
+    },
+    Confirm: (state, { asked, term }, { from: leader }) =>
+      term < state.currentTerm ? ignore : next(state, send(leader, { _tag: "Confirmed", term, asked })),
+    Confirmed: (state, { asked, term }, { from: follower, isDue = () => false }) => {
+      const { currentTerm, role } = state
+      // Each term numbers its rounds from 1.
+      if (role._tag !== "Leader" || term !== currentTerm) return ignore
+      // The follower may have responded before a later round's reads arrived, so that round is not confirmed.
+      const isNews = (round: Round) =>
+        round.asked <= asked && !round.confirmed.includes(follower) && !isMajority(state, round.confirmed)
+      if (!roundsOf(role).some(isNews)) return ignore
+      const rounds = roundsOf(role).map((round) =>
+        isNews(round) ? { ...round, confirmed: including(round.confirmed, follower) } : round
+      )
+      return answerConfirmed(settings, state, withRounds(role, rounds), isDue("lease"))
+    },
+  },
+  timers: {
+    heartbeat: (state) => reconfirmReads(settings, state),
+    lease: (state) =>
+      state.role._tag === "Leader" ? next({ ...state, role: { ...state.role, lease: "over" } }) : ignore,
+  },
+})

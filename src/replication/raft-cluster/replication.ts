@@ -1,185 +1,164 @@
 /**
- * Log replication: section 5.3 of the paper, and 5.4.2 for what a leader may commit.
+ * Log replication: section 5.3 of the paper, and section 5.4.2 for the commit rule.
  *
  * @module
  */
-import type { SequentialObject } from "../../history/sequential-object.ts"
 import { range } from "../../model/domain.ts"
 import { andThen, ignore } from "../../system/process.ts"
 import type { MachineRole } from "../../system/role.ts"
-import { applyOnce, isApplied } from "../sessions.ts"
-import { isMajority, membersOf } from "./members.ts"
+import { type ClientRequest, isApplied, responseTo } from "../sessions.ts"
+import { sendAppend, sendHeartbeats, sendNewEntry, withTransfer } from "./flow-control.ts"
+import { hasOpenChange, isMajority, membersOf } from "./members.ts"
 import type { RaftLogEntry } from "./message.ts"
-import { entriesAfter, lastIndex, server, type State, type Step, termAt } from "./state.ts"
+import type { Settings } from "./options.ts"
+import { compactIfDue } from "./snapshots.ts"
+import { applyRequest } from "./state-machine.ts"
+import { entriesAfter, lastIndex, type Leader, server, type State, type Step, termAt } from "./state.ts"
+import { resetElectionTimer, stepDown } from "./timers.ts"
 
-const { broadcast, cancelTimer, input, next, send, setTimer } = server
+const { broadcast, next, send } = server
 
-/** What a server does with its log: as a follower, and as a leader. */
-export const replication = ({ changes, clients, heartbeat, isRead, object, self, servers, wait }: {
-  readonly self: string
-  readonly servers: ReadonlyArray<string>
-  /** Whom a new leader tells that it leads. */
-  readonly clients: ReadonlyArray<string>
-  readonly object: SequentialObject<any, any, any>
-  /** How many changes of the members a log may have. */
-  readonly changes: number
-  /** Whether an operation is not for the log. If there are any, or changes of the members, a leader begins with an entry that does nothing. */
-  readonly isRead: ((operation: any) => boolean) | undefined
-  /** The ticks from one heartbeat to the next. */
-  readonly heartbeat: number
-  /** What it does when it leads no more. */
-  readonly wait: (state: State) => Step
-}): { readonly role: MachineRole<typeof server>; readonly lead: (state: State) => Step } => {
-  const others = servers.filter((name) => name !== self)
-
-  /** The leader sends a follower what that lacks, as far as it knows. */
-  const append = (state: State, follower: string) => {
-    const { commitIndex, currentTerm: term, role, snapshot } = state
-    if (role._tag !== "Leader") return []
-    const prevLogIndex = role.nextIndex[follower]! - 1
-    if (prevLogIndex < snapshot.lastIncludedIndex) return send(follower, { _tag: "InstallSnapshot", term, snapshot })
-    return send(follower, {
-      _tag: "AppendEntries",
-      term,
-      prevLogIndex,
-      prevLogTerm: termAt(state, prevLogIndex),
-      entries: entriesAfter(state, prevLogIndex),
-      leaderCommit: commitIndex,
-    })
-  }
-
-  /** The leader sends all followers what they lack: if they lack nothing, a heartbeat. */
-  const appendAll = (state: State): Step =>
-    next(
-      state,
-      setTimer("heartbeat", heartbeat),
-      membersOf(state).flatMap((member) => member === self ? [] : append(state, member)),
-    )
-
-  /** The server learns that its log is committed up to an index, and applies it. A leader answers for it. */
-  const commitTo = (state: State, index: number): Step => {
-    const { commitIndex, role } = state
-    if (index <= commitIndex) return next(state)
-    const committed = entriesAfter(state, commitIndex, index).flatMap(({ request }) => request ?? [])
-    const sessions = committed.reduce((before, request) => applyOnce(object, before, request), state.sessions)
-    const answers = committed.flatMap(({ client, sequence }) =>
-      sessions.answers[client]?.sequence === sequence
-        ? send(client, { _tag: "Response", ...sessions.answers[client] })
-        : []
-    )
-    return next({ ...state, commitIndex: index, sessions }, role._tag === "Leader" ? answers : [])
-  }
-
-  /** The leader commits what a majority has. Of earlier terms it counts nothing: that is committed with the first entry of its own. */
-  const commit = (state: State): Step => {
-    const { commitIndex, currentTerm, role } = state
-    if (role._tag !== "Leader") return next(state)
-    const has = (index: number) => [self, ...others.filter((name) => role.matchIndex[name]! >= index)]
-    const last = range(commitIndex + 1, lastIndex(state)).findLast((index) =>
-      termAt(state, index) === currentTerm && isMajority(state, has(index))
-    )
-    return andThen(commitTo(state, last ?? commitIndex), leaveIfRemoved)
-  }
-
-  /** A leader that has removed itself leads until that is committed. */
-  const leaveIfRemoved = (state: State): Step =>
-    membersOf(state).includes(self) || hasOpenChange(state)
-      ? next(state)
-      : andThen(next({ ...state, role: { _tag: "Follower" } }, cancelTimer("heartbeat"), cancelTimer("lease")), wait)
-
-  /** Whether a change of the members is not known to be committed. */
-  const hasOpenChange = (state: State): boolean =>
-    entriesAfter(state, state.commitIndex).some(({ members }) => members !== null)
-
-  /** The leader takes an entry. */
-  const take = (state: State, entry: Pick<RaftLogEntry, "request" | "members">): Step =>
-    andThen(next({ ...state, log: [...state.log, { term: state.currentTerm, ...entry }] }), appendAll, commit)
-
-  return {
-    lead: (state) => {
-      const { currentTerm: number } = state
-      const all = (index: number) => Object.fromEntries(others.map((name) => [name, index]))
-      const role: State["role"] = {
-        _tag: "Leader",
-        nextIndex: all(lastIndex(state) + 1),
-        matchIndex: all(0),
-        asked: 0,
-        confirmed: [],
-        reads: [],
-        lease: "over",
-      }
-      const view = { number, members: [self], complete: [self] }
-      const tell = next({ ...state, role }, broadcast(clients, { _tag: "NewView", view }))
-      const isBlank = isRead !== undefined || changes > 0
-      return andThen(tell, (state) => isBlank ? take(state, { request: null, members: null }) : appendAll(state))
-    },
-    role: {
-      receive: {
-        Request: (state, { operation, sequence }, { from: client }) => {
-          const { currentTerm, log, role, sessions } = state
-          if (role._tag !== "Leader" || isRead?.(operation) === true) return ignore
-          const request = { client, sequence, operation }
-          if (isApplied(sessions, request)) {
-            const last = sessions.answers[client]!
-            return last.sequence === sequence ? next(state, send(client, { _tag: "Response", ...last })) : ignore
-          }
-          const isSame = (entry: RaftLogEntry) =>
-            entry.term === currentTerm && entry.request?.client === client && entry.request.sequence === sequence
-          if (log.some(isSame)) return ignore
-          return take(state, { request, members: null })
-        },
-        AppendEntries: (state, { entries, leaderCommit, prevLogIndex, prevLogTerm, term }, { from: leader }) => {
-          const { currentTerm, log, snapshot } = state
-          const appended = (success: boolean, index: number) =>
-            send(leader, { _tag: "Appended", term: currentTerm, success, index })
-          const last = prevLogIndex + entries.length
-          // What is in its snapshot is committed, so the leader has the same.
-          const isKnown = (index: number) => index < snapshot.lastIncludedIndex
-          if (term < currentTerm || (!isKnown(prevLogIndex) && termAt(state, prevLogIndex) !== prevLogTerm)) {
-            return next(state, appended(false, prevLogIndex))
-          }
-          const conflict = entries.findIndex((entry, at) => {
-            const index = prevLogIndex + at + 1
-            return !isKnown(index) && entry.term !== termAt(state, index)
-          })
-          const after = conflict < 0
-            ? log
-            : [...entriesAfter(state, snapshot.lastIncludedIndex, prevLogIndex + conflict), ...entries.slice(conflict)]
-          return andThen(
-            next({ ...state, log: after }, appended(true, last)),
-            (state) => commitTo(state, Math.min(leaderCommit, last)),
-          )
-        },
-        Appended: (state, { index, success, term }, { from: follower }) => {
-          const { currentTerm, role } = state
-          if (role._tag !== "Leader" || term < currentTerm) return ignore
-          const [matched, following] = [role.matchIndex[follower]!, role.nextIndex[follower]!]
-          if (success) {
-            if (index <= matched) return ignore
-            const matchIndex = { ...role.matchIndex, [follower]: index }
-            const nextIndex = { ...role.nextIndex, [follower]: Math.max(following, index + 1) }
-            return commit({ ...state, role: { ...role, matchIndex, nextIndex } })
-          }
-          // It is an answer to what was sent last: one earlier, and again.
-          if (index + 1 !== following || index <= matched) return ignore
-          const after: State = { ...state, role: { ...role, nextIndex: { ...role.nextIndex, [follower]: index } } }
-          return next(after, append(after, follower))
-        },
-      },
-      timers: { heartbeat: appendAll },
-      inputs: changes === 0 ? {} : {
-        /** The leader adds a server to the members, or removes one: when the last change is committed, and an entry of its own term. */
-        change: input({ server: servers }, (state, { server }) => {
-          const { commitIndex, currentTerm, log, role } = state
-          if (role._tag !== "Leader" || log.filter(({ members }) => members !== null).length >= changes) return ignore
-          if (hasOpenChange(state) || termAt(state, commitIndex) !== currentTerm) return ignore
-          const before = membersOf(state)
-          const members = before.includes(server)
-            ? before.filter((name) => name !== server)
-            : [...before, server].toSorted()
-          return members.length === 0 ? ignore : take(state, { request: null, members })
-        }),
-      },
-    },
-  }
+/** The response to an applied request, unless its client has moved on to a later one. */
+const respond = ({ sessions }: State, request: ClientRequest) => {
+  const response = responseTo(sessions, request)
+  return response === undefined ? [] : [send(request.client, response)]
 }
+
+/** Advances the commit index and applies the entries. Only the leader responds to their clients. */
+const commitTo = (settings: Settings, state: State, index: number): Step => {
+  // A delayed message, or a new leader, may report a lower commit index.
+  if (index <= state.commitIndex) return next(state)
+  const requests = entriesAfter(state, state.commitIndex, index).flatMap(({ request }) => request ?? [])
+  let applied: State = { ...state, commitIndex: index }
+  const responses = new Map<string, ReturnType<typeof respond>>()
+  for (const request of requests) {
+    applied = applyRequest(settings, applied, request)
+    // The response is taken now, since a later request may expire the session. A client needs only its last one.
+    const response = state.role._tag === "Leader" ? respond(applied, request) : []
+    if (response.length > 0) responses.set(request.client, response)
+  }
+  return next(compactIfDue(settings, applied), ...responses.values())
+}
+
+/** The leader commits the entries that a majority stores. */
+const commit = (settings: Settings, state: State): Step => {
+  const { self, servers } = settings
+  const { commitIndex, currentTerm, role } = state
+  if (role._tag !== "Leader") return next(state)
+  const storing = (index: number) => servers.filter((name) => name === self || role.matchIndex[name]! >= index)
+  // An entry of an earlier term can be overwritten even if a majority stores it (figure 8). So it is committed only
+  // indirectly, by a later entry of the leader's own term.
+  const last = range(commitIndex + 1, lastIndex(state)).findLast((index) =>
+    termAt(state, index) === currentTerm && isMajority(state, storing(index))
+  )
+  return andThen(
+    commitTo(settings, state, last ?? commitIndex),
+    // A leader that removes itself leads until that is committed: no other server may be able to (dissertation, 4.2.2).
+    (state) => membersOf(state).includes(self) || hasOpenChange(state) ? next(state) : stepDown(settings, state),
+  )
+}
+
+/** The leader appends an entry and replicates it. If it is the only member, that commits the entry. */
+export const propose = (settings: Settings, state: State, entry: Pick<RaftLogEntry, "request" | "members">): Step =>
+  andThen(
+    sendNewEntry(settings, { ...state, log: [...state.log, { term: state.currentTerm, ...entry }] }),
+    (state) => commit(settings, state),
+  )
+
+/** A candidate has won its election. */
+export const becomeLeader = (settings: Settings, state: State): Step => {
+  const { changes, checkQuorum, clients, isRead, self, servers } = settings
+  const all = (index: number) => Object.fromEntries(servers.flatMap((name) => name === self ? [] : [[name, index]]))
+  const role: Leader = {
+    _tag: "Leader",
+    nextIndex: all(lastIndex(state) + 1),
+    matchIndex: all(0),
+    asked: 0,
+    confirmed: [],
+    reads: [],
+    lease: "over",
+    ...checkQuorum && { active: [self] },
+  }
+  const view = { number: state.currentTerm, members: [self], complete: [self] }
+  // Reads and membership changes wait for a committed entry of this term, and no client may ever supply one.
+  const needsNoOp = isRead !== undefined || changes > 0
+  return andThen(
+    next({ ...state, role }, broadcast(clients, { _tag: "NewView", view })),
+    (state) => resetElectionTimer(settings, state),
+    (state) => needsNoOp ? propose(settings, state, { request: null, members: null }) : sendHeartbeats(settings, state),
+  )
+}
+
+/** The rules for requests and entries, as a leader and as a follower. */
+export const replication = (settings: Settings): MachineRole<typeof server> => ({
+  receive: {
+    Request: (state, { operation, sequence }, { from: client }) => {
+      const { commitIndex, currentTerm, role, sessions } = state
+      // The hint saves the client a timeout for each server that it would try in vain (dissertation, 6.2).
+      if (role._tag === "Follower" && role.leader !== undefined) {
+        return next(state, send(client, { _tag: "NotLeader", sequence, leader: role.leader }))
+      }
+      if (role._tag !== "Leader" || settings.isRead?.(operation) === true) return ignore
+      const request = { client, sequence, operation }
+      // The response was lost, so the session repeats it.
+      if (isApplied(sessions, request)) {
+        const response = respond(state, request)
+        return response.length === 0 ? ignore : next(state, response)
+      }
+      // A copy from an earlier term does not count: it commits only if the leader appends an entry of its own.
+      const isPending = entriesAfter(state, commitIndex).some(({ request, term }) =>
+        term === currentTerm && request?.client === client && request.sequence === sequence
+      )
+      return isPending ? ignore : propose(settings, state, { request, members: null })
+    },
+    AppendEntries: (state, { entries, leaderCommit, prevLogIndex, prevLogTerm, term }, { from: leader }) => {
+      const { currentTerm, log, snapshot } = state
+      const rejection = { _tag: "Appended", term: currentTerm, success: false, index: prevLogIndex } as const
+      // The rejection tells a deposed leader the current term.
+      if (term < currentTerm) return next(state, send(leader, rejection))
+      // Entries in the snapshot are committed, so the leader has the same ones.
+      const matches = (index: number, term: number) =>
+        index < snapshot.lastIncludedIndex || termAt(state, index) === term
+      // The consistency check. By induction, logs that agree on this entry agree on all earlier ones.
+      if (!matches(prevLogIndex, prevLogTerm)) {
+        // The leader steps back one entry per round trip, which is too slow for a long gap (dissertation, 4.2.1).
+        const isFarBehind = prevLogIndex - lastIndex(state) > settings.batchEntries
+        return next(state, send(leader, { ...rejection, ...isFarBehind && { lastLogIndex: lastIndex(state) } }))
+      }
+      // The log is truncated only at a conflict. A delayed message must not remove entries that were acknowledged.
+      const conflict = entries.findIndex((entry, at) => !matches(prevLogIndex + at + 1, entry.term))
+      const after = conflict < 0
+        ? log
+        : entriesAfter(state, snapshot.lastIncludedIndex, prevLogIndex + conflict).concat(entries.slice(conflict))
+      const last = prevLogIndex + entries.length
+      return andThen(
+        next({ ...state, log: after }, send(leader, { _tag: "Appended", term, success: true, index: last })),
+        // Entries after `last` were not compared, and may be those of an earlier leader.
+        (state) => commitTo(settings, state, Math.min(leaderCommit, last)),
+      )
+    },
+    Appended: (state, { index, lastLogIndex, success, term }, { from: follower }) => {
+      const { currentTerm, role } = state
+      // A response from an earlier term describes a log that may have been overwritten since.
+      if (role._tag !== "Leader" || term < currentTerm) return ignore
+      const [matched, following] = [role.matchIndex[follower]!, role.nextIndex[follower]!]
+      // The response is a duplicate, or was overtaken.
+      if (index <= matched) return ignore
+      if (success) {
+        const matchIndex = { ...role.matchIndex, [follower]: index }
+        const nextIndex = { ...role.nextIndex, [follower]: Math.max(following, index + 1) }
+        const advanced = { ...state, role: withTransfer({ ...role, matchIndex, nextIndex }, follower, undefined) }
+        return andThen(
+          commit(settings, advanced),
+          (state) => role.behind?.includes(follower) ? sendAppend(settings, state, follower) : next(state),
+        )
+      }
+      // Only the rejection of the latest attempt moves `nextIndex`, and never to an entry that is known to match.
+      if (index + 1 !== following) return ignore
+      const retry = lastLogIndex === undefined ? index : Math.max(lastLogIndex, matched) + 1
+      const nextIndex = { ...role.nextIndex, [follower]: retry }
+      return sendAppend(settings, { ...state, role: { ...role, nextIndex } }, follower)
+    },
+  },
+  timers: { heartbeat: (state) => sendHeartbeats(settings, state) },
+})

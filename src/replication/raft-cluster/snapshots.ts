@@ -1,56 +1,110 @@
 /**
- * Log compaction: section 7 of the paper. Each server takes snapshots by itself; the leader sends its own to who has fallen behind it.
+ * Log compaction: section 7 of the paper, and section 5.1 of Ongaro's dissertation. Each server takes snapshots
+ * independently. A follower installs the leader's snapshot if it needs entries that the leader has discarded.
  *
  * @module
  */
 import { ignore } from "../../system/process.ts"
 import type { MachineRole } from "../../system/role.ts"
-import { membersOf } from "./members.ts"
-import { entriesAfter, server, type State, termAt } from "./state.ts"
+import { sendAppend, withTransfer } from "./flow-control.ts"
+import { committedMembers } from "./members.ts"
+import type { RaftSnapshot } from "./message.ts"
+import type { Settings } from "./options.ts"
+import { snapshotText } from "./snapshot-text.ts"
+import { raftObject } from "./state-machine.ts"
+import { entriesAfter, server, type State, termAt, withField } from "./state.ts"
 
 const { input, next, send } = server
 
-/** What a server does with snapshots, of which it `takes` some when its environment wants to (input `compact`). */
-export const snapshots = (takes: boolean): MachineRole<typeof server> => {
-  /** What it has applied is what the snapshot says. */
-  const restore = (state: State): State => {
-    const { lastIncludedIndex, sessions } = state.snapshot
-    return { ...state, commitIndex: lastIncludedIndex, sessions }
-  }
+/** The bytes of a snapshot that one entry pays for. */
+const BYTES_PER_ENTRY = 1_024
 
-  return {
-    start: (state) => next(restore(state)),
-    inputs: takes
-      ? {
-        compact: input((state) => {
-          const { commitIndex, sessions, snapshot } = state
-          if (commitIndex === snapshot.lastIncludedIndex) return ignore
-          // Who asks for the members looks at all entries, and here it is about those that are committed.
-          const committed = entriesAfter(state, snapshot.lastIncludedIndex, commitIndex)
-          const members = membersOf({ log: committed, snapshot })
-          const taken = {
-            lastIncludedIndex: commitIndex,
-            lastIncludedTerm: termAt(state, commitIndex),
-            sessions,
-            members,
-          }
-          return next({ ...state, snapshot: taken, log: entriesAfter(state, commitIndex) })
-        }),
-      }
-      : {},
-    receive: {
-      InstallSnapshot: (state, { snapshot, term }, { from: leader }) => {
-        const { commitIndex, currentTerm } = state
-        if (term < currentTerm) {
-          return next(state, send(leader, { _tag: "Appended", term: currentTerm, success: false, index: 0 }))
-        }
-        const { lastIncludedIndex: index, lastIncludedTerm } = snapshot
-        const appended = send(leader, { _tag: "Appended", term, success: true, index })
-        // It is no further than what has been applied.
-        if (index <= commitIndex) return next(state, appended)
-        const log = termAt(state, index) === lastIncludedTerm ? entriesAfter(state, index) : []
-        return next(restore({ ...state, snapshot, log }), appended)
-      },
-    },
-  }
+/** Resets the state machine to the snapshot. */
+const restore = (state: State): State => {
+  const { lastIncludedIndex, sessions } = state.snapshot
+  return { ...withField(state, "recentWrites", undefined), commitIndex: lastIncludedIndex, sessions }
 }
+
+/** Replaces the applied entries by a snapshot. */
+const compact = (state: State): State => {
+  const { commitIndex, sessions } = state
+  const snapshot = {
+    lastIncludedIndex: commitIndex,
+    lastIncludedTerm: termAt(state, commitIndex),
+    // The sessions are included, or a retried request would be executed again after a restart.
+    sessions: { ...sessions, object: raftObject(state) },
+    // A later configuration stays in the log, since it may still be overwritten.
+    members: committedMembers(state),
+  }
+  return restore({ ...state, snapshot, log: entriesAfter(state, commitIndex) })
+}
+
+/**
+ * Takes a snapshot if the log is long enough. A snapshot writes the whole state, so the interval grows with the size of
+ * the previous one (dissertation, 5.1.2). That keeps the amortized cost per entry constant.
+ */
+export const compactIfDue = ({ snapshotEntries }: Settings, state: State): State => {
+  const applied = state.commitIndex - state.snapshot.lastIncludedIndex
+  return applied >= snapshotEntries && applied * BYTES_PER_ENTRY >= snapshotText(state.snapshot).length
+    ? compact(state)
+    : state
+}
+
+const appended = ({ currentTerm: term }: State, leader: string, success: boolean, index: number) =>
+  send(leader, { _tag: "Appended", term, success, index })
+
+const install = (state: State, snapshot: RaftSnapshot, leader: string) => {
+  const { lastIncludedIndex: index, lastIncludedTerm } = snapshot
+  // A delayed snapshot must not roll the state machine back.
+  if (index <= state.commitIndex) return next(state, appended(state, leader, true, index))
+  // Entries after a matching one may have been acknowledged, so they must stay. Any other log conflicts or is shorter.
+  const log = termAt(state, index) === lastIncludedTerm ? entriesAfter(state, index) : []
+  return next(restore({ ...state, snapshot, log }), appended(state, leader, true, index))
+}
+
+/** The rules for taking, sending and installing snapshots. */
+export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
+  start: (state) => next(restore(state)),
+  inputs: settings.compactsOnDemand
+    ? {
+      compact: input((state) => state.commitIndex === state.snapshot.lastIncludedIndex ? ignore : next(compact(state))),
+    }
+    : {},
+  receive: {
+    InstallSnapshot: (state, { snapshot, term }, { from: leader }) =>
+      // The rejection tells a deposed leader the current term.
+      term < state.currentTerm ? next(state, appended(state, leader, false, 0)) : install(state, snapshot, leader),
+    SnapshotChunk: (state, { data, done, lastIncludedIndex, lastIncludedTerm, offset, term }, { from: leader }) => {
+      const { commitIndex, currentTerm, role } = state
+      if (term < currentTerm || role._tag !== "Follower") return next(state, appended(state, leader, false, 0))
+      // A follower that has the snapshot's last entry has all earlier ones too, and needs no transfer.
+      if (lastIncludedIndex <= commitIndex || termAt(state, lastIncludedIndex) === lastIncludedTerm) {
+        return next(state, appended(state, leader, true, lastIncludedIndex))
+      }
+      const { incoming = { lastIncludedIndex, data: "" } } = role
+      // A delayed chunk of an older snapshot must not discard the progress on a newer one.
+      if (lastIncludedIndex < incoming.lastIncludedIndex) return ignore
+      const received = lastIncludedIndex === incoming.lastIncludedIndex ? incoming.data : ""
+      const needs = (offset: number) => send(leader, { _tag: "ChunkReceived", term, lastIncludedIndex, offset })
+      // The chunk is a duplicate, or the follower has lost the earlier ones in a crash.
+      if (offset !== received.length) return next(state, needs(received.length))
+      const text = received + data
+      return done
+        ? install({ ...state, role: withField(role, "incoming", undefined) }, JSON.parse(text), leader)
+        : next({ ...state, role: { ...role, incoming: { lastIncludedIndex, data: text } } }, needs(text.length))
+    },
+    ChunkReceived: (state, { lastIncludedIndex, offset, term }, { from: follower }) => {
+      const { currentTerm, role } = state
+      if (role._tag !== "Leader" || term !== currentTerm) return ignore
+      // The response is from a transfer that has finished, or from one that a later transfer has replaced.
+      const transfer = role.transfers?.[follower] ?? { lastIncludedIndex, offset: 0 }
+      if (lastIncludedIndex <= role.matchIndex[follower]! || lastIncludedIndex < transfer.lastIncludedIndex) {
+        return ignore
+      }
+      // Answering duplicates too would multiply the chunks in flight.
+      if (lastIncludedIndex === transfer.lastIncludedIndex && offset === transfer.offset) return ignore
+      const after = withTransfer(role, follower, { lastIncludedIndex, offset })
+      return sendAppend(settings, { ...state, role: after }, follower)
+    },
+  },
+})

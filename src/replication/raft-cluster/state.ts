@@ -1,5 +1,7 @@
 /**
- * What a server of Raft keeps: the box *State* in figure 2 of the paper.
+ * The state of a Raft server: the box *State* in figure 2 of the paper, and what the dissertation's extensions add.
+ *
+ * The fields of an extension are absent while it is unused, so it costs a model no states.
  *
  * @module
  */
@@ -9,21 +11,57 @@ import type { Next } from "../../system/process.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { RaftClusterMessage, RaftLogEntry, RaftSnapshot } from "./message.ts"
 
+/** A set of servers. It is sorted, since the order of arrival makes no difference. */
+const Servers = Schema.Array(Schema.String)
+
+/** One check that the leader still leads, and the reads that arrived before it started. */
+const readRound = {
+  /** The number of the round within the term. */
+  asked: Schema.Int,
+  /** The servers that have confirmed this round or a later one. */
+  confirmed: Servers,
+  reads: Schema.Array(ClientRequest),
+}
+
 const Role = Schema.TaggedUnion({
-  Follower: {},
-  /** Who votes for it, by name and not in the order of arrival, which makes no difference. */
-  Candidate: { votes: Schema.Array(Schema.String) },
+  Follower: {
+    /** The leader of the current term, for redirecting clients. */
+    leader: Schema.optionalKey(Schema.String),
+    /** The chunks of a snapshot that have arrived so far. They belong to the leader of the current term. */
+    incoming: Schema.optionalKey(Schema.Struct({ lastIncludedIndex: Schema.Int, data: Schema.String })),
+  },
+  /** The server has timed out, and collects pre-votes before it increments its term. */
+  PreCandidate: { votes: Servers },
+  Candidate: { votes: Servers },
   Leader: {
-    /** Per follower the index of the next entry to send. `matchIndex < nextIndex`. */
+    /** Per follower, the index of the next entry to send. `matchIndex < nextIndex ≤ lastIndex + 1`. */
     nextIndex: Schema.Record(Schema.String, Schema.Int),
-    /** Per follower the index up to which it is known to have the leader's log. */
+    /** Per follower, the index up to which its log is known to match. It never decreases. */
     matchIndex: Schema.Record(Schema.String, Schema.Int),
-    /** How often it has asked whether it still leads, and who has confirmed it the last time. */
-    asked: Schema.Int,
-    confirmed: Schema.Array(Schema.String),
-    /** The reads that wait for that. */
-    reads: Schema.Array(ClientRequest),
-    /** Whether it need not ask, for the last answers are still good: `held`. When they come too late they are not, so it counts from when it `asked`. */
+    /** The followers that need more than one message to catch up. */
+    behind: Schema.optionalKey(Servers),
+    /** Per follower that receives a snapshot in chunks, the offset that it needs next. */
+    transfers: Schema.optionalKey(
+      Schema.Record(Schema.String, Schema.Struct({ lastIncludedIndex: Schema.Int, offset: Schema.Int })),
+    ),
+    /** With check-quorum, the servers that have responded since the election timer last fired. */
+    active: Schema.optionalKey(Servers),
+    /** A server that receives the log, but is not a member yet. */
+    learner: Schema.optionalKey(Schema.Struct({
+      server: Schema.String,
+      round: Schema.Int,
+      /** The round ends when the learner has this entry. */
+      target: Schema.Int,
+      /** Whether the election timer has fired during the round. */
+      isSlow: Schema.Boolean,
+      /** Whether the learner has responded since the election timer last fired. */
+      isActive: Schema.Boolean,
+    })),
+    // The latest read round.
+    ...readRound,
+    /** Earlier rounds whose reads still wait, oldest first. `grantsLease` if the lease timer has run since its start. */
+    earlier: Schema.optionalKey(Schema.Array(Schema.Struct({ ...readRound, grantsLease: Schema.Boolean }))),
+    /** The lease timer runs from when the leader `asked`. The lease is `held` once a majority has confirmed. */
     lease: Schema.Literals(["over", "asked", "held"]),
   },
 })
@@ -31,23 +69,30 @@ const Role = Schema.TaggedUnion({
 /** The constructors of servers, their reactions and their commands. */
 export const server = machine({
   durable: {
-    /** The latest term that it has seen. */
+    /** The latest term that the server has seen. It never decreases. */
     currentTerm: Schema.Int,
-    /** For whom it has voted in this term. */
+    /** The candidate that got its vote in the current term. */
     votedFor: Schema.NullOr(Schema.String),
-    /** What is no longer in the log. */
+    /** Replaces the start of the log. It covers only committed entries. */
     snapshot: RaftSnapshot,
     /** The entries after the snapshot. */
     log: Schema.Array(RaftLogEntry),
   },
   volatile: {
     role: Role,
-    /** Whether it has promised a leader to help nobody else until its time-out is over. */
+    /** Whether the server ignores vote requests until its election timer fires: for a lease, or for stickiness. */
     isLoyal: Schema.Boolean,
-    /** The index up to which it knows its log to be committed. All that is is applied at once, so this is the paper's `lastApplied` too. */
+    /** The highest index known to be committed. Entries are applied immediately, so this is `lastApplied` too. */
     commitIndex: Schema.Int,
-    /** The state machine. */
+    /** The state machine, with its client sessions. Read its object with `raftObject`. */
     sessions: Sessions,
+    /**
+     * For a large key-value store, the keys written since the last snapshot, in hash buckets: `[value]`, or `[]` if
+     * deleted. They take precedence over `sessions.object`.
+     */
+    recentWrites: Schema.optionalKey(
+      Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Array(Schema.Json))),
+    ),
   },
   messages: RaftClusterMessage,
   timers: ["election", "heartbeat", "lease"],
@@ -55,20 +100,35 @@ export const server = machine({
 
 /** The state of a server. */
 export type State = MachineState<typeof server>
+/** The state that only a leader has. */
+export type Leader = Extract<State["role"], { readonly _tag: "Leader" }>
 /** A step of a server. */
 export type Step = Next<State, ReturnType<typeof server.next>["commands"][number]>
+
+/** A copy with an optional field set, or removed if the value is `undefined`. */
+export const withField = <R extends object, K extends keyof R>(record: R, key: K, value: R[K] | undefined): R => {
+  const { [key]: _, ...others } = record
+  return (value === undefined ? others : { ...others, [key]: value }) as R
+}
+
+/** A sorted set of servers with one more. */
+export const including = (servers: ReadonlyArray<string>, name: string): ReadonlyArray<string> =>
+  servers.includes(name) ? servers : [...servers, name].toSorted()
 
 type Log = Pick<State, "log" | "snapshot">
 
 /** The index of the last entry. */
 export const lastIndex = ({ log, snapshot }: Log): number => snapshot.lastIncludedIndex + log.length
 
-/** The entries after an index that is not below the snapshot's, up to another one or to the last. */
+/** The entries after `index`, up to `last` or the end of the log. `index` must not be inside the snapshot. */
 export const entriesAfter = ({ log, snapshot }: Log, index: number, last?: number) =>
   log.slice(index - snapshot.lastIncludedIndex, last === undefined ? undefined : last - snapshot.lastIncludedIndex)
 
-/** The term of the entry at an index; 0 before the first one, and where there is none, or no longer. */
+/** The term of the entry at an index; 0 if there is no such entry, or it was discarded. */
 export const termAt = ({ log, snapshot }: Log, index: number): number =>
   index === snapshot.lastIncludedIndex
     ? snapshot.lastIncludedTerm
     : log[index - snapshot.lastIncludedIndex - 1]?.term ?? 0
+
+/** Whether a leader has committed an entry of its own term. Only then does it know everything that is committed. */
+export const hasCommittedInTerm = (state: State): boolean => termAt(state, state.commitIndex) === state.currentTerm

@@ -1,5 +1,5 @@
 /**
- * How long servers of Raft wait, and how long a lease may be.
+ * Raft's timeouts, and the bound on a leader's lease.
  *
  * @module
  */
@@ -8,25 +8,38 @@ import { clock as clockOf } from "../../system/clock.ts"
 import { wholeTicks } from "../../system/ticks.ts"
 import { type HeartbeatClock, leastTimeout, TimeoutTooShort } from "../heartbeat.ts"
 
-/** How long a server waits, in ticks of its clock. */
+/**
+ * The timeouts of a Raft server, in ticks of its clock.
+ *
+ * @category Raft
+ */
 export interface RaftTiming {
-  /** From one heartbeat of a leader to the next. */
+  /** The interval between a leader's heartbeats. */
   readonly heartbeat: number
-  /** For a heartbeat, before it becomes a candidate. */
+  /** The shortest election timeout: how long a follower waits for a heartbeat. */
   readonly election: number
+  /**
+   * The most that is added to the election timeout, pseudo-randomly for each server and term. It should be well above a
+   * round trip. Default: `election - 1`, which gives the paper's range from T to 2T.
+   */
+  readonly jitter?: number
 }
 
-/** A leader could believe in its lease when another one leads. */
+/**
+ * The lease could still be valid at the old leader after a new one is elected.
+ *
+ * @category Errors
+ */
 export class LeaseTooLong extends Data.TaggedError("LeaseTooLong")<{
   readonly lease: number
-  /** The time-out of those who have promised. */
+  /** The shortest election timeout. */
   readonly election: number
-  /** The longest that the lease may be. */
+  /** The longest safe lease. */
   readonly longest: number
 }> {
   override get message(): string {
-    return `a lease of ${this.lease} ticks may last longer than the promises for it, which end with an election time-out of ${this.election}; ` +
-      `give a lease of at most ${this.longest}, or say mayBeWrong if that is what you want`
+    return `a lease of ${this.lease} ticks may outlast an election timeout of ${this.election}, and allow stale reads; ` +
+      `give a lease of at most ${this.longest}, or set mayBeWrong to accept that`
   }
 }
 
@@ -54,7 +67,7 @@ export const longestLease = (election: number, clock: HeartbeatClock): number =>
 }
 
 /**
- * Checks that a server hears a heartbeat before its time-out, if that takes no time, and that a lease ends before the promises for it.
+ * Checks that an undelayed heartbeat arrives before the election timeout, and that the lease ends before that timeout.
  *
  * @throws {@link TimeoutTooShort}, {@link LeaseTooLong}
  */

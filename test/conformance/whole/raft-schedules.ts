@@ -8,6 +8,7 @@
 import { Schema } from "effect"
 import { keyValueStore } from "../../../model-check/oracle/index.ts"
 import { raftSabotage } from "../../../model-check/suites/replication/raft-cluster/sabotage.ts"
+import { basicRaft } from "../../../model-check/suites/replication/raft-cluster/service.ts"
 import { raftReadsSabotage } from "../../../model-check/suites/replication/raft-reads/sabotage.ts"
 import { type Change, changed } from "../../../model-check/suites/sabotage.ts"
 import { named, names, sampled, unordered } from "../../../src/index.ts"
@@ -47,6 +48,8 @@ const store = (
       clients: asked.map(() => ({ operations, requests: "unbounded" })),
       seeking: {},
       takesSnapshots: true,
+      // A schedule decides who leads, by moving one clock at a time. These extensions would resist that.
+      ...basicRaft,
       network: unordered({ loss: "unbounded", duplication: "unbounded" }),
       faults: { crashRecovery: "unbounded" },
       ...options,
@@ -134,7 +137,11 @@ const asksAgain =
 
 const isRead = ({ _tag }: { readonly _tag: string }): boolean => _tag === "Get"
 /** The first leader has a lease of two ticks. The third server never leads. */
-const leasing = { reads: { isRead, lease: 2 }, timing: { heartbeat: 1, election: ELECTION }, terms: { s3: 0 } }
+const leasing = {
+  reads: { isRead, lease: 2 },
+  timing: { heartbeat: 1, election: ELECTION, jitter: 0 },
+  terms: { s3: 0 },
+}
 
 /** The schedules, by the configurations that break the same rule in a model. */
 export const raftSchedules: { readonly [configuration: string]: Schedule } = {

@@ -17,6 +17,14 @@ export const schedules: { readonly [configuration: string]: Schedule } = {
 /** Why no answer can be wrong, as the guide to the runtime has it. */
 export const unseen: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-nobody-told": "clients wait for ever, and are told nothing",
+  "replication/raft-cluster/sabotage-removed-never-campaigns": "no leader is elected, so requests go unanswered",
+  "replication/raft-cluster/sabotage-removed-disrupts": "leaders are deposed repeatedly, which only delays responses",
+  "replication/raft-cluster/sabotage-no-check-quorum": "the leader commits nothing, so requests go unanswered",
+  "replication/raft-cluster/sabotage-equal-timeouts": "no leader is elected, so requests go unanswered",
+  "replication/raft-cluster/sabotage-no-catch-up": "the leader commits nothing, so requests go unanswered",
+  "replication/raft-cluster/sabotage-unbounded-messages": "a follower never catches up, which only costs availability",
+  "replication/raft-reads/sabotage-reads-restart": "reads go unanswered",
+  "replication/raft-reads/sabotage-read-stranded": "a read goes unanswered",
   "replication/raft-reads/clocks-apart": "two servers may read without asking, but nobody writes",
   "lock/pessimistic-lock/paused-2": "a lease may end while its owner is paused, so that is right",
   "lock/pessimistic-lock/starves-2": "a client is refused again and again, and each time somebody has the lock",

@@ -4,6 +4,7 @@
  * @module
  */
 import { raftSabotage } from "../../../model-check/suites/replication/raft-cluster/sabotage.ts"
+import { basicRaft } from "../../../model-check/suites/replication/raft-cluster/service.ts"
 import { type Change, changed } from "../../../model-check/suites/sabotage.ts"
 import { shopSabotage } from "../../../model-check/suites/service/shop/sabotage.ts"
 import { named, names, type NondeterministicObject, unordered } from "../../../src/index.ts"
@@ -47,7 +48,8 @@ const store = (servers: number, change?: Change): ReplicatedStore => (service) =
   const { definition } = raftCluster({
     ...service,
     servers: names("s", servers),
-    seeking: {},
+    seeking: { hints: false },
+    ...basicRaft,
     faults: { crashRecovery: "unbounded" },
   })
   const processes = definition.processes.map(({ name, process }) =>

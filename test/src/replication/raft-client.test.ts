@@ -39,8 +39,8 @@ describe("a client of Raft that finds the leader itself", () => {
     expect(reaction(client, client.start.state, ask).commands[1]).toMatchObject({ after: 50 })
   })
 
-  it.each([["patience", "the patience of a client"], ["numbers", "the numbers that a client sets aside"]])(
+  it.each([["patience", "the patience of a client"], ["numbers", "the numbers that a client reserves"]])(
     "refuses a %s that is no whole number from 1",
-    (option, named) => expect(() => made({ [option]: 0 })).toThrow(`${named} is 0; give`),
+    (option, named) => expect(() => made({ [option]: 0 })).toThrow(`${named} is 0; expected`),
   )
 })

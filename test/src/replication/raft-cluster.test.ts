@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { basicRaft } from "../../../model-check/suites/replication/raft-cluster/service.ts"
 import {
   fifo,
   InvalidBudget,
@@ -35,6 +36,7 @@ const definitionOf = (
     ...terms !== undefined && { terms },
     clients: [1, 2].map(() => ({ operations: [READ, write("v1"), write("v2")], requests })),
     network: fifo(),
+    ...basicRaft,
     ...options,
   }).definition
 
@@ -244,7 +246,7 @@ describe("reads of a Raft cluster", () => {
     expect(["s2", "s3"].map((server) => run.states.get(server).isLoyal)).toEqual([false, false])
   })
 
-  it("are answered together, and not by who has confirmed an earlier one", () => {
+  it("are not confirmed by responses to an earlier round", () => {
     const { ask, run } = led({ isRead })
     ask("c1", READ)
     run.deliver()
@@ -257,7 +259,7 @@ describe("reads of a Raft cluster", () => {
     const asked = run.inTransit
     run.inTransit = early
     run.settle()
-    expect(run.replies).toEqual([])
+    expect(run.replies.map(({ from }) => from)).toEqual(["c1"])
     run.inTransit = asked
     run.settle()
     expect(run.replies.map(({ from }) => from).toSorted()).toEqual(["c1", "c2"])
@@ -294,7 +296,14 @@ describe("a server of Raft", () => {
     sessions: after(lastIncludedIndex),
     members: ["s1", "s2", "s3"],
   })
-  const definition = { self: "s1", servers: ["s1", "s2", "s3"], clients: ["c1"], object: register("v0") }
+  const definition = {
+    self: "s1",
+    servers: ["s1", "s2", "s3"],
+    clients: ["c1"],
+    object: register("v0"),
+    ...basicRaft,
+    timing: { heartbeat: 1, election: 2, jitter: 0 },
+  }
   const server = raftServer(definition)
   type Server = StateOf<typeof server>
   const told = (state: Partial<Server>, message: MessageOf<typeof server>, from = "s2") => {
@@ -522,8 +531,8 @@ describe("the timing of a Raft cluster", () => {
       run.settle()
       return [run.after.get("s1: heartbeat"), run.after.get("s2: election")]
     }
-    expect(timers({})).toEqual([1, 2])
-    expect(timers({ timing: { heartbeat: 3, election: 9 } })).toEqual([3, 9])
+    expect(timers({})).toEqual([1, expect.toBeOneOf([2, 3])])
+    expect(timers({ timing: { heartbeat: 3, election: 9, jitter: 0 } })).toEqual([3, 9])
   })
 })
 
@@ -544,7 +553,7 @@ describe("a Raft cluster that is refused", () => {
     const clock = { rate: { min: 1, max: 2 } }
     const timing = { heartbeat: 2, election: 10 }
     expect(refused({ reads, timing, clock })).toThrow(new LeaseTooLong({ lease: 6, election: 10, longest: 5 }))
-    expect(refused({ reads, timing, clock })).toThrow("give a lease of at most 5, or say mayBeWrong")
+    expect(refused({ reads, timing, clock })).toThrow("give a lease of at most 5, or set mayBeWrong")
     expect(longestLease(11, { rate: { min: 9, max: 10 } })).toBe(9)
     expect(longestLease(150, { rate: { min: 99, max: 100 } })).toBe(148)
     // The same clocks, described in a finer unit, allow the same lease.

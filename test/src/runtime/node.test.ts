@@ -322,7 +322,8 @@ it("a register that Raft replicates has another leader when its first one is gon
     yield* led("s1")
     const written = yield* request(write)
     yield* first.crash
-    yield* led("s2")
+    // s2 times out first, but s3 stays loyal to s1 until its own timeout, and then gets the vote of s2.
+    yield* led("s3")
     const again = yield* server("s1", 400)
     const answers = [written, yield* request(read)]
     return [answers, yield* Effect.forEach([...others, again, client], ({ trace }) => trace())] as const

@@ -1,5 +1,5 @@
 /**
- * What the page of Raft says first.
+ * The specification page of Raft.
  *
  * @module
  */
@@ -9,187 +9,244 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 const isServer = (process: string): boolean => process.startsWith("s")
 
 const entryOf = ({ members, request, term }: RaftLogEntry): string =>
-  `${request?.client ?? members?.join("+") ?? "nothing"} in ${term}`
+  `${request?.client ?? members?.join("+") ?? "no-op"} in ${term}`
 
 const entriesOf = (s: any, server: string): string => s.state[server].log.map(entryOf).join(", ") || "empty"
 
 /** The page of Raft. */
 export const raftClusterPage: ProtocolPage = {
   group: "replication",
-  purpose: "A service goes on when a minority of its servers fails, and clients do not notice which.",
+  keywords: ["Raft", "leader election", "replicated log", "state machine replication"],
+  usedIn: "etcd (and so Kubernetes), Consul, CockroachDB and TiKV.",
+  purpose:
+    "Raft replicates a state machine through an elected leader and a replicated log. The service stays linearizable and available while a majority of servers is up.",
   idea:
-    "One server leads, and copies a log to the others. An entry of its own term is safe when a majority has it. If the leader is silent, a majority elects another one.",
-  surprise: "A server that forgets its vote makes two leaders.",
+    "The leader appends each request to its log and replicates it with AppendEntries. An entry of its term is committed once a majority stores it. If heartbeats stop, a majority elects a new leader.",
+  surprise: "A server that forgets its vote in a crash can elect two leaders in one term.",
   promises:
-    "Clients see one object, and nothing that was answered is lost. This holds whatever is late, lost or repeated, and whichever servers crash.",
+    "The service is linearizable, and no acknowledged write is lost. This holds under message delay, loss and duplication, and any number of crashes.",
   assumes:
-    "In a crash, servers remember their term, their vote and their log. A server that has lost its disk must come back under another name.",
+    "Each server's term, vote and log survive a crash. A server that loses its disk must rejoin under a new name.",
   doesNotPromise:
-    "That a client is answered while leaders replace each other, or while a majority is down or out of reach.",
-  costs: "With n servers: 2n messages for a request, reads too, and 2 writes to disk one after the other.",
+    "Requests may go unanswered while leaders keep replacing each other, or while a majority is down or unreachable.",
+  costs: "With n servers, a request takes 2n messages and two sequential disk writes. By default, so does a read.",
   good: {
     configuration: "lost",
-    title: "One message is lost: a majority is enough",
+    title: "One message is lost, and a majority still commits",
     reaches: "mayAnswerAll",
   },
   look: (s, process) => {
     if (!isServer(process)) return s.state[process].waiting ? "waits" : "free"
     const { role } = s.state[process]
-    return role._tag === "Leader" ? "done" : role._tag === "Candidate" ? "waits" : "free"
+    return role._tag === "Leader" ? "done" : role._tag.endsWith("Candidate") ? "waits" : "free"
   },
-  looks: { waits: "is a candidate, or waits for an answer", done: "leads" },
+  looks: { waits: "is a candidate, or waits for a response", done: "is the leader" },
   state: {
     term: (s, process) => isServer(process) ? String(s.state[process].currentTerm) : "–",
     vote: (s, process) => isServer(process) ? s.state[process].votedFor ?? "none" : "–",
     log: (s, process) => isServer(process) ? entriesOf(s, process) : "–",
   },
   words: {
-    start: "Nobody leads.",
-    ask: ({ process }) => `${process} wants to add one.`,
-    timeout: ({ after, process, timer }) =>
-      timer === "heartbeat"
-        ? `${process} says that it is there.`
-        : timer === "retry"
-        ? `${process} is not answered, and asks ${after.state[process].server}.`
-        : `${process} hears no leader, and wants to lead term ${after.state[process].currentTerm}.`,
+    start: "There is no leader.",
+    ask: ({ args, process }) => `${process} starts ${args["operation"] === "read" ? "a read" : "an increment"}.`,
+    timeout: ({ after, before, process, timer }) => {
+      const [was, is] = [before.state[process], after.state[process]]
+      if (timer === "heartbeat") return `${process} sends heartbeats.`
+      if (timer === "retry") return `${process} times out, and retries with ${is.server}.`
+      if (timer === "lease") return `The lease of ${process} expires.`
+      if (was.role._tag === "Leader") {
+        return is.role._tag === "Leader"
+          ? `${process} checks its followers, and stays the leader.`
+          : `${process} has no responses from a majority, and steps down.`
+      }
+      if (is.currentTerm > was.currentTerm) return `${process} times out, and campaigns for term ${is.currentTerm}.`
+      return is.role._tag === "PreCandidate"
+        ? `${process} times out, and requests pre-votes.`
+        : `${process} times out, and may vote again.`
+    },
+    RequestPreVote: ({ from, process }) => `${process} receives a pre-vote request from ${from}.`,
+    PreVote: ({ after, before, from, message, process }) => {
+      if (!message.voteGranted) return `${process} learns of term ${message.term}.`
+      return after.state[process].currentTerm > before.state[process].currentTerm
+        ? `${process} has a majority of pre-votes, and campaigns.`
+        : `${process} gets the pre-vote of ${from}.`
+    },
     RequestVote: ({ after, from, message, process }) =>
       after.state[process].votedFor === from && after.state[process].currentTerm === message.term
         ? `${process} votes for ${from} in term ${message.term}.`
         : `${process} does not vote for ${from}.`,
     Vote: ({ after, before, from, message, process }) => {
-      if (!message.voteGranted) return `${process} hears of term ${message.term}.`
+      if (!message.voteGranted) return `${process} learns of term ${message.term}.`
       return after.state[process].role._tag === "Leader" && before.state[process].role._tag !== "Leader"
         ? `${process} has a majority, and leads term ${message.term}.`
-        : `${process} has the vote of ${from}.`
+        : `${process} gets the vote of ${from}.`
     },
-    NewView: ({ message, process }) => `${process} hears that ${message.view.members[0]} leads.`,
+    NewView: ({ message, process }) => `${process} learns that ${message.view.members[0]} is the leader.`,
+    NotLeader: ({ from, message, process }) => `${from} redirects ${process} to ${message.leader}.`,
     Request: ({ after, before, from, process }) =>
       after.state[process].log.length > before.state[process].log.length
-        ? `${process} takes the request of ${from} into its log.`
-        : `${process} does not take the request of ${from} again.`,
+        ? `${process} appends the request of ${from} to its log.`
+        : `${process} does not append the request of ${from}.`,
     AppendEntries: ({ after, before, from, message, process }) => {
-      if (after.state[process].log.length > before.state[process].log.length) return `${process} has the entry, too.`
+      if (after.state[process].log.length > before.state[process].log.length) return `${process} stores the entry.`
       return message.term < after.state[process].currentTerm
-        ? `${process} refuses: ${from} leads no more.`
-        : `${process} hears that ${from} is there.`
+        ? `${process} rejects the outdated term of ${from}.`
+        : `${process} receives a heartbeat from ${from}.`
     },
     Appended: ({ after, before, from, message, process }) => {
       if (after.state[process].commitIndex > before.state[process].commitIndex) {
-        return `A majority has the entry, so ${process} answers.`
+        return `A majority stores the entry, so ${process} commits it.`
       }
       return message.success
-        ? `${process} knows what ${from} has.`
-        : `${process} learns that ${from} does not go along.`
+        ? `${process} receives the acknowledgement of ${from}.`
+        : `${process} receives a rejection from ${from}.`
     },
-    Response: ({ message, process }) => `${process} has its answer: ${message.result}.`,
-    change: ({ after, args, before, process }) => {
-      const verb = after.state[process].log.at(-1).members.includes(args["server"]) ? "adds" : "removes"
-      return before.state[process].role._tag === "Leader" ? `${process} ${verb} ${args["server"]}.` : undefined
+    Response: ({ message, process }) => `${process} gets the result ${message.result}.`,
+    SessionExpired: ({ process }) => `${process} learns that it has no session.`,
+    change: ({ after, args: { server }, process }) => {
+      const { log, role } = after.state[process]
+      if (role.learner?.server === server) return `${process} makes ${server} a learner.`
+      const members = log.at(-1)?.members
+      return members ? `${process} ${members.includes(server) ? "adds" : "removes"} ${server}.` : undefined
     },
-    compact: ({ process }) => `${process} replaces applied entries by a snapshot.`,
-    InstallSnapshot: ({ from, process }) => `${process} is behind, and takes the snapshot of ${from}.`,
+    compact: ({ process }) => `${process} replaces its applied entries by a snapshot.`,
+    InstallSnapshot: ({ from, process }) => `${process} receives the snapshot of ${from}.`,
+    SnapshotChunk: ({ from, process }) => `${process} receives a snapshot chunk from ${from}.`,
+    ChunkReceived: ({ from, process }) => `${process} learns which chunk ${from} needs next.`,
     crash: ({ process }) => `${process} crashes.`,
-    restart: ({ process }) => `${process} is back.`,
-    wipe: ({ process }) => `${process} is lost, and its disk with it.`,
-    replace: ({ process }) => `A new, empty server takes the name ${process}.`,
+    restart: ({ process }) => `${process} restarts.`,
+    wipe: ({ process }) => `${process} fails, and loses its disk.`,
+    replace: ({ process }) => `An empty server takes the name ${process}.`,
     lose: ({ message, process }) => `“${message._tag}” to ${process} is lost.`,
   },
-  labels: { AppendEntries: "Append", NewView: "I lead" },
+  labels: { AppendEntries: "Append", NewView: "NewLeader" },
   claims: {
-    answers: "every client is answered in the end",
-    electionSafety: "each term has one leader",
-    leaderAppendOnly: "a leader only adds to its log",
-    logMatching: "logs that agree in one place agree before it",
-    leaderCompleteness: "a leader has all that is safe",
-    stateMachineSafety: "all apply the same",
-    runsOnce: "what is asked twice is done once",
-    linearizable: "clients see one object",
-    achievesWhileLed: "a leader that lasts answers every client",
-    refinesRaft: "the servers do what the abstract Raft does",
-    committedThere: "what is safe here is safe there",
+    answers: "every request is eventually answered",
+    electionSafety: "each term has at most one leader",
+    leaderAppendOnly: "a leader only appends to its log",
+    logMatching: "logs that agree on an entry agree on all earlier ones",
+    leaderCompleteness: "a leader has every committed entry",
+    stateMachineSafety: "all servers apply the same entries",
+    runsOnce: "a retried request is executed once",
+    linearizable: "the service is linearizable",
+    achievesWhileLed: "a leader is elected, and answers every request",
+    refinesRaft: "the servers refine the abstract Raft",
+    committedThere: "each committed entry is committed in the abstract Raft",
+    nobodyWaits: "every request is answered",
+    leaderStays: "a healthy leader is not deposed",
+    splitVotesEnd: "split votes end before the terms are used up",
+    messagesAreBounded: "every message is within the size limits",
   },
   configurations: {
-    "one-leader": { fails: "Messages late or repeated" },
-    "answered-in-the-end": { fails: "Messages late or repeated, and no other server wants to lead" },
+    "one-leader": { fails: "Messages are delayed or duplicated" },
+    "answered-in-the-end": { fails: "Messages are delayed or duplicated; one candidate" },
     "client-seeks": { fails: "The same, and clients find the leader themselves" },
-    "client-asks-another": { fails: "The client asks a server first that does not lead" },
+    "client-asks-another": { fails: "The client first tries a follower" },
     "client-crashes": { fails: "A client crashes" },
-    "leader-change": { fails: "Another server takes over" },
-    "split-vote": { fails: "All want to lead at once" },
-    "leads-again": { fails: "Two servers replace each other" },
-    rivals: { fails: "Two servers replace each other, and no client asks for anything" },
-    "falls-behind": { fails: "A server hears nothing until there is another leader" },
-    "falls-behind-snapshot": { fails: "The same, and the leader has cut its log" },
-    repeated: { fails: "Another server takes over, messages late or repeated" },
-    "later-log-leads": { fails: "Logs differ, and the one with the latest entry leads" },
-    "longer-log-leads": { fails: "Logs differ, and a longer one with older entries leads" },
-    "logs-differ": { fails: "Logs differ, and all want to lead" },
-    "candidate-behind": { fails: "A server that has missed two terms wants to lead" },
-    "crash-repeated": { fails: "The leader crashes and leads again, messages late or repeated" },
-    "answer-lost": { fails: "A request or its answer is lost, and the client asks again" },
-    "snapshot-repeated": { fails: "A server with other entries is given a snapshot, messages late or repeated" },
-    "snapshot-late": { fails: "The same, and that server wants to lead" },
-    "entries-repeated": { fails: "Logs are cut, messages late or repeated" },
-    "terms-repeated": { fails: "Two servers replace each other, messages late or repeated" },
-    "members-compacted": { fails: "Members change, and logs are cut" },
-    "client-waits": { fails: "Time passes while a client waits" },
+    "leader-change": { fails: "A second leader takes over" },
+    "split-vote": { fails: "All servers campaign concurrently" },
+    "leads-again": { fails: "Two servers depose each other" },
+    rivals: { fails: "Two servers depose each other, without clients" },
+    "falls-behind": { fails: "A follower is partitioned until the next leader is elected" },
+    "falls-behind-snapshot": { fails: "The same, and the leader has compacted its log" },
+    repeated: { fails: "A leader change, with delayed or duplicated messages" },
+    "later-log-leads": { fails: "Logs diverge, and the one with the latest term wins" },
+    "longer-log-leads": { fails: "Logs diverge, and a longer one with older entries wins" },
+    "logs-differ": { fails: "Logs diverge, and all servers campaign" },
+    "candidate-behind": { fails: "A server that has missed two terms campaigns" },
+    "crash-repeated": { fails: "The leader crashes and is re-elected, with delayed or duplicated messages" },
+    "answer-lost": { fails: "A request or response is lost, and the client retries" },
+    "snapshot-repeated": { fails: "A snapshot replaces a conflicting log, with delayed or duplicated messages" },
+    "snapshot-late": { fails: "The same, and that follower campaigns" },
+    "entries-repeated": { fails: "Log compaction, with delayed or duplicated messages" },
+    "terms-repeated": { fails: "Two servers depose each other, with delayed or duplicated messages" },
+    "members-compacted": { fails: "Membership changes and log compaction" },
+    "client-waits": { fails: "A client's retry timer, with a clock" },
     crash: { fails: "A server crashes" },
     joins: { fails: "A server joins" },
-    leaves: { fails: "Servers leave and come back, the leader too" },
-    "every-tick": { fails: "Time passes" },
-    "members-change": { fails: "Another server takes over, and members change twice" },
-    snapshots: { fails: "A server crashes, and logs are cut" },
-    "snapshots-leader-change": { fails: "Another server takes over, and logs are cut" },
+    leaves: { fails: "Servers leave and rejoin, including the leader" },
+    "every-tick": { fails: "The timers of a server, with a clock" },
+    "members-change": { fails: "A leader change and two membership changes" },
+    snapshots: { fails: "A crash and log compaction" },
+    "snapshots-leader-change": { fails: "A leader change and log compaction" },
     lost: { fails: "A message is lost" },
+    "leader-crashes": { fails: "The leader crashes, and a second one takes over" },
+    "crash-two-candidates": { fails: "Any server crashes, with two candidates" },
+    "removed-leader-crashes": { fails: "The leader crashes while it removes itself" },
+    "pre-vote": { fails: "Two candidates, with pre-vote, check-quorum and stickiness" },
+    "pre-vote-repeated": { fails: "The same, with delayed or duplicated messages" },
+    "pre-vote-logs-differ": { fails: "Logs and terms diverge, with pre-vote" },
+    "removed-server": { fails: "A removed server keeps running" },
+    "check-quorum": { fails: "The leader can send, but not receive" },
+    "random-timeouts": { fails: "Two servers start at the same instant" },
+    "learner-joins": { fails: "A server catches up as a learner, and joins" },
+    "learner-unreachable": { fails: "A new server is unreachable" },
+    batches: { fails: "A follower catches up in several batches" },
+    "chunks-repeated": { fails: "Snapshot chunks are delayed or duplicated" },
+    "chunks-crash": { fails: "A follower crashes during a snapshot transfer" },
+    "automatic-snapshots": { fails: "A crash, with a snapshot after every entry" },
+    "client-redirected": { fails: "A follower redirects the client to the leader" },
+    "session-expires": { fails: "A client's session expires, with delayed or duplicated messages" },
+    "announced-client-crashes": { fails: "A client that waits for announcements crashes" },
+    "everything-2": { fails: "All features and faults, with two servers" },
+    "everything-5-long": { fails: "All features and faults, with five servers and more walks" },
+    "everything-5": { fails: "All features and faults, with five servers" },
     "sabotage-term-forgotten": { fails: "A server forgets its term in a crash" },
     "sabotage-log-forgotten": { fails: "A server forgets its log in a crash" },
+    "sabotage-numbers-forgotten": { fails: "A client reuses sequence numbers after a crash" },
+    "disk-lost": { fails: "A server rejoins without its disk" },
+    "sabotage-any-log-wins": { fails: "A server votes for any log" },
+    "sabotage-removed-never-campaigns": { fails: "A server stops campaigning before its removal is committed" },
+    "sabotage-removed-disrupts": { fails: "A removed server keeps running, without pre-vote and stickiness" },
+    "sabotage-no-check-quorum": { fails: "The leader cannot receive, without check-quorum" },
+    "sabotage-equal-timeouts": { fails: "All servers have the same election timeout" },
+    "sabotage-no-catch-up": { fails: "An unreachable server is added without catching up" },
+    "sabotage-unbounded-messages": { fails: "The leader sends all missing entries in one message" },
     "sabotage-vote-forgotten": {
       fails: "A server forgets its vote in a crash",
       story: {
         id: "vote-forgotten",
-        title: "A forgotten vote, and two lead",
-        why: "A server has voted, crashes, and does not know that any more. So it votes again.",
-        end: "Two servers lead in the same term.",
-        rule: "Write the vote to the disk before it is sent.",
+        title: "A forgotten vote elects two leaders",
+        why: "A server votes, crashes and forgets its vote. After the restart, it votes again in the same term.",
+        end: "Two servers lead the same term.",
+        rule: "Persist the vote before sending it.",
         troubles: ["There are two leaders: split brain"],
       },
     },
-    "sabotage-numbers-forgotten": { fails: "A client forgets in a crash how it has numbered its requests" },
-    "disk-lost": { fails: "A server comes back without its disk" },
-    "sabotage-any-log-wins": { fails: "A server votes for any log" },
     "sabotage-answered-early": {
       story: {
         id: "answered-early",
-        title: "The leader answers before a majority has it",
-        why: "The entry is in one log alone, and then another server leads.",
-        end: "The client was told something that never happened.",
-        rule: "Answer when a majority has the entry.",
+        title: "The leader responds before the commit",
+        why: "The entry is in only one log when another server is elected.",
+        end: "The client has the result of a write that was lost.",
+        rule: "Respond only when a majority stores the entry.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
     "sabotage-changes-at-once": {
       story: {
         id: "changes-at-once",
-        title: "Two members leave at once, and two lead",
-        why: "The leader goes on alone. The others have not heard of that, and elect another leader.",
-        end: "The new leader does not have what the old one has committed.",
-        rule: "Change the members one at a time, each when the last change is committed.",
+        title: "Two concurrent removals cause a split brain",
+        why:
+          "The leader becomes a majority of one. The other servers have not seen either change, and elect a new leader.",
+        end: "The new leader lacks an entry that the old one has committed.",
+        rule: "Start a membership change only when the previous one is committed.",
         troubles: ["There are two leaders: split brain"],
       },
     },
     "sabotage-applied-twice": {
       story: {
         id: "applied-twice",
-        title: "A client asks again, and it happens twice",
-        why: "It was not answered, and asks the new leader. Now its request is in the log twice.",
-        end: "The counter has gone up by two.",
-        rule: "Number the requests, and remember the last answer to each client.",
+        title: "A retried request is executed twice",
+        why: "The client gets no response, and retries with the new leader. Its request is now in the log twice.",
+        end: "The counter is incremented twice.",
+        rule: "Number the requests, and store each client's latest response in the state machine.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
   },
   next: {
-    "replication/raft": "the same without messages, with more terms and changes of the members",
-    "consensus/multi-paxos": "does the same, and lets any server lead that asks a majority first",
+    "replication/raft": "the abstract algorithm without messages, checked with more terms and servers",
+    "consensus/multi-paxos": "solves the same problem, and lets a server with any log become the leader",
   },
 }

@@ -1,5 +1,6 @@
 /**
- * Servers of Raft that have a past. It takes several terms until logs differ, and there are too many ways to get there. So a configuration may begin where they do.
+ * Initial disk contents for Raft servers. Logs diverge only after several terms, which take too many states to reach,
+ * so a configuration may start there.
  *
  * @module
  */
@@ -8,17 +9,17 @@ import type { raftServer } from "../../../../src/replication/index.ts"
 import type { AnyProcess, Next } from "../../../../src/system/process.ts"
 import { changed } from "../../sabotage.ts"
 
-/** What servers have on their disks, by their names. */
+/** The durable state of some servers, by name. */
 export interface Past {
   readonly [server: string]: {
-    /** Its term, and who has led that. */
+    /** Its term, and its vote in that term. */
     readonly term: number
     readonly votedFor: string
-    /** The terms of its entries, which do nothing. */
+    /** The terms of its entries, which are all no-ops. */
     readonly log: ReadonlyArray<number>
-    /** How many of these are in its snapshot; none unless given. */
+    /** How many of them are in its snapshot. Default: 0. */
     readonly compacted?: number
-    /** Whether it hears nothing any more. */
+    /** Whether it ignores all messages. */
     readonly isDeaf?: boolean
   }
 }
@@ -41,7 +42,7 @@ const restarted = (
   })
 }
 
-/** These processes, of which some start with a past. */
+/** The same processes, of which some start from the given disk contents. */
 export const withPast = <L extends Processes>(processes: L, past: Past): L =>
   processes.map(({ name, process }) => {
     const { [name]: own } = past

@@ -1,16 +1,24 @@
 /**
- * Ways to break Raft: each leaves out one rule. The suite says what a model does then, and a conformance test what real servers do.
+ * Seeded bugs of Raft. Each removes one rule. The suite checks them in the model, and a conformance test on real
+ * servers.
  *
  * @module
  */
 import { andThen, type SequentialObject } from "../../../../src/index.ts"
 import { applyOnce, type ClientRequest, type RaftLogEntry, type Sessions } from "../../../../src/replication/index.ts"
-import { type Change, next, send, without } from "../../sabotage.ts"
+import { type Change, type Instead, next, send, without } from "../../sabotage.ts"
 
-/** Ways to break the servers of Raft, which replicate an object. */
+const withoutAnswers: Instead = (usual, before) =>
+  andThen(usual(), (state: any) => {
+    const { snapshot } = state
+    const emptied = { ...snapshot, sessions: { ...snapshot.sessions, answers: {} } }
+    return next(snapshot === before.snapshot ? state : { ...state, snapshot: emptied })
+  })
+
+/** The seeded bugs of Raft servers that replicate an object. */
 export const raftSabotage = (object: SequentialObject<any, any, any>) =>
   ({
-    /** A leader does not wait until the last change of the members is committed. */
+    /** A leader does not wait until the previous membership change is committed. */
     changesAtOnce: {
       inputs: {
         change: (usual, state) =>
@@ -24,7 +32,7 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
           ),
       },
     },
-    /** A leader changes the members before it has committed an entry of its own term. It takes five servers to show. */
+    /** A leader changes the membership before it has committed an entry of its own term. */
     changesEarly: {
       inputs: {
         change: (usual, { log, snapshot, ...state }) => {
@@ -44,7 +52,7 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     anyLogWins: {
       receive: { RequestVote: (usual, state, message) => usual(state, { ...message, lastLogTerm: Infinity }) },
     },
-    /** A follower takes entries whatever is before them in its log. */
+    /** A follower skips the consistency check. */
     notConsistent: {
       receive: {
         AppendEntries: (usual, state, message) =>
@@ -58,12 +66,13 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
           success
             ? andThen(
               usual({ ...state, log: log.map((entry: RaftLogEntry) => ({ ...entry, term: state.currentTerm })) }),
-              (after: any) => next({ ...after, log }),
+              (after: any) =>
+                next({ ...after, log: log.slice(after.snapshot.lastIncludedIndex - state.snapshot.lastIncludedIndex) }),
             )
             : usual(),
       },
     },
-    /** A leader answers when it has taken a request. */
+    /** A leader responds as soon as it has appended a request. */
     answeredEarly: {
       receive: {
         Request: (usual, _, __, { from }) =>
@@ -79,22 +88,24 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
           }),
       },
     },
-    /** A new leader does not tell the clients. */
+    /** A new leader does not announce itself to the clients. */
     nobodyTold: {
       receive: { Vote: (usual) => without(usual(), ({ message }) => message?._tag === "NewView") },
     },
-    /** A server does not remember what it has applied. */
+    /** A server does not deduplicate requests. */
     appliedTwice: {
       receive: (usual, { sessions, ...state }) => usual({ ...state, sessions: { ...sessions, answers: {} } }),
     },
-    /** A snapshot has the object alone, and not what clients were answered. */
-    snapshotWithoutAnswers: {
-      inputs: {
-        compact: (usual) =>
+    /** A snapshot has the object, but not the sessions. */
+    snapshotWithoutAnswers: { inputs: withoutAnswers, receive: withoutAnswers },
+    /** A server never campaigns once its log has the entry that removes it, as up to release 0.3.0. */
+    removedNeverCampaigns: {
+      timers: {
+        // It takes its whole log for committed, and so its removal too.
+        election: (usual, state) =>
           andThen(
-            usual(),
-            ({ snapshot, ...state }: any) =>
-              next({ ...state, snapshot: { ...snapshot, sessions: { ...snapshot.sessions, answers: {} } } }),
+            usual({ ...state, commitIndex: state.snapshot.lastIncludedIndex + state.log.length }),
+            (after: any) => next({ ...after, commitIndex: state.commitIndex }),
           ),
       },
     },

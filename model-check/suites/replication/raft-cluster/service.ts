@@ -1,5 +1,5 @@
 /**
- * Clusters of Raft as the suite explores them: what may go wrong, and what is claimed.
+ * The Raft clusters that the suite explores, with their properties and timing assumptions.
  *
  * @module
  */
@@ -20,15 +20,18 @@ import {
   simulatingRaft,
 } from "../../../../spec/replication/index.ts"
 import { lastIndex } from "../../../../spec/replication/raft-cluster.ts"
-import { clientRules, raftLemmas, raftRules, settles } from "../../../../spec/replication/raft-lemmas.ts"
+import { clientRules, raftLemmas, raftRules, settles, sizeRules } from "../../../../spec/replication/raft-lemmas.ts"
+import { nobodyWaits } from "../../../../spec/replication/replicated-service.ts"
 import { lasts } from "../../../../spec/timer-discipline.ts"
 import {
+  type AnyNetwork,
   type Faults,
   fifo,
   isQuiet,
   type Model,
   names,
   type Network,
+  type Properties,
   range,
   type StateOf,
   system,
@@ -38,6 +41,8 @@ import {
 import {
   type HeartbeatClock,
   raftCluster,
+  type RaftLimits,
+  type RaftOptions,
   type RaftSeeking,
   type raftServer,
 } from "../../../../src/replication/index.ts"
@@ -48,33 +53,46 @@ import { atLeast } from "../../constants.ts"
 import { type Past, withPast } from "./past.ts"
 import { stepsWhen } from "./steps-when.ts"
 
-/** What a configuration of the suite says. */
+/** The constants of a configuration. */
 export const constants = {
   terms: Schema.Array(Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))).annotate({
-    description: "for each server the last term in which it becomes a candidate",
+    description: "per server, the last term in which it may be a candidate",
   }),
   clients: atLeast(0, "clients"),
-  requests: atLeast(0, "requests of each client, one after the other"),
+  requests: atLeast(0, "sequential requests per client"),
   crashes: atLeast(0, "crashes, each followed by a recovery"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong. */
-interface Circumstances extends Timing {
+/** Raft as in figure 2 of the paper. Most configurations check these rules alone, which keeps them small. */
+export const basicRaft = { preVote: false, checkQuorum: false, stickyLeader: false, learners: false } as const
+
+/** The faults, the network and the options of a cluster. */
+export interface Circumstances extends Timing {
   readonly faults?: Faults
-  readonly network?: Network
+  readonly network?: AnyNetwork
   readonly takesSnapshots?: boolean
   readonly clock?: HeartbeatClock
-  /** How clients find the leader themselves, if they do. */
+  /** The options of clients that find the leader themselves. They get no hints unless `hints` is set. */
   readonly seeking?: RaftSeeking & { readonly numbers: number }
-  /** Who is a member at first, and how many changes of that there are. */
+  /** The initial configuration, and the number of membership changes. */
   readonly members?: ReadonlyArray<string>
   readonly changes?: number
-  /** What servers have on their disks at first; nothing unless given. */
+  /** The initial disk contents. By default, disks are empty. */
   readonly past?: Past
-  /** Whether it is remembered which rules are broken: by clients, if they are seeking, and else by servers. */
+  /** Whether a ghost records broken rules: those of the clients if they are seeking, otherwise those of the servers. */
   readonly isWatched?: boolean
+  /** Options that override {@link basicRaft}. With `reads`, clients also read the counter. */
+  readonly options?: Partial<RaftOptions>
+  /** The limits that `messagesAreBounded` checks. */
+  readonly bounds?: RaftLimits
+}
+
+/** The counter, with an operation that reads it. */
+const object: typeof counter = {
+  ...counter,
+  apply: (sum, operation) => operation === "read" ? [sum, sum] : counter.apply(sum, operation),
 }
 
 type Server = StateOf<ReturnType<typeof raftServer>>
@@ -94,28 +112,34 @@ const clusters = (
     takesSnapshots = false,
     members,
     changes = 0,
+    options = {},
+    bounds,
   }: Circumstances,
 ) => {
   const { clients, requests } = constants
   const servers = serversOf(constants)
+  const operations = options.reads === undefined ? ["increment"] : ["increment", "read"]
   const { definition } = raftCluster({
-    object: counter,
+    object,
     servers,
     terms: termsOf(constants),
-    clients: range(1, clients).map(() => ({ operations: ["increment"], requests })),
-    network,
+    clients: range(1, clients).map(() => ({ operations, requests })),
+    network: network as Network,
     faults,
-    takesSnapshots,
+    ...takesSnapshots && { takesSnapshots },
     changes,
+    ...basicRaft,
+    timing: { heartbeat: 1, election: 2, jitter: 0 },
     ...members !== undefined && { members },
     ...clock !== undefined && { clock },
-    ...seeking !== undefined && { seeking },
+    ...seeking !== undefined && { seeking: { hints: false, ...seeking } },
+    ...options,
     recording: askedAndReplied,
   })
   const simulated = simulatedRaft(servers as [string, ...Array<string>])
   const watching = isWatched && {
     conduct: seeking === undefined
-      ? conduct(servers, raftRules)
+      ? conduct(servers, { ...raftRules, ...bounds && sizeRules(bounds) })
       : conduct(names("c", clients), clientRules(seeking.numbers)),
   }
   return system({
@@ -127,68 +151,114 @@ const clusters = (
 
 type Claims = Claim<ReturnType<typeof clusters>, Constants, Circumstances>
 
-/** What clients see. */
+/** Linearizability. */
 export const looksLikeOne: Claims = (system, { clients, requests }) =>
-  replicatedService(system, { object: counter, requests: clients * requests })
+  replicatedService(system, { object, requests: clients * requests })
 
-/** What clients do that find the leader themselves. */
+/** The invariants of clients that find the leader themselves. */
 export const seek: Claims = (system, { clients, requests }) =>
   seekingClients(system, { clients: names("c", clients), requests })
 
-/** What holds whatever arrives, and when. */
+/** The safety properties, which hold on any network. */
 export const safe: Claims = (system, constants) => ({
   ...looksLikeOne(system, constants, {}),
-  ...raftClusterProperties(system, { object: counter, terms: termsOf(constants) }),
+  ...raftClusterProperties(system, { object, terms: termsOf(constants) }),
 })
 
-/** Why it is safe, where servers are watched. */
+/** The lemmas and rules. The servers must be watched. */
 export const lemmas: Claims = (system, constants) => ({
   ...raftLemmas(system, serversOf(constants)),
   ...keeping(system, raftRules),
 })
 
-/** Where all that is sent arrives, once. */
+/** Invariants of a reliable network. */
 export const settled: Claims = (system, constants) => settles(system, serversOf(constants))
 
-/** Where all that is sent arrives, or is sent again. */
+/** Progress, if every message is delivered or retransmitted. */
 export const achieves: Claims = (system, constants) => ({
   achievesWhileLed: achievesWhileLed(system, {
     clients: names("c", constants.clients),
     servers: serversOf(constants),
+    terms: termsOf(constants),
   }),
 })
 
-/** Who has missed what the first leader has committed does not stay behind the second one. */
+/** A follower that missed the first leader's entries catches up with the second leader. */
 export const catches: Claims = (system, constants) => ({
   catchUp: catchUp(system, { leader: "s2", servers: serversOf(constants) }),
 })
 
-/** Where members may change. */
+/** The properties of membership changes. */
 export const changes: Claims = (system, constants, { changes = 0, members = serversOf(constants) }) =>
   changingMembers(system, { changes, first: members, servers: serversOf(constants) })
 
-/** How long servers wait, unless they are told otherwise. */
+/** The lengths of the timeouts. */
 export const inTime: Claims = (system) => lasts(system, "s1", { heartbeat: 1, election: 2 })
 
-/** How long a client waits for an answer, and how it numbers its requests. */
+/** The length of a client's timeout, and its rules. */
 export const patience: Claims = (system, _, { seeking: { numbers, patience = 1 } = { numbers: 1 } }) => ({
   ...lasts(system, "c1", { retry: patience }),
   ...keeping(system, clientRules(numbers)),
 })
 
-/** Where one server alone may lead. */
+/** Every request is eventually answered, if only one server may lead. */
 export const answers: Claims = (system, { clients }) => ({ answers: serviceAnswers(system, names("c", clients)) })
 
-/** Where it is remembered what the steps mean to the abstract Raft: they are steps of that. */
+/** The refinement of the abstract Raft. The model must be `simulated`. */
 export const simulates: Claims = (system, constants) => {
   const { clients, requests, terms } = constants
   const last = Math.max(...terms)
   return refinesRaft(system, { servers: serversOf(constants), terms: last, entries: last * clients * requests })
 }
 
-export const { broken, claiming, violating } = claims(clusters, [safe, simulates, achieves, answers], {})
+/** The safety properties that also hold if clients crash or sessions expire: then some logged requests are skipped. */
+export const safeIfSkipped: Claims = (system, constants) => {
+  const { runsOnce: _, ...others } = safe(system, constants, {}) as Properties
+  return others
+}
 
-/** A leader sends heartbeats when nothing is on its way, and somebody has yet to learn something. */
+/** Safety and the lemmas, for a cluster in which some requests never complete. */
+export const fuzzable: Claims = (system, constants) => {
+  const { mayAnswerAll: _, ...others } = safeIfSkipped(system, constants, {}) as Properties
+  return { ...others, ...raftLemmas(system, serversOf(constants)) }
+}
+
+/** Every request is answered in a terminal state, whether or not there is a leader. */
+export const served: Claims = (system, { clients }) => ({ nobodyWaits: nobodyWaits(system, names("c", clients)) })
+
+/** The first leader is never deposed. */
+export const stable: Claims = ({ step }) => ({
+  leaderStays: step((before, after) =>
+    (before.state["s1"] as Server).role._tag !== "Leader" || (after.state["s1"] as Server).role._tag === "Leader"
+  ),
+})
+
+/** Split votes do not go on until the terms are used up. */
+export const elects: Claims = ({ always }, constants) => ({
+  splitVotesEnd: always(({ state }) =>
+    Object.entries(termsOf(constants)).every(([name, last]) => (state[name] as Server).currentTerm < last)
+  ),
+})
+
+/** Messages stay within the `bounds`. */
+export const bounded: Claims = (system, _, { bounds }) => bounds === undefined ? {} : keeping(system, sizeRules(bounds))
+
+/** Witnesses: some process reaches a local state that satisfies each predicate. */
+export const reaching = (witnesses: { readonly [name: string]: (local: any) => boolean }): Claims => (system) =>
+  Object.fromEntries(
+    Object.entries(witnesses).map(([name, isSo]) => [
+      name,
+      system.reachable(({ state }) => system.definition.processes.some((one) => isSo(state[one.name]))),
+    ]),
+  )
+
+export const { broken, claiming, violating } = claims(
+  clusters,
+  [safe, simulates, achieves, answers, served, stable, elects, bounded],
+  {},
+)
+
+/** Heartbeats are sent only when they are needed, which keeps the channels finite. */
 export const patient = (model: Model<any>): Model<any> =>
   withTiming(
     model,
@@ -208,12 +278,12 @@ export const patient = (model: Model<any>): Model<any> =>
       })
     },
   )
-/** The same, and the client asks when it has heard of a leader. */
+/** Like `patient`, and the client waits for a leader. */
 export const askingLeaders = (model: Model<any>): Model<any> =>
   stepsWhen(patient(model), "asking a leader", "c1 sends a request only after it has heard of a leader", {
     "c1.ask": ({ state }) => state.c1.view.number > 0,
   })
-/** The same, and a client asks again when nothing is on its way. */
+/** Like `patient`, and a client retries only when no message is in flight. */
 export const retrying = (model: Model<any>): Model<any> =>
   withTiming(
     patient(model),
@@ -221,7 +291,7 @@ export const retrying = (model: Model<any>): Model<any> =>
     "a client retries only when no message is in flight",
     (s, { timer }) => timer !== "retry" || isQuiet(s),
   )
-/** The same, and members change in the first three entries only: a log that is cut would have room for more and more changes. */
+/** Like `patient`, with changes in the first three entries only: compaction would make room for ever more. */
 export const changingTwice = (model: Model<any>): Model<any> => {
   const isEarly = (server: string) => ({ state }: any) => lastIndex(state[server]) < 3
   return stepsWhen(patient(model), "changing early", "membership changes only in the first three log entries", {
@@ -229,12 +299,12 @@ export const changingTwice = (model: Model<any>): Model<any> => {
     "s2.change": isEarly("s2"),
   })
 }
-/** The same, and it is remembered what the steps of the servers mean to the abstract Raft. */
+/** Like `patient`, with the history variable for the abstract Raft. */
 export const simulated = (model: Model<any>): Model<any> => simulatingRaft(patient(model))
 
 /**
- * The third server is cut off from the first one for good, and from the second one until that leads: when the first one has committed all that is asked for. So it has
- * missed several entries, of an earlier term, when it hears of its leader; and if there are snapshots, the leader has nothing else to give.
+ * s3 is partitioned from s1 for good, and from s2 until s2 leads, which is after s1 has committed all requests. So s3
+ * lacks several entries of an earlier term, and with snapshots the leader may have discarded them.
  */
 export const fallingBehind = (requests: number) => (model: Model<any>): Model<any> => {
   const inTurn = withTiming(
@@ -268,7 +338,7 @@ export const fallingBehind = (requests: number) => (model: Model<any>): Model<an
   return { ...behind, boundOf: () => undefined }
 }
 
-/** Servers may crash: all, unless given. */
+/** Crash-recovery faults, of all servers by default. */
 export const crashing =
   ({ of, ...more }: Circumstances & { readonly of?: ReadonlyArray<string> } = {}) =>
   (constants: Constants): Circumstances => ({
@@ -277,8 +347,8 @@ export const crashing =
     ...more,
   })
 
-/** What is sent may arrive again forever. */
+/** Messages may be reordered, and duplicated without bound. */
 export const repeating: Circumstances = { network: unordered({ duplication: "unbounded" }) }
 
-/** Servers are watched, and leaders are patient. */
+/** The rules of servers are checked, and heartbeats are `patient`. */
 export const watched: Circumstances = { isWatched: true, timers: patient }

@@ -1,16 +1,16 @@
 /**
- * Steps that wait for their turn: a configuration that is about one course of events leaves out the others, and stays small.
+ * Guards that restrict a configuration to one scenario, and so keep it small.
  *
  * @module
  */
 import { type Model, variant } from "../../../../src/index.ts"
 
 /**
- * The model of a system of which some actions are not taken whenever they can be.
+ * Adds guards to some actions of a model.
  *
- * @param why - when they are, in a few words.
- * @param assumption - the same in full, for reports.
- * @param may - by the names of these actions: whether one may be taken in a state, with these arguments.
+ * @param why - a few words that are appended to the model's name.
+ * @param assumption - the guards in words, for reports.
+ * @param may - the guards, by action name.
  */
 export const stepsWhen = (
   model: Model<any>,
@@ -28,3 +28,18 @@ export const stepsWhen = (
       }),
     ),
   }))
+
+/** The model of a system with FIFO channels, in which some channels drop their messages instead of delivering them. */
+export const dropping = (
+  model: Model<any>,
+  assumption: string,
+  isCut: (s: any, channel: { readonly from: string; readonly to: string }) => boolean,
+): Model<any> => {
+  const deliver = model.actions["deliver"]!
+  const run = (s: any, args: any) => {
+    if (!isCut(s, args.channel)) return deliver.run(s, args)
+    const name = `${args.channel.from} → ${args.channel.to}`
+    return s.channels[name].length > 0 && { channels: { [name]: [] } }
+  }
+  return variant(model, model.name, () => ({ assumption, actions: { deliver: { ...deliver, run } } }))
+}

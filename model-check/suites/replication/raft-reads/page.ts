@@ -1,5 +1,5 @@
 /**
- * What the page of the reads of Raft says first.
+ * The specification page of Raft's reads.
  *
  * @module
  */
@@ -9,85 +9,94 @@ import { raftClusterPage } from "../raft-cluster/page.ts"
 /** The page of the reads of Raft. */
 export const raftReadsPage: ProtocolPage = {
   ...raftClusterPage,
-  purpose: "Read from a replicated service without writing to its log, and never see an old value.",
+  keywords: ["ReadIndex", "leader lease", "lease read", "stale read"],
+  usedIn: "etcd serves linearizable reads with ReadIndex; TiKV uses leader leases.",
+  purpose: "ReadIndex and leader leases let a Raft leader serve linearizable reads without appending them to its log.",
   idea:
-    "A leader asks a majority whether it still leads, and then answers. Or a majority promises to elect no other server for a while.",
-  surprise: "A leader that is sure to lead may have been replaced: its clock is slow.",
+    "With ReadIndex, a majority confirms the leader before it answers a read. With a lease, the majority also refuses to elect another leader for a fixed time.",
+  surprise: "A leader with a slow clock can trust its lease after it has been replaced.",
   promises:
-    "A client reads all that was written before it asked, if the leader asks a majority. This holds however wrong clocks are.",
-  assumes: "With a lease, clocks run apart no further than is known, and a server keeps its promise after a crash.",
-  doesNotPromise: "That a lease is safe on a machine whose clock is far too slow.",
-  costs: "A read takes 2n messages and writes nothing to disk. With a lease, it takes 2 messages.",
-  good: { configuration: "lease", title: "A majority promises, and the leader answers", reaches: "mayAnswerAll" },
+    "A read returns every write that completed before it started. With ReadIndex, this holds however wrong the clocks are.",
+  assumes:
+    "A lease assumes a known bound on clock drift. A restarted server votes only after a whole election timeout.",
+  doesNotPromise: "Lease reads can be stale if the leader's clock is slower than the bound allows.",
+  costs: "With n servers, a ReadIndex read takes 2n messages and no disk write. A lease read takes 2 messages.",
+  good: { configuration: "lease", title: "A majority grants a lease, and the leader answers", reaches: "mayAnswerAll" },
   words: {
     ...raftClusterPage.words,
     ask: ({ args, process }) =>
-      args["operation"]._tag === "Read" ? `${process} wants to read.` : `${process} wants to write.`,
+      args["operation"]._tag === "Read" ? `${process} starts a read.` : `${process} starts a write.`,
     Request: ({ after, before, from, process }) => {
       if (after.state[process].log.length > before.state[process].log.length) {
-        return `${process} takes the write of ${from} into its log.`
+        return `${process} appends the write of ${from} to its log.`
       }
       return after.state[process].role.asked > (before.state[process].role.asked ?? 0)
-        ? `${process} asks whether it still leads.`
-        : `${process} answers ${from} at once.`
+        ? `${process} asks its followers to confirm its leadership.`
+        : `${process} answers ${from} immediately.`
     },
     Confirm: ({ after, from, message, process }) =>
       message.term < after.state[process].currentTerm
-        ? `${process} knows a newer leader than ${from}.`
-        : `${process} knows no other leader than ${from}.`,
+        ? `${process} ignores the outdated term of ${from}.`
+        : `${process} confirms that ${from} is the leader.`,
     Confirmed: ({ after, before, from, process }) =>
       after.state[process].role.lease === "held" && before.state[process].role.lease !== "held"
-        ? `${process} has a majority, answers, and has a lease.`
+        ? `${process} has a majority, answers, and holds a lease.`
         : `${process} is confirmed by ${from}.`,
     Response: ({ message, process }) =>
-      message.result._tag === "ReadOk" ? `${process} reads ${message.result.value}.` : `${process} has written.`,
-    timeout: ({ after, before, process, timer }) => {
-      if (timer === "lease") return `The lease of ${process} is over.`
-      return after.state[process].currentTerm > before.state[process].currentTerm
-        ? `${process} hears no leader, and wants to lead term ${after.state[process].currentTerm}.`
-        : `${process} hears no leader, and may vote for another.`
-    },
+      message.result._tag === "ReadOk"
+        ? `${process} reads ${message.result.value}.`
+        : `The write of ${process} completes.`,
     tick: "Time passes, and some clocks are faster.",
   },
   claims: {
-    linearizable: "a client reads the last write",
-    leaseIsExclusive: "while a server has a lease, no other leads",
+    linearizable: "a read returns the latest write",
+    leaseIsExclusive: "while a server holds a lease, no later term has a leader",
+    achievesWhileLed: "a leader is elected, and answers every request",
+    oldestReadAnswered: "later reads do not starve an earlier one",
   },
   configurations: {
-    "asks-each-time": { fails: "Nothing, and clients ask side by side" },
-    "asks-once-in-a-while": { fails: "Nothing, and the leader has a lease" },
-    alone: { fails: "There is one server" },
-    "two-readers": { fails: "Nothing, and two clients read at once" },
-    "takes-over": { fails: "One of two servers takes over, messages in any order" },
-    "leads-again": { fails: "A leader is replaced while a read waits, and leads again" },
-    replaced: { fails: "A leader is replaced, does not know, and is asked to read" },
-    "short-lease": { fails: "Nothing, and a lease lasts one tick" },
-    loyal: { fails: "A server wants to lead while the other one has a lease" },
-    asks: { fails: "Another server takes over" },
-    lease: { fails: "Clocks run apart, as far as is known" },
-    "lease-read": { fails: "Another server takes over when the lease is over" },
-    "clocks-apart": { fails: "Clocks run apart further" },
+    "under-load": { fails: "Later rounds of confirmations are delayed" },
+    "two-readers-lease": { fails: "Two concurrent reads request a lease" },
+    "members-shrink": { fails: "The cluster shrinks during a read" },
+    "everything-5": { fails: "All features and faults, with five servers" },
+    "sabotage-lease-rounded-up": { fails: "The lease is longer than the election timeout" },
+    "sabotage-reads-restart": { fails: "Each new read restarts the round of earlier ones" },
+    "sabotage-read-stranded": { fails: "A pending read is forgotten when the cluster shrinks" },
+    "asks-each-time": { fails: "ReadIndex, with concurrent reads and writes" },
+    "asks-once-in-a-while": { fails: "Two reads under one lease" },
+    alone: { fails: "A single server" },
+    "two-readers": { fails: "Two concurrent reads" },
+    "takes-over": { fails: "A leader change, with reordered messages" },
+    "leads-again": { fails: "A leader is deposed during a read, and re-elected" },
+    replaced: { fails: "A deposed leader receives a read" },
+    "short-lease": { fails: "A lease of one tick" },
+    loyal: { fails: "A server campaigns while the other one holds a lease" },
+    asks: { fails: "A leader change, with ReadIndex" },
+    lease: { fails: "Clocks drift within the bound" },
+    "lease-read": { fails: "A leader change after the lease has expired" },
+    "clocks-apart": { fails: "Clocks drift beyond the bound" },
     "clocks-apart-read": {
       fails: "The same, and a client reads",
       story: {
         id: "slow-clock",
-        title: "A slow clock, and an old value",
-        why: "For the others the promise is over, and they elect another leader. The old one believes in its lease.",
-        end: "It answers with what was true before the last write.",
-        rule: "Let the lease end before the promises, on the slowest clock too.",
+        title: "A slow clock causes a stale read",
+        why:
+          "The followers' timers have expired, and they elect a new leader. On the old leader's clock, its lease is still valid.",
+        end: "The old leader returns the value from before the latest write.",
+        rule: "The lease must end before the election timeout, even on the slowest clock.",
         troubles: ["A read shows old data"],
       },
     },
     "sabotage-reads-alone": {
       story: {
         id: "reads-alone",
-        title: "A leader asks nobody, and answers wrongly",
-        why: "It may not know yet what is committed. Or another server leads by now, and it does not know.",
-        end: "A client reads what was replaced before it asked.",
-        rule: "Before you answer, ask a majority whether you still lead.",
+        title: "An unconfirmed leader serves a stale read",
+        why: "The leader may not know yet which entries are committed, or may have been deposed without knowing it.",
+        end: "A client reads a value that was overwritten before its read started.",
+        rule: "Have a majority confirm the leader before it answers a read.",
         troubles: ["A read shows old data"],
       },
     },
   },
-  next: { "replication/raft-cluster": "how leaders are elected, and what they write" },
+  next: { "replication/raft-cluster": "leader election and log replication" },
 }

@@ -1,15 +1,21 @@
 /**
- * Ways to break the reads of Raft that are not in its log: the suite says what a model does then, and a conformance test what real servers do.
+ * Seeded bugs of Raft's reads. The suite checks them in the model, and a conformance test on real servers.
  *
  * @module
  */
 import { andThen, ignore, type SequentialObject } from "../../../../src/index.ts"
-import { type Change, next, send } from "../../sabotage.ts"
+import { type Change, type Instead, next, send } from "../../sabotage.ts"
 
-/** Ways to break the servers of Raft, which replicate an object. */
+const ignoringReads: Instead = (usual, { role, ...state }) =>
+  role._tag !== "Leader" ? usual() : andThen(
+    usual({ ...state, role: { ...role, reads: [] } }),
+    (after: any) => next({ ...after, role: { ...after.role, reads: role.reads } }),
+  )
+
+/** The seeded bugs of Raft servers that replicate an object. */
 export const raftReadsSabotage = (object: SequentialObject<any, any, any>) =>
   ({
-    /** A leader takes it for granted that it still leads. */
+    /** A leader answers reads without confirming its leadership. */
     readsAlone: {
       receive: {
         Request: (usual, state, { operation, sequence }, { from }) => {
@@ -19,15 +25,28 @@ export const raftReadsSabotage = (object: SequentialObject<any, any, any>) =>
         },
       },
     },
-    /** A leader reads before it knows what is committed. */
+    /** A leader answers reads before it has committed an entry of its own term. */
     readsEarly: {
       receive: {
         Request: (usual, { commitIndex, ...state }) =>
           andThen(usual({ ...state, commitIndex: state.log.length }), (after: any) => next({ ...after, commitIndex })),
       },
     },
-    /** A leader that is confirmed when its lease is over takes it for a new one. */
+    /** A leader accepts a confirmation that arrives after its lease timer has fired as a new lease. */
     confirmedLate: {
       timers: { lease: (usual, { role }) => role.lease === "held" ? usual() : ignore },
     },
+    /** A new read restarts the confirmation of all pending ones, as up to release 0.3.0. */
+    readsRestart: {
+      receive: {
+        Request: (usual) =>
+          andThen(usual(), (state: any) => {
+            const { earlier, ...role } = state.role
+            if (earlier === undefined) return next(state)
+            return next({ ...state, role: { ...role, reads: [...earlier, role].flatMap(({ reads }) => reads) } })
+          }),
+      },
+    },
+    /** A membership change does not re-examine pending reads, as up to release 0.3.0. */
+    readStranded: { inputs: { change: ignoringReads }, timers: { heartbeat: ignoringReads } },
   }) satisfies { readonly [rule: string]: Change }

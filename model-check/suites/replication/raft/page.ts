@@ -1,5 +1,5 @@
 /**
- * What the page of Raft says first.
+ * The specification page of the abstract Raft.
  *
  * @module
  */
@@ -12,20 +12,21 @@ const listed = (names: ReadonlyArray<string>): string =>
 /** The terms of the entries of a log. */
 const termsOf = (log: ReadonlyArray<any>): string => log.map(({ term }) => term).join(" ") || "empty"
 
-/** The page of Raft. */
+/** The page of the abstract Raft. */
 export const raftPage: ProtocolPage = {
   group: "replication",
-  purpose: "Several servers keep the same log, so that others can go on when one fails.",
+  purpose:
+    "An abstract model of Raft's leader election, log replication and membership changes. It has no messages, so it can be checked over more terms.",
   idea:
-    "The servers elect a leader for each term. Only the leader adds entries, and copies them to the others. What a majority has is committed.",
-  surprise: "An entry that a majority has can still be lost, unless it is of the leader's own term.",
-  promises: "A term has at most one leader. What is committed stays, and every later leader has it.",
+    "The servers elect a leader for each term. Only the leader appends entries and replicates them. An entry of its term is committed once a majority stores it.",
+  surprise: "An entry that a majority stores can still be lost, unless it is from the leader's own term.",
+  promises: "Each term has at most one leader. Committed entries never change, and every later leader has them.",
   assumes:
-    "Servers remember their term, their vote and their log in a crash. Nobody lies. Here, an election or a copy is one step, without messages.",
-  doesNotPromise: "That there is always a leader: votes can be split. Without a majority, nothing is committed.",
+    "Term, vote and log survive a crash, and no server is Byzantine. An election, or the update of a follower, is one atomic step.",
+  doesNotPromise: "There may be no leader, since votes can split. Without a majority, nothing is committed.",
   good: {
     configuration: "3-terms",
-    title: "A leader fails, and the next one goes on",
+    title: "A leader fails, and the next one continues",
     reaches: ({ committed, leaders: [first, second] }) =>
       first?.server !== second?.server && committed[0]?.term === 1 && committed[1]?.term === 2,
   },
@@ -41,74 +42,88 @@ export const raftPage: ProtocolPage = {
   words: {
     start: "All logs are empty.",
     win: ({ args }) => `${args["s"]} wins term ${args["t"]}. ${listed(args["voters"])} vote for it.`,
-    take: ({ after, args }) => `${args["s"]} adds an entry of term ${after.term[args["s"]]}.`,
+    take: ({ after, args }) => `${args["s"]} appends an entry of term ${after.term[args["s"]]}.`,
     change: ({ after, args: { s, server } }) =>
       after.log[s].at(-1).members.includes(server)
-        ? `${s} makes ${server} a member.`
-        : `${s} removes ${server} from the members.`,
-    update: ({ args }) => `${args["f"]} copies from ${args["s"]}.`,
-    commit: ({ args }) => `${args["s"]} commits what a majority has.`,
+        ? `${s} adds ${server} to the configuration.`
+        : `${s} removes ${server} from the configuration.`,
+    update: ({ args }) => `${args["s"]} replicates its log to ${args["f"]}.`,
+    commit: ({ args }) => `${args["s"]} commits the entries that a majority stores.`,
   },
   claims: {
-    electionSafety: "a term has one leader",
-    logMatching: "logs are the same up to an equal entry",
-    leaderCompleteness: "a new leader has all that is committed",
-    stateMachineSafety: "what is committed stays",
+    electionSafety: "each term has at most one leader",
+    logMatching: "logs that agree on an entry agree on all earlier ones",
+    leaderCompleteness: "a new leader has every committed entry",
+    stateMachineSafety: "committed entries never change",
+    rivalChangeCommitted: "a membership change can commit while a rival one is in another log",
   },
   configurations: {
+    "rival-changes-before-commit": {
+      kind: "seeded",
+      fails: "The same, without the fix of 2015",
+    },
+    "rival-changes": { fails: "Two leaders each change the membership" },
     "3-terms": { fails: "Up to three elections" },
     "4-terms": { fails: "Up to four elections" },
-    changes: { fails: "Members leave and come back" },
-    "fifth-server": { fails: "A fifth server becomes a member" },
+    changes: { fails: "Servers leave and rejoin" },
+    "fifth-server": { fails: "A fifth server joins" },
     "fifth-server-3-terms": { fails: "The same, with three elections" },
     "earlier-term-committed": {
+      kind: "seeded",
       fails: "A leader commits an entry of an earlier term",
       story: {
         id: "committed-and-lost",
-        title: "A majority has it, and it is lost",
-        why: "The entry is of an earlier term. So a server with a later entry may still win.",
-        end: "s2 leads, and will overwrite what s1 has committed.",
-        rule: "Count copies only of entries of your own term. What stands before them is committed with them.",
+        title: "An entry on a majority is overwritten",
+        why:
+          "The entry is from an earlier term, so a server whose last entry has a later term can still win. This is figure 8 of the paper.",
+        end: "s2 is elected, and will overwrite an entry that s1 has committed.",
+        rule: "Count replicas only for entries of the leader's own term. Earlier entries are committed with them.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
     "two-votes": {
-      fails: "A server votes twice in a term",
+      kind: "seeded",
+      fails: "A server votes twice in one term",
       story: {
         id: "split-brain",
-        title: "One votes twice, and there are two leaders",
-        why: "A server that forgets its vote in a crash does the same.",
-        end: "s1 and s2 lead in the same term: split brain.",
-        rule: "Vote once in each term, and write it to the disk before you say so.",
+        title: "A double vote elects two leaders",
+        why: "A server that forgets its vote in a crash has the same effect.",
+        end: "s1 and s2 lead the same term: split brain.",
+        rule: "Vote once per term, and persist the vote before sending it.",
         troubles: ["There are two leaders: split brain"],
       },
     },
     "any-log-wins": {
-      fails: "A server votes for a log that lacks what it has",
+      kind: "seeded",
+      fails: "A server votes for an outdated log",
       story: {
         id: "empty-leader",
-        title: "A server without the data becomes the leader",
-        why: "A majority has voted for it, although one of them has an entry that it lacks.",
-        end: "s3 leads with an empty log. What was committed is lost.",
-        rule: "Vote only for a log that is as up to date as your own.",
+        title: "A server without the data is elected",
+        why: "A majority votes for it, although one voter has an entry that it lacks.",
+        end: "s3 leads with an empty log, and a committed entry is lost.",
+        rule: "Vote only for a log that is at least as up to date as the voter's.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
     "change-before-commit": {
-      fails: "A leader changes the members before it has committed anything",
+      kind: "seeded",
+      fails: "A leader changes the membership before its first commit",
       story: {
         id: "two-majorities",
-        title: "Two leaders change the members, and disagree",
-        why: "Each removes the other. One has a majority with s3, and the other with s4.",
-        end: "s2 commits an entry that s1, the leader of a later term, does not have.",
-        rule: "Commit an entry of your own term before you change the members. Raft had this mistake until 2015.",
+        title: "Two membership changes create disjoint majorities",
+        why: "Two leaders remove each other. One has a majority with s3, and the other with s4.",
+        end: "s2 commits an entry that s1, the leader of a later term, lacks.",
+        rule: "Commit an entry of the leader's own term before any membership change. Raft had this bug until 2015.",
         troubles: ["There are two leaders: split brain"],
       },
     },
-    "two-changes-at-once": { fails: "A leader makes two changes of the members at once" },
+    "two-changes-at-once": {
+      kind: "seeded",
+      fails: "A leader makes two concurrent membership changes",
+    },
   },
   next: {
-    "replication/raft-cluster": "the same with its messages, as code that you can run",
-    "replication/primary-backup": "simpler, if a view service says which server leads",
+    "replication/raft-cluster": "the runnable implementation, with messages",
+    "replication/primary-backup": "simpler, if a view service chooses the primary",
   },
 }

@@ -1,0 +1,123 @@
+/**
+ * Scenarios for the dissertation's extensions: the options that turn them on, and the assumptions that keep each model small.
+ *
+ * @module
+ */
+import { fifo, isQuiet, type Model, names, unordered } from "../../../../src/index.ts"
+import { withTiming } from "../../consensus/timers.ts"
+import { askingLeaders, type Circumstances, patient } from "./service.ts"
+import { dropping, stepsWhen } from "./steps-when.ts"
+
+/** The defaults of `raftCluster`. */
+export const extended = { preVote: true, checkQuorum: true, stickyLeader: true, learners: true } as const
+
+const leads = (s: any, server: string): boolean => s.state[server].role._tag === "Leader"
+
+/** Heartbeats are `patient`, and an election timer fires only when no message is in flight and `may` allows it. */
+const electingWhen = (assumption: string, may: (s: any, server: string) => boolean) => (model: Model<any>) =>
+  withTiming(
+    patient(model),
+    "long timeouts",
+    `election timers fire only when no message is in flight${assumption}`,
+    (s, { process, timer }) => timer !== "election" || (isQuiet(s) && may(s, process)),
+  )
+
+/** Pre-vote and check-quorum retry forever, so their timeouts must be long for the channels to be finite. */
+export const unhurried = electingWhen("", () => true)
+
+/** The leader crashes, and the second server takes over. */
+export const afterCrash = (model: Model<any>): Model<any> =>
+  stepsWhen(
+    askingLeaders(model),
+    "after the crash",
+    "s2 starts one election, while s1 is down and if it has voted for s1; s1 then restarts only when the others are idle",
+    {
+      timeout: ({ state, status }, { timer: { process, timer } }) =>
+        timer !== "election" || process !== "s2" || (status.s1 === "down" && state.s2.votedFor === "s1"),
+      restart: ({ channels, state }) =>
+        state.s2.votedFor !== "s1" &&
+        Object.keys(channels).every((name) => name.endsWith("s1") || channels[name].length === 0),
+    },
+  )
+
+/** The leader removes s3, which keeps running. It gets no more heartbeats, so it times out repeatedly. */
+export const removedServer: Circumstances = {
+  changes: 1,
+  options: extended,
+  timers: (model) =>
+    stepsWhen(
+      electingWhen(
+        ", and while s1 leads, only at a server that s1 has removed",
+        (s, server) => leads(s, "s1") ? server === "s3" && s.state.s1.log.length > 1 : server === "s1",
+      )(model),
+      "s3 is removed",
+      "the only membership change removes s3",
+      { "s1.change": (_, { server }) => server === "s3" },
+    ),
+}
+
+/** Once elected, s1 can send to the other servers, but receives nothing from them. */
+export const deafLeader: Circumstances = {
+  options: extended,
+  timers: (model) =>
+    dropping(
+      withTiming(
+        model,
+        "a deaf leader",
+        "timers fire only when no message is in flight; followers time out only without a leader, and s2 not before " +
+          "term 1 or as the leader; periodic heartbeats are left out",
+        (s, { process, timer }) =>
+          timer === "election" && isQuiet(s) &&
+          (process === "s1" || (!leads(s, "s1") && !leads(s, "s2") && (s.state["s1"] as any).currentTerm > 0)),
+      ),
+      "after its election, s1 receives nothing from other servers",
+      ({ state: { s1 } }, { from, to }) =>
+        to === "s1" && from.startsWith("s") && s1.currentTerm > 0 && s1.role._tag !== "Candidate",
+    ),
+}
+
+/** Both servers start at the same tick, and every message takes one tick. */
+export const inLockstep = (jitter: number): Circumstances => ({
+  clock: {},
+  network: fifo({ delay: { min: 1, max: 1 } }),
+  options: { ...extended, timing: { heartbeat: 2, election: 6, jitter } },
+})
+
+/** The only member is asked to add a server that is unreachable. */
+export const unreachableJoiner = (learners: boolean): Circumstances => ({
+  members: ["s1"],
+  changes: 1,
+  options: { learners },
+  timers: (model) =>
+    dropping(
+      stepsWhen(
+        withTiming(model, "no heartbeats", "periodic heartbeats are left out", (_, { timer }) => timer !== "heartbeat"),
+        "one attempt",
+        "s1 tries to add s2 only before the first request, when no message is in flight",
+        { "s1.change": (s) => isQuiet(s) && s.state.c1.asked === null },
+      ),
+      "s2 receives nothing",
+      (_, { to }) => to === "s2",
+    ),
+})
+
+/** One entry per message, and three chunks per snapshot. */
+export const tinyMessages = { batchEntries: 1, batchBytes: 150 }
+
+/** All features together, with every kind of fault that Raft tolerates. */
+export const everything = (
+  { crashes, terms }: { readonly crashes: number; readonly terms: ReadonlyArray<number> },
+): Circumstances => ({
+  members: names("s", Math.max(1, terms.length - 2)),
+  changes: 2,
+  takesSnapshots: true,
+  seeking: { numbers: 1, hints: true },
+  options: {
+    ...extended,
+    reads: { isRead: (operation) => operation === "read" },
+    maxSessions: 1,
+    limits: { ...tinyMessages, batchBytes: 300, snapshotEntries: 3 },
+  },
+  network: unordered({ loss: 3, duplication: 3, partitions: 1 }),
+  faults: { crashRecovery: { total: crashes, each: 1 } },
+})

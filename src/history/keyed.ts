@@ -1,0 +1,22 @@
+/**
+ * Keyed objects: the state is a record, and each operation reads and writes one key of it. Such an operation can be
+ * applied to a record with that key alone, which avoids copying the others.
+ *
+ * @module
+ */
+
+/** By `apply` function, not by object: a copy of an object with another `apply` may touch several keys. */
+const keyings = new WeakMap<object, (operation: any) => string>()
+
+/** Declares that `apply` touches only the key `keyOf(operation)` of its state. */
+export const keyed = <S, O, R>(
+  keyOf: (operation: O) => string,
+  apply: (state: S, operation: O) => readonly [state: S, result: R],
+): typeof apply => {
+  keyings.set(apply, keyOf)
+  return apply
+}
+
+/** The function that gives the key of an operation, if the object is keyed. */
+export const keyingOf = ({ apply }: { readonly apply: object }): ((operation: any) => string) | undefined =>
+  keyings.get(apply)

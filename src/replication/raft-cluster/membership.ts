@@ -1,0 +1,112 @@
+/**
+ * Membership changes, one server at a time: Ongaro, *Consensus: Bridging Theory and Practice* (2014), sections 4.1 and
+ * 4.2.1, with his correction of 2015: a leader changes nothing until it has committed an entry of its own term.
+ *
+ * A new server first catches up as a *learner*, which receives the log but counts towards no majority. Otherwise the
+ * cluster could be unable to commit until it has. Only the leader knows its learner, so after a leader change the
+ * `change` must be requested again.
+ *
+ * @module
+ */
+import { andThen, ignore } from "../../system/process.ts"
+import type { MachineRole } from "../../system/role.ts"
+import { sendAppend } from "./flow-control.ts"
+import { hasOpenChange, membersOf } from "./members.ts"
+import type { Settings } from "./options.ts"
+import { reconfirmReads } from "./reads.ts"
+import { propose } from "./replication.ts"
+import {
+  hasCommittedInTerm,
+  including,
+  lastIndex,
+  type Leader,
+  server,
+  type State,
+  type Step,
+  withField,
+} from "./state.ts"
+import { resetElectionTimer } from "./timers.ts"
+
+const { input, next } = server
+
+/** The number of rounds after which a learner counts as too slow to ever catch up. */
+const ROUNDS = 10
+
+/** The leader's election timer has fired. A learner that was silent for a whole timeout is unavailable, and dropped. */
+export const checkLearner = (state: State): State => {
+  const { role } = state
+  if (role._tag !== "Leader" || role.learner === undefined) return state
+  // The first firing in a round may come right after its start, and proves nothing.
+  const isGone = role.learner.isSlow && !role.learner.isActive
+  const learner = isGone ? undefined : { ...role.learner, isSlow: true, isActive: false }
+  return { ...state, role: withField(role, "learner", learner) }
+}
+
+/** The rules for adding and removing servers. */
+export const membership = (settings: Settings): MachineRole<typeof server> => {
+  const { changes, learners, servers } = settings
+  if (changes === 0) return {}
+
+  const mayChange = (state: State): boolean =>
+    state.log.filter(({ members }) => members !== null).length < changes &&
+    // Majorities are sure to overlap only if two configurations differ by one server.
+    !hasOpenChange(state) &&
+    // An earlier leader may have left a rival change on other servers. Committing in this term makes it unelectable.
+    hasCommittedInTerm(state)
+
+  // A lease stays valid. A candidate of this configuration gets the entry after the lease has started, and then waits
+  // for a whole election timeout.
+  const reconfigure = (state: State, role: Leader, members: ReadonlyArray<string>): Step =>
+    andThen(
+      propose(settings, { ...state, role }, { request: null, members }),
+      (state) => reconfirmReads(settings, state),
+    )
+
+  const add = (state: State, role: Leader, server: string): Step =>
+    reconfigure(
+      state,
+      // The next quorum check may come before the new member can respond.
+      role.active === undefined ? role : { ...role, active: including(role.active, server) },
+      including(membersOf(state), server),
+    )
+
+  /** With check-quorum the election timer runs anyway, and must not be postponed. Otherwise it runs for the learner. */
+  const timed = (state: State): Step => settings.checkQuorum ? next(state) : resetElectionTimer(settings, state)
+
+  const startRound = (state: State, role: Leader, server: string, round: number): State => ({
+    ...state,
+    role: { ...role, learner: { server, round, target: lastIndex(state), isSlow: false, isActive: true } },
+  })
+
+  const learnerResponds = (state: State, { term }: { readonly term: number }, { from }: { readonly from: string }) => {
+    const { currentTerm, role } = state
+    if (role._tag !== "Leader" || term !== currentTerm || role.learner?.server !== from) return ignore
+    const { isActive, isSlow, round, target } = role.learner
+    const matched = role.matchIndex[from]!
+    // The round continues, or the promotion has to wait for another change.
+    if (matched < target || !mayChange(state)) {
+      return isActive ? ignore : next({ ...state, role: { ...role, learner: { ...role.learner, isActive: true } } })
+    }
+    const dropped = withField(role, "learner", undefined)
+    // After a round shorter than an election timeout, too few entries remain to cause a noticeable outage.
+    if (!isSlow || matched === lastIndex(state)) return andThen(add(state, dropped, from), timed)
+    return round < ROUNDS ? next(startRound(state, role, from, round + 1)) : timed({ ...state, role: dropped })
+  }
+
+  return {
+    receive: { Appended: learnerResponds, ChunkReceived: learnerResponds },
+    inputs: {
+      /** Removes a member, or adds any other server. A new learner replaces the previous one. */
+      change: input({ server: servers }, (state, { server }) => {
+        const { role } = state
+        if (role._tag !== "Leader" || !mayChange(state) || role.learner?.server === server) return ignore
+        const members = membersOf(state)
+        if (members.includes(server)) {
+          return members.length === 1 ? ignore : reconfigure(state, role, members.filter((name) => name !== server))
+        }
+        if (!learners) return add(state, role, server)
+        return andThen(sendAppend(settings, startRound(state, role, server, 1), server), timed)
+      }),
+    },
+  }
+}

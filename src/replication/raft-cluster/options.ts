@@ -1,0 +1,145 @@
+/**
+ * The options that all servers of a Raft cluster share, with their defaults and checks.
+ *
+ * @module
+ */
+import type { SequentialObject } from "../../history/sequential-object.ts"
+import { withKnownKeys } from "../../model/definition.ts"
+import { InvalidDefinition } from "../../model/errors.ts"
+import { show } from "../../model/show.ts"
+import { atMost, type Budget } from "../../system/budget.ts"
+import { wholeTicks } from "../../system/ticks.ts"
+import type { SessionLimit } from "../sessions.ts"
+import type { RaftTiming } from "./timing.ts"
+
+/**
+ * Reads that bypass the log: ReadIndex, or lease reads (Ongaro 2014, section 6.4).
+ *
+ * @category Raft
+ */
+export interface RaftReads {
+  /** Whether an operation is read-only. */
+  readonly isRead: (operation: any) => boolean
+  /**
+   * For how many ticks of the leader's clock a majority's confirmation stays valid; at most {@link longestLease}. By
+   * default there is no lease, and each read is confirmed.
+   */
+  readonly lease?: number
+}
+
+/**
+ * Bounds on the size of messages and logs.
+ *
+ * @category Raft
+ */
+export interface RaftLimits {
+  /** The maximum number of entries in one `AppendEntries`. Default: 64. */
+  readonly batchEntries?: number
+  /**
+   * The maximum payload of a message with entries or snapshot data, in bytes of JSON. A larger entry is sent alone.
+   * Keep it below the runtime's `messageBytes`, by 1 KiB or more. Default: 256 KiB.
+   */
+  readonly batchBytes?: number
+  /**
+   * A server takes a snapshot when it has applied this many entries since the last one, and at least one entry per KiB
+   * of that snapshot. Default: 256.
+   */
+  readonly snapshotEntries?: number | "unbounded"
+}
+
+/**
+ * The options of Raft's servers. Section numbers refer to Ongaro's dissertation.
+ *
+ * @category Raft
+ */
+export interface RaftOptions extends SessionLimit {
+  /** The replicated state machine. */
+  readonly object: SequentialObject<any, any, any>
+  /** The names of all servers, including those that may join later. */
+  readonly servers: ReadonlyArray<string>
+  /** The initial configuration. Default: all servers. */
+  readonly members?: ReadonlyArray<string>
+  /** The maximum number of membership changes (input `change`) in a log. Default: 0. */
+  readonly changes?: Budget
+  /** Whether a new server catches up as a non-voting learner before it is added (4.2.1). Default: true. */
+  readonly learners?: boolean
+  /** Whether a server increments its term only if a majority would vote for it (9.6). Default: true. */
+  readonly preVote?: boolean
+  /** Whether a leader steps down after an election timeout without responses from a majority (6.2). Default: true. */
+  readonly checkQuorum?: boolean
+  /** Whether a server ignores vote requests while it has a current leader (4.2.3). Default: true. */
+  readonly stickyLeader?: boolean
+  /** Serves read-only operations without appending them to the log. By default they are logged like any other. */
+  readonly reads?: RaftReads
+  /** The timeouts, which matter only in a system with a clock. Default: `{ heartbeat: 1, election: 2 }`. */
+  readonly timing?: RaftTiming
+  /**
+   * Snapshots are automatic by default. `true` also adds the input `compact`, which takes one on demand; `false` turns
+   * them off.
+   */
+  readonly takesSnapshots?: boolean
+  /** Bounds on the size of messages and logs. */
+  readonly limits?: RaftLimits
+}
+
+/** The options of one server. */
+export interface ServerOptions extends RaftOptions {
+  readonly self: string
+  /** The clients to which a new leader announces itself. */
+  readonly clients: ReadonlyArray<string>
+  /** The last term in which the server may be a candidate. */
+  readonly terms?: Budget | undefined
+  /** Whether a follower answers a request with `NotLeader`. */
+  readonly leaderHints?: boolean
+}
+
+const integer = (name: string, value: unknown, least: number): number => {
+  if (Number.isSafeInteger(value) && value as number >= least) return value as number
+  throw new InvalidDefinition({
+    reason: `limits.${name} must be an integer of at least ${least}, but is ${show(value)}`,
+  })
+}
+
+const flag = (name: string, value: unknown = true): boolean => {
+  if (typeof value === "boolean") return value
+  throw new InvalidDefinition({ reason: `${name} must be true or false, but is ${show(value)}` })
+}
+
+/** Checks the options of a server, and fills in the defaults. */
+export const settingsOf = (options: ServerOptions) => {
+  const { changes = 0, limits = {}, reads, servers, takesSnapshots, terms = "unbounded" } = options
+  const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
+  const { batchBytes = 2 ** 18, batchEntries = 64, snapshotEntries = 256 } = withKnownKeys(
+    "the limits of Raft",
+    limits,
+    ["batchEntries", "batchBytes", "snapshotEntries"],
+  )
+  const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
+  return {
+    self: options.self,
+    servers,
+    members: options.members ?? servers,
+    clients: options.clients,
+    object: options.object,
+    maxSessions: options.maxSessions,
+    lastTerm: atMost("terms", terms),
+    changes: atMost("changes", changes),
+    learners: flag("learners", options.learners),
+    preVote: flag("preVote", options.preVote),
+    checkQuorum: flag("checkQuorum", options.checkQuorum),
+    stickyLeader: flag("stickyLeader", options.stickyLeader),
+    leaderHints: options.leaderHints === true,
+    isRead: reads?.isRead,
+    lease: reads?.lease ?? 0,
+    heartbeat,
+    election,
+    jitter: wholeTicks("the jitter of the election timeout", jitter, 0),
+    compactsOnDemand: takesSnapshots === true,
+    batchEntries: integer("batchEntries", batchEntries, 1),
+    batchBytes: integer("batchBytes", batchBytes, 3),
+    snapshotEntries: takesSnapshots === false ? Infinity : interval,
+  }
+}
+
+/** The options of a server, with all defaults. */
+export type Settings = ReturnType<typeof settingsOf>

@@ -1,0 +1,32 @@
+/**
+ * The election timer of a Raft server, and stepping down.
+ *
+ * @module
+ */
+import { andThen } from "../../system/process.ts"
+import { hash } from "./hash.ts"
+import type { Settings } from "./options.ts"
+import { server, type State, type Step } from "./state.ts"
+
+const { cancelTimer, next, setTimer } = server
+
+/** Restarts the election timer, or cancels it if the server would have nothing to do when it fires. */
+export const resetElectionTimer = ({ election, jitter, lastTerm, self }: Settings, state: State): Step => {
+  const { currentTerm, isLoyal, role } = state
+  // A leader uses the timer to check its quorum and its learner.
+  if (role._tag === "Leader") {
+    const isNeeded = role.active !== undefined || role.learner !== undefined
+    return next(state, isNeeded ? setTimer("election", election) : cancelTimer("election"))
+  }
+  if (currentTerm >= lastTerm && !isLoyal) return next(state, cancelTimer("election"))
+  // Equal timeouts would split the vote in every term (section 5.2 of the paper). A process has no random source, so
+  // the timeout is a hash of its name and term: independent for each server, and drawn again after each split vote.
+  return next(state, setTimer("election", election + hash(`${self} ${currentTerm}`) % (jitter + 1)))
+}
+
+/** Becomes a follower. A leader drops its lease and its pending reads; their clients retry. */
+export const stepDown = (settings: Settings, state: State): Step =>
+  andThen(
+    next({ ...state, role: { _tag: "Follower" } }, cancelTimer("heartbeat"), cancelTimer("lease")),
+    (state) => resetElectionTimer(settings, state),
+  )
