@@ -76,7 +76,8 @@ export const logOf = (process: AnyProcess) => {
         const [was, is] = [before?.[name], after?.[name]]
         if (was === is) continue
         if (!isList) {
-          changes.set(place, after === undefined ? null : JSON.stringify(write(is)))
+          // A place is also removed when the process drops an optional field.
+          changes.set(place, after === undefined || !Object.hasOwn(after, name) ? null : JSON.stringify(write(is)))
           continue
         }
         const [old, list]: ReadonlyArray<ReadonlyArray<unknown>> = [was ?? [], is ?? []]

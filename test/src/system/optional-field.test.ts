@@ -1,6 +1,7 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { composedProcess, machine, react, recovered } from "../../../src/index.ts"
+import { logOf } from "../../../src/runtime/log.ts"
 
 const { input, next, process } = machine({
   durable: { floor: Schema.optionalKey(Schema.Int) },
@@ -36,4 +37,11 @@ it("a role of a composed process may omit and drop an optional field", () => {
   }
   expect(stateAfter({ "a.count": 0 }, "a.tick")).toStrictEqual({ "a.count": 1 })
   expect(stateAfter({ "a.count": 0, "a.floor": 0 }, "a.clear")).toStrictEqual({ "a.count": 0 })
+})
+
+it("the runtime's log stores an optional field while it is present", () => {
+  const { changes, read } = logOf(counter)
+  const [absent, present] = [{ count: 0 }, { count: 0, floor: 3 }]
+  expect([changes(absent, present, []).get("floor"), changes(present, absent, []).get("floor")]).toEqual(["3", null])
+  expect(read("main", new Map([["", `{"waiting":[]}`]])).log).toStrictEqual({})
 })
