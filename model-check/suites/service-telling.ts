@@ -1,5 +1,5 @@
 /**
- * How the pages of replicated services tell what clients ask and are answered, and what the view service does.
+ * The sentences and state rows that the pages of replicated services share.
  *
  * @module
  */
@@ -16,15 +16,19 @@ const onTheirWay = ({ channels = {}, network = [] }: any, tag: string): number =
 export const isSent = ({ after, before }: Pick<Happening, "after" | "before">, tag: string): boolean =>
   onTheirWay(after, tag) > onTheirWay(before, tag)
 
-/** A client begins an operation on a register. */
+/** An operation on a register or a counter, as a noun phrase. */
+export const nameOf = ({ _tag, value }: { readonly _tag: string; readonly value?: unknown }): string =>
+  _tag === "Write" ? `a write of ${value}` : _tag === "Read" ? "a read" : "an increment"
+
+/** A client invokes an operation. */
 export const saysWhatIsAsked = ({ args: { operation }, process }: Happening): string =>
-  operation._tag === "Write" ? `${process} wants to write ${operation.value}.` : `${process} wants to read.`
+  `${process} requests ${nameOf(operation)}.`
 
 /** What a client of a register was answered last. */
 export const answerOf = (s: any, client: string): string => {
   const { completed = [], pending = null } = s.history[client] ?? {}
   const result = completed.at(-1)?.result
-  return pending !== null ? "waits" : result === undefined ? "–" : result.value ?? "written"
+  return pending !== null ? "waiting" : result === undefined ? "–" : result.value ?? "written"
 }
 
 /**
@@ -37,28 +41,34 @@ export const serviceWords = (first: string): Words => ({
   ask: saysWhatIsAsked,
   Response: ({ after, before, message: { result }, process }) =>
     before.state[process].waiting === after.state[process].waiting
-      ? `${process} has its answer already.`
+      ? `${process} has no result for its caller yet.`
       : result._tag === "ReadOk"
       ? `${process} has read ${result.value}.`
-      : `${process} hears that its value is written.`,
+      : result._tag === "WriteOk"
+      ? `${process} receives the acknowledgement of its write.`
+      : `${process} has incremented the counter to ${result.value}.`,
+  SessionExpired: ({ process }) => `${process} learns that it has no session.`,
   NewView: ({ after, before, message: { view }, process }) => {
     if (isClient(process)) {
       return isSent({ after, before }, "Request")
-        ? `${process} hears of it, and asks again.`
-        : `${process} hears which server serves now.`
+        ? `${process} receives the new view and retries.`
+        : `${process} receives the new view.`
     }
-    if (!view.members.includes(process)) return `${process} hears that it is out.`
+    if (!view.members.includes(process)) return `${process} learns that it was removed.`
     const { members } = before.state[process].view
     if (view.members[0] === process && members[0] !== process) return `${process} is the ${first} now.`
     const out = members.find((server: string) => !view.members.includes(server))
     const back = view.members.find((server: string) => !members.includes(server))
-    return `${process} hears that ${out === undefined ? `${back} is back` : `${out} is out`}${
-      isSent({ after, before }, "Response") ? ", and answers" : ""
+    if (out === undefined && back === undefined) return `${process} receives view ${view.number}.`
+    return `${process} learns that ${out === undefined ? `${back} has joined` : `${out} was removed`}${
+      isSent({ after, before }, "Response") ? ", and responds" : ""
     }.`
   },
-  Join: ({ from }) => `${from} may come back, as the last one.`,
-  Complete: "All servers have the state again.",
-  timeout: ({ timer }) => `The view service takes ${timer} for dead.`,
+  Join: ({ from }) => `The view service receives the join request of ${from}.`,
+  Complete: "The view service learns that all members have the state.",
+  StateQuery: ({ process }) => `${process} is asked whether it has the state.`,
+  HasState: ({ from }) => `The view service learns that ${from} has the state.`,
+  timeout: ({ timer }) => `The view service suspects ${timer}.`,
 })
 
 /** The value that a server has, also if it has only passed it on. */

@@ -1,8 +1,8 @@
 /**
  * # ABD register
  *
- * What must hold of the replicas and clients of `src/replication/abd-register.ts`: clients cannot tell them from one register, replicas only go
- * forward, and every client that asks is answered.
+ * The properties of `src/replication/abd-register.ts`: the register is linearizable, versions never decrease, and every
+ * operation completes.
  *
  * @module
  */
@@ -23,7 +23,11 @@ import {
 } from "../../src/index.ts"
 import { type abdClient, type abdRegister, type AbdVersion, isLaterVersion } from "../../src/replication/index.ts"
 
-/** What is observed: the version of each replica, what clients are at, and the history. */
+/**
+ * The variables that these properties read: each replica's version, each client's phase, and the history.
+ *
+ * @category ABD register
+ */
 export type AbdVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly version: RecordOf<string, Schema.Schema<AbdVersion>>
   readonly phase: RecordOf<string, Schema.Schema<StateOf<ReturnType<typeof abdClient>>["phase"]>>
@@ -31,18 +35,20 @@ export type AbdVariables = Pick<CommonVariables<Processes>, "status"> & {
 }
 
 /**
- * The properties of an ABD register.
+ * The safety properties of an ABD register.
  *
- * | property | formula |
- * |---|---|
- * | `linearizable` | what the clients asked and were answered could have been answered by one register |
- * | `forward` | `∀ r : version′[r] = version[r] ∨ version′[r] > version[r]` |
- * | `oneValue` | `∀ r, s : ` versions of the same number and writer have the same value |
- * | `askSoOften` | `∀ c : ` it has asked for as many operations as it may, or fewer |
- * | `mayRead v` | some behaviour leads to a read that is answered with `v`, for each value that is written and the initial one |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `linearizable` | the history is linearizable with respect to a register | `∃ order of the operations : legal(register, order) ∧ respects(order, real time)` |
+ * | `forward` | a replica's version never decreases | `∀ r : version′[r] = version[r] ∨ version′[r] > version[r]` |
+ * | `oneValue` | versions with the same number and writer have the same value | `∀ r, s : number[r] = number[s] ∧ writer[r] = writer[s] ⇒ value[r] = value[s]` |
+ * | `askSoOften` | no client exceeds its budget of operations | `∀ c : completed[c] + pending[c] ≤ requests[c]` |
+ * | `mayRead v` | a read can return `v`, for the initial value and every written one | `∃ read : result(read) = v` |
  *
- * @param language - the constructors of properties over the variables of the system, which records `askedAndReplied`.
- * @param definition - that of the system.
+ * @param language - the property constructors of the system, which must record `askedAndReplied`.
+ * @param definition - the definition of the system.
+ *
+ * @category ABD register
  */
 export const abdProperties = (
   { always, reachable, step }: Pick<Language<AbdVariables>, "always" | "reachable" | "step">,
@@ -84,7 +90,11 @@ export const abdProperties = (
   }
 }
 
-/** In the end everybody who asks is answered, unless it stops for good. */
+/**
+ * Every operation eventually completes, unless its client stops permanently.
+ *
+ * @category ABD register
+ */
 export const abdAnswers = (
   { leadsTo }: Pick<Language<AbdVariables>, "leadsTo">,
   { clients }: Pick<Parameters<typeof abdRegister>[0], "clients">,

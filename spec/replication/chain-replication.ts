@@ -1,8 +1,8 @@
 /**
  * # Chain replication
  *
- * What must hold of the servers of `src/replication/chain-replication.ts` besides what clients expect of any {@link replicatedService}: a server
- * has all updates of those behind it.
+ * The properties of `src/replication/chain-replication.ts` beyond those of any {@link replicatedService}: each server
+ * has every update of its successors.
  *
  * @module
  */
@@ -24,18 +24,27 @@ import {
   type viewService,
 } from "../../src/replication/index.ts"
 
-/** What is looked at: what servers are at, and who is up. */
+/**
+ * The variables that these properties read: the state and status of each process.
+ *
+ * @category Chain replication
+ */
 export type ChainVariables = Pick<CommonVariables<Processes>, "state" | "status">
 
 type Server = StateOf<ReturnType<typeof chainServer>>
 
 /**
- * The *in-process requests invariant* of the paper, from which its *update propagation invariant* follows: for servers `i` before `j` in the chain,
- * `Hist(i) = Hist(j) ⊕ Sent(i)`. What `i` has and `j` has not, `i` remembers as sent; so it can say it again, whoever fails between them.
+ * The paper's *in-process requests invariant*, which implies its *update propagation invariant*. A server keeps in its
+ * sent list every update that a successor lacks, so it can resend them whichever server fails between the two. The
+ * invariant applies to servers that are in the same view and have the state.
  *
- * It is about servers that know of the same view and have a state.
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `updatePropagation` | a server's history is that of any successor, followed by a suffix of its sent list | `∀ i before j : ∃ suffix of Sent(i) : Hist(i) = Hist(j) ⊕ suffix` |
  *
- * @param language - the constructors of properties over the variables of the system.
+ * @param language - the property constructors of the system.
+ *
+ * @category Chain replication
  */
 export const updatePropagation = (
   { always }: Pick<Language<ChainVariables>, "always">,
@@ -56,14 +65,16 @@ export const updatePropagation = (
 }
 
 /**
- * What acknowledgements are for.
+ * The properties of acknowledgements.
  *
- * | property | meaning |
- * |---|---|
- * | `acknowledgedByAll` | what a server takes for acknowledged all behind it have; and two that have as much acknowledged have the same state |
- * | `forgetsSent` | when nothing can happen any more, no server remembers an update as sent, and all that are up are complete members with the same state |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `acknowledgedByAll` | a server's acknowledged updates are on all its successors; with equal counts, the states are equal | `∀ i before j : count[i] < count[j] ∨ (count[i] = count[j] ∧ sessions[i] = sessions[j])` |
+ * | `forgetsSent` | in a terminal state, all running servers are complete members with empty sent lists and equal states | `terminal ⇒ ∀ running s, t : s ∈ view.complete ∧ sent[s] = ⟨⟩ ∧ sessions[s] = sessions[t]` |
  *
- * @param language - the constructors of properties over the variables of the system, whose view service is `views`.
+ * @param language - the property constructors of the system, whose view service is named `views`.
+ *
+ * @category Chain replication
  */
 export const chainAcknowledges = (
   { always, deadlockFree }: Pick<Language<ChainVariables>, "always" | "deadlockFree">,
@@ -84,3 +95,23 @@ export const chainAcknowledges = (
       new Set(states.map(({ sessions }) => encode(sessions))).size <= 1
   }),
 })
+
+/**
+ * With a perfect failure detector, a server that serves is still in the chain. Local reads rely on this.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `servesAsMember` | a running server that has a state is a member of the latest view | `∀ s : up(s) ∧ sessions[s] ≠ null ⇒ s ∈ view.members` |
+ *
+ * @category Chain replication
+ */
+export const servesAsMember = (
+  { always }: Pick<Language<ChainVariables>, "always">,
+  servers: ReadonlyArray<string>,
+): Always =>
+  always(
+    { server: servers },
+    ({ state, status }, { server }) =>
+      status[server] !== "up" || (state[server] as Server).sessions === null ||
+      (state["views"] as StateOf<ReturnType<typeof viewService>>).view.members.includes(server),
+  )

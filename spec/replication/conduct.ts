@@ -1,18 +1,18 @@
 /**
- * Conduct: what a process owes to the others in each step, whatever state it is in. No state shows that: it is about what the process was told, and what it
- * says. So a ghost remembers which rules it has broken. While it breaks none, the ghost adds no states.
+ * Step rules: obligations that relate the event of a step to the messages sent in it. No state shows these, so a ghost
+ * variable records the rules that each process has broken. While none is broken, the ghost adds no states.
  *
  * @module
  */
 import { Schema } from "effect"
 import { ghost, type GhostStep, type Language, type Properties, type RecordOf } from "../../src/index.ts"
 
-/** Rules for the steps of a process with the state `S`, by name: whether a step keeps each. */
+/** Named predicates on the steps of a process with state `S`. */
 export type Rules<S> = { readonly [rule: string]: (step: GhostStep<S>) => boolean }
 
 const Broken = Schema.Array(Schema.String)
 
-/** What is looked at: the rules that each process has broken. */
+/** The variable that these properties read: the rules that each process has broken. */
 export type ConductVariables = { readonly conduct: RecordOf<string, typeof Broken> }
 
 /** The ghost `conduct` of these processes. */
@@ -25,7 +25,7 @@ export const conduct = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
       Object.entries(rules).flatMap(([rule, isKept]) => broken.includes(rule) || !isKept(step) ? [rule] : []),
   })
 
-/** A property for each rule, of a system that has the ghost {@link conduct}: nobody breaks it. */
+/** One invariant per rule, for a system with the ghost {@link conduct}: no process has broken it. */
 export const keeping = <S>(
   { always }: Pick<Language<ConductVariables>, "always">,
   rules: Rules<S>,
@@ -37,7 +37,7 @@ export const keeping = <S>(
     ]),
   )
 
-/** The message to which a step is the reaction, if it is one to a message. */
+/** The message that a step handles, if any. */
 export const heardIn = <M>({ event }: GhostStep<unknown>): M | undefined =>
   event._tag === "Message" ? event.message as M : undefined
 

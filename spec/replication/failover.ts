@@ -1,8 +1,8 @@
 /**
  * # Failover
  *
- * What must hold of the servers of `src/replication/failover.ts` besides what clients expect of any {@link replicatedService}, and what holds of primary and
- * backups ({@link primaryBackupProperties}): a server that may lead next has all that counts.
+ * The properties of `src/replication/failover.ts` beyond those of any {@link replicatedService} and the
+ * {@link primaryBackupProperties}: every server that may be promoted has every acknowledged request.
  *
  * @module
  */
@@ -18,14 +18,16 @@ type Manager = StateOf<ReturnType<typeof failoverManager>>
 const lastView = ({ state }: State<PrimaryBackupVariables>, views = "manager") => (state[views] as Manager).view
 
 /**
- * The properties of the servers.
+ * The invariants of promotion.
  *
- * | property | meaning |
- * |---|---|
- * | `isSuccessor` | who is given the lead was a member of every view that somebody leads and that it has not heard of |
- * | `leadsWithState` | who leads has the state that was there at first, or a later one: never an empty one |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `isSuccessor` | the promoted server is a member of every active view that is newer than its own | `∀ s : leads(s) ∧ view[s] > view[primary] ⇒ primary ∈ view[s].members` |
+ * | `leadsWithState` | a primary has the initial state or a later one, never an empty one | `∀ s : leads(s) ⇒ object[s] ≠ null` |
  *
- * @param language - the constructors of properties over the variables of the system.
+ * @param language - the property constructors of the system.
+ *
+ * @category Failover
  */
 export const failoverProperties = (
   { always }: Pick<Language<PrimaryBackupVariables>, "always">,
@@ -44,10 +46,17 @@ export const failoverProperties = (
 })
 
 /**
- * Every server that may lead next has every request in its state that a client was answered. So no wrong suspicion loses any.
+ * Every server that may be promoted has applied every acknowledged request, so no wrong suspicion can lose one.
  *
- * @param restarts - whether servers come back without their state. Then nothing is asked of one that has none; otherwise each has one.
- * @param views - the name of the process that says who serves.
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `mayTakeOver` | every running complete member has every acknowledged request | `∀ running s ∈ view.complete, c : applied[s][c] ≥ completed[c]` |
+ *
+ * @param restarts - whether servers can restart without their state. If so, such a server is exempt; otherwise every
+ *   complete member must have a state.
+ * @param views - the name of the process that owns the view.
+ *
+ * @category Failover
  */
 export const mayTakeOver = (
   { always }: Pick<Language<PrimaryBackupVariables>, "always">,
@@ -59,11 +68,15 @@ export const mayTakeOver = (
     if (s.status[server] !== "up" || !lastView(s, views).complete.includes(server)) return true
     if (sessions === null) return restarts
     return Object.entries(s.history).every(([client, { completed }]) =>
-      (sessions.answers[client]?.sequence ?? 0) >= completed.length
+      (sessions.answers[client]?.sequence ?? sessions.expiry?.upTo ?? 0) >= completed.length
     )
   })
 
-/** Where nothing can happen any more, every server that is up may lead next: no failure costs a copy for good. */
+/**
+ * In a terminal state, every running server may be promoted: no failure permanently reduces the number of copies.
+ *
+ * @category Failover
+ */
 export const regainsCopies = (
   { deadlockFree }: Pick<Language<PrimaryBackupVariables>, "deadlockFree">,
   servers: ReadonlyArray<string>,
@@ -73,13 +86,21 @@ export const regainsCopies = (
     servers.every((server) => s.status[server] !== "up" || lastView(s, views).complete.includes(server))
   )
 
-/** While nobody has failed, the first primary leads. */
+/**
+ * The view does not change while all servers are up.
+ *
+ * @category Failover
+ */
 export const leadsUndisturbed = (
   { always }: Pick<Language<PrimaryBackupVariables>, "always">,
   servers: ReadonlyArray<string>,
 ): Always => always((s) => lastView(s).number === 1 || servers.some((server) => s.status[server] !== "up"))
 
-/** A server watches nobody in vain: the primary its replicas alone, a replica the primary, and who has no state nobody. */
+/**
+ * A primary monitors only its replicas, a replica only the primary, and a server without a state nobody.
+ *
+ * @category Failover
+ */
 export const watchesItsOwn = (
   { always }: Pick<Language<PrimaryBackupVariables & TimerVariables>, "always">,
   servers: ReadonlyArray<string>,
@@ -92,7 +113,11 @@ export const watchesItsOwn = (
     )
   })
 
-/** The lead may move so many times: there is a view for each, and the last one has a primary. */
+/**
+ * A witness that the primary can change `times` times, and that the last view has an active primary.
+ *
+ * @category Failover
+ */
 export const leadMoves = (
   { reachable }: Pick<Language<PrimaryBackupVariables>, "reachable">,
   times: number,

@@ -1,14 +1,19 @@
 /**
  * # Failure detectors
  *
- * What a detector must achieve, whatever it is made of: Chandra and Toueg, *Unreliable failure detectors for reliable distributed systems* (1996), section 2.
+ * The properties of a failure detector, independent of its implementation: Chandra and Toueg, *Unreliable Failure
+ * Detectors for Reliable Distributed Systems* (1996), section 2.
  *
  * @module
  */
 import type { Schema } from "effect"
 import type { CommonVariables, Language, Processes, Properties, RecordOf, State } from "../../src/index.ts"
 
-/** Who is up, and whom the `watcher` suspects. */
+/**
+ * The variables that these properties read: the status of each process, and the servers that the `watcher` suspects.
+ *
+ * @category Failure detection
+ */
 export type SuspicionVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly suspected: RecordOf<string, Schema.Schema<ReadonlyArray<string>>>
 }
@@ -17,12 +22,14 @@ const isSuspected = ({ suspected }: State<SuspicionVariables>, server: string): 
   suspected["watcher"]?.includes(server) === true
 
 /**
- * The properties of a detector.
+ * The liveness properties of a failure detector.
  *
- * | property | meaning |
- * |---|---|
- * | `complete` | whoever has stopped is suspected in the end, for ever |
- * | `trustsAgain` | whoever is suspected, and is up, is trusted in the end |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `complete` | a stopped server is eventually suspected | `∀ s : stopped(s) ↝ s ∈ suspected` |
+ * | `trustsAgain` | a running server that is suspected is eventually trusted again | `∀ s : up(s) ∧ s ∈ suspected ↝ ¬up(s) ∨ s ∉ suspected` |
+ *
+ * @category Failure detection
  */
 export const detects = (
   { leadsTo }: Pick<Language<SuspicionVariables>, "leadsTo">,
@@ -40,7 +47,15 @@ export const detects = (
   ),
 })
 
-/** Nobody is suspected who has not failed: *strong accuracy*. Who is paused has not. */
+/**
+ * *Strong accuracy*. A paused server has not failed, so suspecting it is a violation.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `accurate` | only a failed server is suspected | `∀ s ∈ suspected : status[s] ∉ {up, paused}` |
+ *
+ * @category Failure detection
+ */
 export const accurate = (
   { always }: Pick<Language<SuspicionVariables>, "always">,
   servers: ReadonlyArray<string>,

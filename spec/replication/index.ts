@@ -1,5 +1,5 @@
 /**
- * What must hold of what several servers keep together.
+ * The safety and liveness properties of the replication protocols.
  *
  * @module touchstone/spec/replication
  */
@@ -27,5 +27,11 @@ export * from "./raft-elections.ts"
 export * from "./raft-simulation.ts"
 export * from "./raft.ts"
 export * from "./redundant-workers.ts"
-export { nobodyWaits, replicatedService, serviceAnswers, type ServiceVariables } from "./replicated-service.ts"
+export {
+  clientsFinish,
+  nobodyWaits,
+  replicatedService,
+  serviceAnswers,
+  type ServiceVariables,
+} from "./replicated-service.ts"
 export * from "./viewstamped-replication.ts"

@@ -1,8 +1,8 @@
 /**
  * # Primary-backup replication
  *
- * What must hold of the servers of `src/replication/primary-backup.ts` besides what clients expect of any {@link replicatedService}: one primary
- * in each view, and none that has not what was acknowledged.
+ * The properties of `src/replication/primary-backup.ts` beyond those of any {@link replicatedService}: each view has
+ * one primary, and the current primary has every acknowledged request.
  *
  * @module
  */
@@ -18,28 +18,34 @@ import {
 import type { primaryBackupServer, viewService } from "../../src/replication/index.ts"
 import type { ServiceVariables } from "./replicated-service.ts"
 
-/** What is looked at: what servers and the view service are at, and what clients were answered. */
+/**
+ * The variables that these properties read: the states of the servers and the view service, and the history.
+ *
+ * @category Primary-backup
+ */
 export type PrimaryBackupVariables = Pick<CommonVariables<Processes>, "state"> & ServiceVariables
 
 type Server = StateOf<ReturnType<typeof primaryBackupServer>>
 type Views = StateOf<ReturnType<typeof viewService>>
 
-/** Whether a server takes itself for the primary of its view, and has a state to serve. Who is down has neither. */
+/** Whether a server is running, has the state, and is the primary of its own view. */
 export const leads = ({ state, status }: State<PrimaryBackupVariables>, server: string): boolean => {
   const { sessions, view } = state[server] as Server
   return (status[server] === "up" || status[server] === "paused") && sessions !== null && view.members[0] === server
 }
 
 /**
- * The properties of the servers.
+ * The invariants of the servers.
  *
- * | property | formula |
- * |---|---|
- * | `onePrimary` | `∀ s ≠ t : leads(s) ∧ leads(t) ⇒ view[s] ≠ view[t]` |
- * | `keepsAcknowledged` | who leads the last view has every request in its state that a client was answered |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `onePrimary` | each view has at most one primary | `∀ s ≠ t : leads(s) ∧ leads(t) ⇒ view[s] ≠ view[t]` |
+ * | `keepsAcknowledged` | the primary of the latest view has applied every acknowledged request | `∀ s, c : leads(s) ∧ view[s] = latest ⇒ applied[s][c] ≥ completed[c]` |
  *
- * @param language - the constructors of properties over the variables of the system.
- * @param views - the name of the process that says who serves: `views`, unless given.
+ * @param language - the property constructors of the system.
+ * @param views - the name of the view service. Defaults to `views`.
+ *
+ * @category Primary-backup
  */
 export const primaryBackupProperties = (
   { always }: Pick<Language<PrimaryBackupVariables>, "always">,
@@ -56,19 +62,21 @@ export const primaryBackupProperties = (
     const { sessions, view } = s.state[server] as Server
     if (!leads(s, server) || view.number !== (s.state[views] as Views).view.number) return true
     return Object.entries(s.history).every(([client, { completed }]) =>
-      (sessions?.answers[client]?.sequence ?? 0) >= completed.length
+      (sessions?.answers[client]?.sequence ?? sessions?.expiry?.upTo ?? 0) >= completed.length
     )
   }),
 })
 
 /**
- * What a primary knows of its backups is true, and it remembers nothing for ever.
+ * Lemmas about the primary's knowledge of its backups.
  *
- * | property | meaning |
- * |---|---|
- * | `copiesAreTrue` | a backup has the requests that it has confirmed, and no more than the primary of its view; with as many, it has the same state |
- * | `waitsForBackups` | a primary lets a client wait only for a request that some backup has not confirmed |
- * | `confirmationsStay` | within a view, what a backup has confirmed only grows |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `copiesAreTrue` | a backup has the requests that it confirmed, and no more than its primary; with equal counts, the states are equal | `∀ p, b in one view : copied[p][b] ≤ count[b] ≤ count[p] ∧ (count[b] = count[p] ⇒ sessions[b] = sessions[p])` |
+ * | `waitsForBackups` | a primary delays a response only while some backup has not confirmed the request | `∀ p, n ∈ unanswered[p] : ∃ b : copied[p][b] < n` |
+ * | `confirmationsStay` | within a view, a backup's confirmed count never decreases | `∀ p, b : view′[p] = view[p] ⇒ copied′[p][b] ≥ copied[p][b]` |
+ *
+ * @category Primary-backup
  */
 export const backupsAreCopies = (
   { always, step }: Pick<Language<PrimaryBackupVariables>, "always" | "step">,
@@ -95,14 +103,16 @@ export const backupsAreCopies = (
 })
 
 /**
- * What it costs to change views.
+ * Properties of the sequence of views.
  *
- * | property | meaning |
- * |---|---|
- * | `fewViews` | there are at most so many `changes` of the view |
- * | `leadsComplete` | who comes first in a view is known to have the state |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `fewViews` | the number of view changes is bounded | `view.number ≤ 1 + changes` |
+ * | `leadsComplete` | the first member of a view is known to have the state | `Head(view.members) ∈ view.complete` |
  *
- * @param definition - the name of the process that says who serves: `views`; how many `changes` of the view there may be.
+ * @param definition - the name of the view service, `views`, and the maximum number of view `changes`.
+ *
+ * @category Primary-backup
  */
 export const viewsChange = (
   { always }: Pick<Language<Pick<CommonVariables<Processes>, "state">>, "always">,

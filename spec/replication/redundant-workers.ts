@@ -1,7 +1,7 @@
 /**
  * # Redundant workers
  *
- * What must hold of workers that do one task, whichever they are: it is done once.
+ * The properties of workers that share one task: it takes effect exactly once.
  *
  * @module
  */
@@ -10,19 +10,25 @@ import type { CommonVariables, Language, Processes, Properties, RecordOf, StateO
 import type { supervisedWorker } from "../../src/replication/index.ts"
 import { type TimerVariables, waits } from "../timer-discipline.ts"
 
-/** What is observed: how often the service has done the task, and who knows that it is done. */
+/**
+ * The variables that these properties read: how often the task was performed, and which workers know that it is done.
+ *
+ * @category Redundant workers
+ */
 export type TaskVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly performed: RecordOf<"service", Schema.Schema<number>>
   readonly isDone: RecordOf<string, Schema.Schema<boolean>>
 }
 
 /**
- * The properties of a task that several workers do.
+ * The invariants of a task with several workers.
  *
- * | property | formula |
- * |---|---|
- * | `once` | `performed ≤ 1` |
- * | `doneIsDone` | `∀ w : isDone[w] ⇒ performed ≥ 1` |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `once` | the task takes effect at most once | `performed ≤ 1` |
+ * | `doneIsDone` | a task that a worker considers done has taken effect | `∀ w : isDone[w] ⇒ performed ≥ 1` |
+ *
+ * @category Redundant workers
  */
 export const doneOnce = (
   { always }: Pick<Language<TaskVariables>, "always">,
@@ -33,14 +39,16 @@ export const doneOnce = (
 })
 
 /**
- * What a supervisor does.
+ * The invariants of the supervisors.
  *
- * | property | formula |
- * |---|---|
- * | `startedSoOften` | `∀ w : attempts[w] ≤ most` |
- * | `startsAgain` | a worker is to be started again exactly as long as it does not know that the task is done, and may be |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `startedSoOften` | no worker exceeds its number of attempts | `∀ w : attempts[w] ≤ most` |
+ * | `startsAgain` | a restart is scheduled exactly while the worker is unfinished and has attempts left | `∀ w : restart ∈ timers[w] ⇔ ¬isDone[w] ∧ attempts[w] < most` |
  *
- * @param most - how often each worker may be started.
+ * @param most - the maximum number of attempts per worker.
+ *
+ * @category Redundant workers
  */
 export const supervised = (
   language: Pick<Language<TimerVariables>, "always">,
@@ -58,7 +66,11 @@ export const supervised = (
   }
 }
 
-/** In the end every worker knows that the task is done, unless it stops for good. */
+/**
+ * Every worker eventually learns that the task is done, unless it stops permanently.
+ *
+ * @category Redundant workers
+ */
 export const doneInTheEnd = (
   { eventually }: Pick<Language<TaskVariables>, "eventually">,
   workers: ReadonlyArray<string>,

@@ -1,9 +1,9 @@
 /**
  * # A replicated service
  *
- * What clients expect of a service, however many servers keep it running: it looks like one object, and answers.
+ * The properties that clients expect of any replicated service: it is linearizable, and requests complete.
  *
- * The properties are about the history of what clients asked and were answered, which the system records as `askedAndReplied`.
+ * They read the history of invocations and responses, which the system records with `askedAndReplied`.
  *
  * @module
  */
@@ -23,22 +23,28 @@ import {
 import { atomicService } from "../../src/replication/atomic-service.ts"
 import { implyingRefinement } from "../../src/system/specification.ts"
 
-/** The history, and who is up. */
+/**
+ * The variables that these properties read: the history and the status of each process.
+ *
+ * @category Replicated services
+ */
 export type ServiceVariables = Pick<CommonVariables<Processes>, "status"> & { readonly history: Schema.Schema<History> }
 
-/** Whether a client waits for an answer. */
+/** Whether a client has a pending operation. */
 export const isWaiting = (history: History, client: string): boolean =>
   Object.hasOwn(history, client) && history[client]?.pending !== null
 
 /**
- * A service that looks like one object.
+ * Linearizability, and a witness that the workload can complete.
  *
- * | property | meaning |
- * |---|---|
- * | `linearizable` | what the clients asked and were answered could have been answered by the object |
- * | `mayAnswerAll` | some behaviour leads to the answer to all requests |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `linearizable` | the history is linearizable with respect to the sequential object | `∃ order of the operations : legal(object, order) ∧ respects(order, real time)` |
+ * | `mayAnswerAll` | all requests can complete | `completed = requests` |
  *
- * @param requests - how many requests there are in all.
+ * @param requests - the total number of requests.
+ *
+ * @category Replicated services
  */
 export const replicatedService = (
   { always, reachable }: Pick<Language<ServiceVariables>, "always" | "reachable">,
@@ -51,13 +57,21 @@ export const replicatedService = (
   ),
 })
 
-/** In a state in which nothing can happen any more, no client waits for an answer. */
+/**
+ * No client has a pending operation in a terminal state.
+ *
+ * @category Replicated services
+ */
 export const nobodyWaits = (
   { deadlockFree }: Pick<Language<ServiceVariables>, "deadlockFree">,
   clients: ReadonlyArray<string>,
 ): DeadlockFree => deadlockFree(({ history }) => !clients.some((client) => isWaiting(history, client)))
 
-/** Whoever asks is answered in the end. */
+/**
+ * Every pending operation eventually completes.
+ *
+ * @category Replicated services
+ */
 export const serviceAnswers = (
   { leadsTo }: Pick<Language<ServiceVariables>, "leadsTo">,
   clients: ReadonlyArray<string>,
@@ -67,3 +81,29 @@ export const serviceAnswers = (
     ({ history }, { client }) => isWaiting(history, client),
     ({ history }, { client }) => !isWaiting(history, client),
   )
+
+/**
+ * Liveness for clients that restart or whose sessions expire. Their operations may stay pending in the history, so
+ * these properties read the clients' own state.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `nobodyWaits` | no client is waiting in a terminal state | `terminal ⇒ ∀ c : ¬waiting[c]` |
+ * | `answers` | a waiting client eventually stops waiting | `∀ c : waiting[c] ↝ ¬waiting[c]` |
+ *
+ * @category Replicated services
+ */
+export const clientsFinish = (
+  { deadlockFree, leadsTo }: Pick<Language<Pick<CommonVariables<Processes>, "state">>, "deadlockFree" | "leadsTo">,
+  clients: ReadonlyArray<string>,
+): { readonly nobodyWaits: DeadlockFree; readonly answers: Liveness } => {
+  const waits = (client: unknown): boolean => (client as { readonly waiting: boolean }).waiting
+  return {
+    nobodyWaits: deadlockFree(({ state }) => !clients.some((client) => waits(state[client]))),
+    answers: leadsTo(
+      { client: clients },
+      ({ state }, { client }) => waits(state[client]),
+      ({ state }, { client }) => !waits(state[client]),
+    ),
+  }
+}

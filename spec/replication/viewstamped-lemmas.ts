@@ -1,8 +1,8 @@
 /**
- * # Why Viewstamped Replication is safe
+ * # Lemmas of Viewstamped Replication
  *
- * What the properties of its replicas rest on. A replica that breaks one of these does harm only after more views and crashes than can be explored. The lemma
- * shows it at once.
+ * The facts on which the protocol's safety rests. Breaking one may need more views and crashes to cause harm than can
+ * be explored, but violates the lemma immediately.
  *
  * @module
  */
@@ -21,17 +21,17 @@ type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
 type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type
 
 /**
- * What a replica owes to the others in each step.
+ * The rules that every step of a replica obeys.
  *
  * | rule | meaning |
  * |---|---|
- * | `fencesThePast` | what comes from an earlier view changes nothing, and is not answered |
- * | `speaksInItsView` | all that it says bears its view |
- * | `saysWhatItHas` | it confirms no more than its log has, and says how much of it is committed |
- * | `executesWhatIsTold` | a backup executes what its primary says is committed, as far as it has that, and no more |
- * | `abstains` | who recovers takes part in nothing; and who changes views helps nobody to recover |
- * | `goesForward` | its view never goes back, nor behind the one on its disk; and a time-out leads to the next one |
- * | `newNonce` | each recovery has a greater number than the one before |
+ * | `fencesThePast` | a message from an earlier view changes nothing and gets no response |
+ * | `speaksInItsView` | every message that it sends carries its own view |
+ * | `saysWhatItHas` | it confirms only entries in its log, and reports its true commit-number |
+ * | `executesWhatIsTold` | a backup executes exactly the committed entries that it has |
+ * | `abstains` | a recovering replica sends only recovery requests, and a replica in a view change responds to none |
+ * | `goesForward` | its view never decreases or falls behind the one on disk, and a timeout advances it by one |
+ * | `newNonce` | each recovery has a greater nonce than the previous one |
  */
 export const viewstampedRules: Rules<Replica> = {
   fencesThePast: (step) => {
@@ -61,7 +61,11 @@ export const viewstampedRules: Rules<Replica> = {
   abstains: (step) => {
     const { _tag } = step.before.status
     const heard = heardIn<Message>(step)
-    if (_tag === "Recovering") return heard === undefined || heard._tag === "RecoveryResponse"
+    if (_tag === "Recovering") {
+      const onlyAsks = step.reaction.state.status._tag === "Recovering" &&
+        saidIn<Message>(step).every((said) => said._tag === "Recovery")
+      return heard === undefined || heard._tag === "RecoveryResponse" || onlyAsks
+    }
     return _tag === "Normal" || saidIn<Message>(step).every((said) => said._tag !== "RecoveryResponse")
   },
   goesForward: ({ before, event, reaction: { state } }) =>
@@ -72,14 +76,14 @@ export const viewstampedRules: Rules<Replica> = {
 }
 
 /**
- * What replicas know of each other is true, and they wait for the right one.
+ * Invariants of the replicas' timers, and of their knowledge of each other.
  *
- * | property | meaning |
- * |---|---|
- * | `watchesPrimary` | a backup waits for the primary of its view, also before that has begun, and for nobody else |
- * | `primaryCommits` | only a primary whose view has begun is to say what is committed |
- * | `remembersUncommitted` | a primary remembers of its backups only what is in its log, and is not committed yet |
- * | `crashesAreTrue` | with crash vectors, no replica is known to have crashed more often than it has; without, nothing is known |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `watchesPrimary` | a backup monitors exactly the primary of its view, even during the view change | `∀ r : monitored(r) = {primary(view[r])} ∖ {r}` |
+ * | `primaryCommits` | only the primary of a started view has a commit timer | `∀ r : commit ∈ timers[r] ⇒ normal(r) ∧ r = primary(view[r])` |
+ * | `remembersUncommitted` | a primary tracks confirmations only for uncommitted entries of its log | `∀ r, b : committed[r] < prepared[r][b] ≤ Len(log[r])` |
+ * | `crashesAreTrue` | a crash vector never overcounts, and is empty in the other variants | `∀ r, s : crashes[r][s] ≤ recoveries[s]` |
  */
 export const viewstampedLemmas = (
   { always }: Pick<Language<TimerVariables>, "always">,

@@ -1,8 +1,8 @@
 /**
  * # Viewstamped Replication
  *
- * What must hold of the replicas of `src/replication/viewstamped-replication.ts` besides what clients expect of any {@link replicatedService}: each view has one
- * log, and what was acknowledged is in that of the last one.
+ * The properties of `src/replication/viewstamped-replication.ts` beyond those of any {@link replicatedService}: each
+ * view has one log, and the log of the latest view contains every acknowledged request.
  *
  * @module
  */
@@ -19,7 +19,11 @@ import type { Language, State } from "../../src/index.ts"
 import { type ClientRequest, type viewstampedReplica, viewstampedView } from "../../src/replication/index.ts"
 import type { ServiceVariables } from "./replicated-service.ts"
 
-/** What is looked at: what replicas are at, and what clients were answered. */
+/**
+ * The variables that these properties read: the states of the replicas, and the history.
+ *
+ * @category Viewstamped Replication
+ */
 export type ViewstampedVariables = Pick<CommonVariables<Processes>, "state"> & ServiceVariables
 
 type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
@@ -34,16 +38,18 @@ const isPrefix = (one: ReadonlyArray<ClientRequest>, other: ReadonlyArray<Client
   one.length <= other.length && encode(one) === encode(other.slice(0, one.length))
 
 /**
- * The properties of the replicas.
+ * The invariants of the replicas.
  *
- * | property | formula |
- * |---|---|
- * | `oneLogPerView` | `∀ r, s` in normal status: `view[r] = view[s] ⇒ log[r]` is a prefix of `log[s]`, or `log[s]` of `log[r]` |
- * | `keepsAcknowledged` | the primary of the last view has every request in its log that a client was answered |
- * | `committedByMajority` | what a replica has executed is in the logs of `f + 1`, unless they have failed |
- * | `onceInLog` | no request stands in a log twice |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `oneLogPerView` | the logs of replicas with normal status in one view are prefixes of each other | `∀ normal r, s : view[r] = view[s] ⇒ log[r] ⊑ log[s] ∨ log[s] ⊑ log[r]` |
+ * | `keepsAcknowledged` | the primary of the latest view has logged every acknowledged request | `∀ c : Count(log[primary], c) ≥ completed[c]` |
+ * | `committedByMajority` | an executed prefix is in the logs of a majority, counting replicas that are down or recovering | `∀ normal r : Cardinality({s : failed(s) ∨ executed[r] ⊑ log[s]}) ≥ f + 1` |
+ * | `onceInLog` | no request is logged twice | `∀ r, i ≠ j : id(log[r][i]) ≠ id(log[r][j])` |
  *
- * @param language - the constructors of properties over the variables of the system.
+ * @param language - the property constructors of the system.
+ *
+ * @category Viewstamped Replication
  */
 export const viewstampedProperties = (
   { always }: Pick<Language<ViewstampedVariables>, "always">,
@@ -82,7 +88,14 @@ export const viewstampedProperties = (
 })
 
 /**
- * When a view has begun, no majority works in an earlier one: else both could acknowledge requests. For that, who has left a view must not go back to it, also after a crash.
+ * Once a view has started, no majority works in an earlier one; otherwise both could acknowledge requests. This
+ * requires that a replica never returns to a view that it has left, even after a crash.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `supersedes` | no majority is behind a view that has started | `∀ normal r : Cardinality({normal s : view[s] < view[r]}) ≤ f` |
+ *
+ * @category Viewstamped Replication
  */
 export const viewsSupersede = (
   { always }: Pick<Language<ViewstampedVariables>, "always">,
@@ -95,12 +108,14 @@ export const viewsSupersede = (
   })
 
 /**
- * What replicas know of their view.
+ * The properties of the replicas' view numbers.
  *
- * | property | formula |
- * |---|---|
- * | `viewIsKnown` | `∀ r : view[r] = 0 ⇔ r` recovers; and where the view is on the disk, it is that of the replica |
- * | `viewsBegin` | when nothing can happen any more, no replica waits for a view to begin, or to be given the state; unless the view has changed since it was answered, for it asks only once |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `viewIsKnown` | only a recovering replica has no view; a view on disk is the current one | `∀ r : (view[r] = 0 ⇔ recovering(r)) ∧ (onDisk ∧ ¬recovering(r) ⇒ forced[r] = view[r])` |
+ * | `viewsBegin` | in a terminal state, every view change and every recovery has finished | `terminal ⇒ ∀ running r : status[r] = Normal` |
+ *
+ * @category Viewstamped Replication
  */
 export const viewsAreKnown = (
   { always, deadlockFree }: Pick<Language<ViewstampedVariables>, "always" | "deadlockFree">,
@@ -112,17 +127,15 @@ export const viewsAreKnown = (
     return (view === 0) === (_tag === "Recovering") && (_tag === "Recovering" || forced === (isOnDisk ? view : 0))
   }),
   viewsBegin: deadlockFree(({ state, status }) =>
-    replicas.every((name) => {
-      const own = (state[name] as Replica).status
-      const isOld = ({ view }: { readonly view: number }) =>
-        replicas.some((other) => (state[other] as Replica).view > view)
-      const isOvertaken = own._tag === "Recovering" && Object.values(own.responses).some(isOld)
-      return status[name] !== "up" || own._tag === "Normal" || isOvertaken
-    })
+    replicas.every((name) => status[name] !== "up" || (state[name] as Replica).status._tag === "Normal")
   ),
 })
 
-/** In a state in which nothing can happen any more, all replicas that are up have executed their logs. */
+/**
+ * In a terminal state, every running replica with normal status has executed its whole log.
+ *
+ * @category Viewstamped Replication
+ */
 export const viewstampedLearns = (
   { deadlockFree }: Pick<Language<ViewstampedVariables>, "deadlockFree">,
   replicas: ReadonlyArray<string>,
@@ -135,12 +148,14 @@ export const viewstampedLearns = (
   )
 
 /**
- * What heartbeats achieve in the first view, whose primary may stop.
+ * The properties of heartbeats in the first view, whose primary may stop.
  *
- * | property | meaning |
- * |---|---|
- * | `nobodySuspected` | nobody leaves the view while the primary is up |
- * | `takesOver` | all others leave it in the end when the primary has stopped |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `nobodySuspected` | no backup leaves the view while the primary is running | `∀ b : view[b] > 1 ⇒ stopped(primary)` |
+ * | `takesOver` | every backup eventually leaves the view after the primary stops | `∀ b : stopped(primary) ↝ view[b] > 1` |
+ *
+ * @category Viewstamped Replication
  */
 export const viewstampedHeartbeats = (
   { always, leadsTo }: Pick<Language<ViewstampedVariables>, "always" | "leadsTo">,

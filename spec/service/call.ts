@@ -1,7 +1,7 @@
 /**
  * # Calls
  *
- * What must hold for the callers of a service, whatever stands between.
+ * The properties of the callers of a service, independent of any proxies in between.
  *
  * @module
  */
@@ -17,20 +17,30 @@ import {
 } from "../../src/index.ts"
 import type { fallibleService } from "../../src/service/index.ts"
 
-/** What is observed of callers: whether they wait. */
+/**
+ * The variable that these properties read: whether each caller is waiting.
+ *
+ * @category Calls
+ */
 export type CallerVariables = {
   readonly waits: RecordOf<string, Schema.Schema<boolean>>
 }
 
 /**
- * What the specification remembers of callers: how many calls they have made without having replied what came of them. A reply to another call than the last one does
- * not count.
+ * A ghost variable: the number of calls for which each caller has not reported an outcome. Only the outcome of its
+ * latest call counts.
+ *
+ * @category Calls
  */
 export type OpenCalls = {
   readonly open: RecordOf<string, Schema.Int>
 }
 
-/** The open calls of all that can call. */
+/**
+ * The ghost {@link OpenCalls}, for every process that has a `call` input.
+ *
+ * @category Calls
+ */
 export const openCalls = (processes: Processes) =>
   ghost({
     of: processes.flatMap(({ name, process }) => "call" in process.inputs ? [name] : []),
@@ -43,25 +53,35 @@ export const openCalls = (processes: Processes) =>
     },
   })
 
-/** Whoever calls has one call at a time, waits as long as it is open, and replies once what came of this one. */
+/**
+ * A caller has at most one open call, waits exactly while it is open, and reports its outcome once.
+ *
+ * @category Calls
+ */
 export const oneCallAtATime = (
   { always }: Pick<Language<CallerVariables & OpenCalls>, "always">,
   callers: ReadonlyArray<string>,
 ) => always({ caller: callers }, ({ open, waits }, { caller }) => open[caller] === Number(waits[caller]))
 
-/** What is observed of a service: whether something is wrong with it, and how often that was so. */
+/**
+ * The variables that these properties read: the service's health and its number of outages.
+ *
+ * @category Calls
+ */
 export type FallibleVariables = {
   readonly state: RecordOf<"service", Schema.Schema<StateOf<ReturnType<typeof fallibleService>>>>
   readonly isWell: RecordOf<"service", Schema.Schema<boolean>>
 }
 
 /**
- * Something is wrong with a service at most so often, and not for ever.
+ * The service has a bounded number of outages, and each one ends.
  *
- * | property | formula |
- * |---|---|
- * | `fewOutages` | `0 ≤ outages ≤ most` |
- * | `outagesEnd` | `□◇ isWell` |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `fewOutages` | the number of outages is bounded | `0 ≤ outages ≤ most` |
+ * | `outagesEnd` | the service is healthy infinitely often | `□◇ isWell` |
+ *
+ * @category Calls
  */
 export const failsNowAndThen = (
   { always, infinitelyOften }: Pick<Language<FallibleVariables>, "always" | "infinitelyOften">,
@@ -71,7 +91,11 @@ export const failsNowAndThen = (
   outagesEnd: infinitelyOften(({ isWell }) => isWell.service),
 })
 
-/** Whoever calls is told what came of it. */
+/**
+ * Every call eventually gets an outcome.
+ *
+ * @category Calls
+ */
 export const callsEnd = (
   { leadsTo }: Pick<Language<CallerVariables>, "leadsTo">,
   callers: ReadonlyArray<string>,

@@ -1,7 +1,7 @@
 /**
  * # Circuit breaker
  *
- * What must hold of a circuit breaker: which calls it passes on, and from which of them it learns.
+ * The properties of a circuit breaker: which calls it forwards, and which outcomes change its state.
  *
  * @module
  */
@@ -33,7 +33,11 @@ const Passed = Schema.Struct({
   failed: Schema.Int,
 })
 
-/** What is observed of a breaker and the service. */
+/**
+ * The variables that these properties read, of the breaker and of the service.
+ *
+ * @category Circuit breaker
+ */
 export type BreakerVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly circuit: RecordOf<"breaker", Schema.Schema<BreakerState["circuit"]>>
   readonly passed: RecordOf<"breaker", typeof Passed>
@@ -65,20 +69,26 @@ const passed = ghost({
   },
 })
 
-/** Callers, a breaker and a service, with the calls remembered that the breaker has passed on. */
+/**
+ * Adds ghost variables to a circuit breaker system, which record the forwarded and the open calls.
+ *
+ * @category Circuit breaker
+ */
 export const rememberingCalls = ({ definition }: Pick<ReturnType<typeof callsThroughBreaker>, "definition">) =>
   system({ ...definition, ghosts: { passed, open: openCalls(definition.processes) } })
 
 /**
- * The properties of a circuit breaker.
+ * The invariants of a circuit breaker.
  *
- * | property | formula |
- * |---|---|
- * | `refusesWhileOpen` | `circuit = open ⇒ passed.calls = ∅` |
- * | `oneProbe` | `circuit = half-open ⇒ \|passed.calls\| ≤ 1` |
- * | `learnsFromThese` | `circuit = closed ⇔ passed.failed < failures` |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `refusesWhileOpen` | no call is forwarded while it is open | `circuit = open ⇒ passed.calls = ∅` |
+ * | `oneProbe` | at most one call is forwarded while it is half-open | `circuit = half-open ⇒ Cardinality(passed.calls) ≤ 1` |
+ * | `learnsFromThese` | it is closed exactly while the consecutive failures are below the threshold | `circuit = closed ⇔ passed.failed < failures` |
  *
- * @param failures - after how many in a row it opens.
+ * @param failures - the number of consecutive failures that opens it.
+ *
+ * @category Circuit breaker
  */
 export const breakerProperties = (
   { always }: Pick<Language<BreakerVariables>, "always">,
@@ -89,22 +99,38 @@ export const breakerProperties = (
   learnsFromThese: always(({ circuit, passed }) => (circuit.breaker === "closed") === passed.breaker.failed < failures),
 })
 
-/** A closed circuit holds up nobody: the calls of all may be under way at once. */
+/**
+ * A witness that a closed breaker does not serialise calls: those of all callers can be outstanding concurrently.
+ *
+ * @category Circuit breaker
+ */
 export const passesAll = ({ reachable }: Pick<Language<BreakerVariables>, "reachable">, callers: number): Reachable =>
   reachable(({ circuit, passed }) => circuit.breaker === "closed" && callsIn(passed.breaker) === callers)
 
-/** A breaker rests exactly as long as it is open, and waits for each call that is under way. */
+/**
+ * The cool-down timer is set exactly while the breaker is open, and each outstanding call has a timeout.
+ *
+ * @category Circuit breaker
+ */
 export const breakerWaits = (language: TimerLanguage): Always =>
   waits(language, ["breaker"], ({ circuit, underWay }: BreakerState) => [
     ...circuit === "open" ? ["rest"] : [],
     ...Object.keys(underWay).map(callTimer),
   ])
 
-/** It opens only while something is wrong with the service. That is more than a circuit breaker promises. */
+/**
+ * The breaker is open only while the service is failing or down. A circuit breaker does not guarantee this.
+ *
+ * @category Circuit breaker
+ */
 export const opensForAReason = ({ always }: Pick<Language<BreakerVariables>, "always">): Always =>
   always(({ circuit, isWell, status }) => circuit.breaker !== "open" || !isWell.service || status["service"] !== "up")
 
-/** If the service is well in the end, the circuit is closed in the end: it is never open or half-open for ever while the service is well. */
+/**
+ * The breaker does not stay open or half-open forever while the service is healthy.
+ *
+ * @category Circuit breaker
+ */
 export const closesInTheEnd = (
   { infinitelyOften }: Pick<Language<BreakerVariables>, "infinitelyOften">,
 ) =>

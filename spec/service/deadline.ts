@@ -1,7 +1,7 @@
 /**
  * # Deadlines
  *
- * What must hold where calls have a deadline: nobody works for a caller that is gone.
+ * The property of deadline propagation: no service works on a call after its caller has given up.
  *
  * @module
  */
@@ -10,13 +10,25 @@ import type { Language, Properties, RecordOf, StateOf } from "../../src/index.ts
 import { callTimer, type impatientCaller, type TimedServiceState } from "../../src/service/index.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 
-/** What is observed of a caller, and of the services in a chain. */
+/**
+ * The variables that these properties read: the caller's outcome, and each service's outstanding calls.
+ *
+ * @category Deadlines
+ */
 export type DeadlineVariables = {
   readonly outcome: RecordOf<"c1", Schema.Schema<StateOf<ReturnType<typeof impatientCaller>>["outcome"]>>
   readonly underWay: RecordOf<string, Schema.Schema<TimedServiceState["underWay"]>>
 }
 
-/** Whoever has a call under way, somebody waits for it: the caller waits for the first service, and each service for the next one. */
+/**
+ * Every outstanding call is awaited: by the caller at the first service, and by the previous service at the others.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `notInVain` | no service works for a caller that has timed out | `∀ s : underWay[s] ≠ ∅ ⇒ waiting(previous(s))` |
+ *
+ * @category Deadlines
+ */
 export const nobodyWorksInVain = (
   { always }: Pick<Language<DeadlineVariables>, "always">,
   services: ReadonlyArray<string>,
@@ -27,7 +39,11 @@ export const nobodyWorksInVain = (
     return underWay[service]?.["c1"] === undefined || isWaitedFor
   })
 
-/** Whoever waits for an answer, or works on one, has an alarm; nobody else has. */
+/**
+ * A process has a timer exactly while it waits for a response or works on a call.
+ *
+ * @category Deadlines
+ */
 export const deadlineTimers = (language: TimerLanguage, services: ReadonlyArray<string>): Properties => ({
   callerWaits: waits(
     language,
@@ -41,7 +57,11 @@ export const deadlineTimers = (language: TimerLanguage, services: ReadonlyArray<
   ),
 })
 
-/** There may be an answer, or a failure, or none before the caller has gone. */
+/**
+ * Witnesses that a call can succeed, fail, or time out.
+ *
+ * @category Deadlines
+ */
 export const mayEnd = ({ reachable }: Pick<Language<DeadlineVariables>, "reachable">): Properties => ({
   answered: reachable(({ outcome }) => outcome.c1 === "answered"),
   failed: reachable(({ outcome }) => outcome.c1 === "failed"),

@@ -1,9 +1,9 @@
 /**
  * # Idempotency key
  *
- * What must hold of a service whose clients ask again: each request has its effect once.
+ * The properties of a service whose clients retry: each request takes effect once.
  *
- * The effects are those on a log: a request appends its value, so that each time can be seen.
+ * Each request appends its value to a log, which makes every execution visible.
  *
  * @module
  */
@@ -12,13 +12,21 @@ import type { CommonVariables, Language, Processes, Properties, RecordOf } from 
 import type { KeyedAnswer } from "../../src/service/index.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 
-/** What is observed: the log of the service, and what each client was answered last. */
+/**
+ * The variables that these properties read: the service's log, and each client's latest response.
+ *
+ * @category Idempotency keys
+ */
 export type KeyedVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly object: RecordOf<"service", Schema.Schema<Schema.Json>>
   readonly answer: RecordOf<string, Schema.Schema<KeyedAnswer | null>>
 }
 
-/** A client, and what it has appended to the log. */
+/**
+ * A client, and the value that its request appends.
+ *
+ * @category Idempotency keys
+ */
 export interface Appends {
   readonly client: string
   readonly value: string
@@ -26,18 +34,24 @@ export interface Appends {
 
 const isAnswered = (answer: KeyedAnswer | null | undefined): boolean => answer != null && answer._tag !== "InProgress"
 
-/** How often a value stands in the log of a service. */
+/**
+ * The number of occurrences of a value in a service's log.
+ *
+ * @category Idempotency keys
+ */
 export const timesDone = (log: Schema.Json | undefined, value: string): number =>
   (log as ReadonlyArray<string>).filter((entry) => entry === value).length
 
 /**
  * The properties of requests with idempotency keys.
  *
- * | property | formula |
- * |---|---|
- * | `once` | `∀ value : it stands in the log at most once` |
- * | `toldIsDone` | `∀ client : it was told that its request is done ⇒ its value stands where it was told` |
- * | `mayAnswerAll` | some behaviour leads to the answer to all requests |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `once` | each request takes effect at most once | `∀ v : Count(log, v) ≤ 1` |
+ * | `toldIsDone` | a completed request's value is in the log at the reported offset | `∀ c : completed(c) ⇒ log[offset[c]] = value[c]` |
+ * | `mayAnswerAll` | every client can get a result | `∀ c : answered(c)` |
+ *
+ * @category Idempotency keys
  */
 export const effectOnce = (
   { always, reachable }: Pick<Language<KeyedVariables>, "always" | "reachable">,
@@ -57,9 +71,37 @@ export const effectOnce = (
 })
 
 /**
- * A service that works has an alarm, and a client that may ask again has one; nobody else has.
+ * The properties of clients that choose the same key by coincidence, if keys are scoped to the client.
  *
- * @param attempts - how often a client asks at most.
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `ownResult` | no client receives the result of another client's request | `∀ c ≠ d : completed(c) ∧ completed(d) ⇒ offset[c] ≠ offset[d]` |
+ * | `oncePerClient` | there are no more effects than clients | `Len(log) ≤ Cardinality(clients)` |
+ * | `mayCompleteAll` | every client's request can complete | |
+ *
+ * @category Idempotency keys
+ */
+export const effectPerClient = (
+  { always, reachable }: Pick<Language<KeyedVariables>, "always" | "reachable">,
+  clients: ReadonlyArray<string>,
+): Properties => ({
+  ownResult: always(({ answer }) => {
+    const offsets = clients.flatMap((client) => {
+      const told = answer[client]
+      return told?._tag === "Completed" ? [(told.result as { readonly offset: number }).offset] : []
+    })
+    return new Set(offsets).size === offsets.length
+  }),
+  oncePerClient: always(({ object }) => (object.service as ReadonlyArray<string>).length <= clients.length),
+  mayCompleteAll: reachable(({ answer }) => clients.every((client) => answer[client]?._tag === "Completed")),
+})
+
+/**
+ * The service has a timer exactly while it has work, and a client exactly while it may retry.
+ *
+ * @param attempts - the maximum number of attempts per client.
+ *
+ * @category Idempotency keys
  */
 export const keyedTimers = (
   language: TimerLanguage,
@@ -77,7 +119,11 @@ export const keyedTimers = (
   ),
 })
 
-/** In the end every client knows what became of its request, unless it stops for good. */
+/**
+ * Every client eventually gets a result, unless it stops permanently.
+ *
+ * @category Idempotency keys
+ */
 export const answeredInTheEnd = (
   { eventually }: Pick<Language<KeyedVariables>, "eventually">,
   clients: ReadonlyArray<string>,

@@ -1,5 +1,5 @@
 /**
- * What must hold of applications of small services.
+ * The safety and liveness properties of the microservice patterns.
  *
  * @module touchstone/spec/service
  */

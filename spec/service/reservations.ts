@@ -1,8 +1,8 @@
 /**
  * # Reservations
  *
- * What must hold of a store that reserves what can be taken once only, whatever it is asked, in whichever order and however often: it is a participant of two-phase commit, which keeps its vote and
- * the decision.
+ * The properties of a reservation store under arbitrary requests, in any order and any number of times. As a
+ * participant of two-phase commit, it must keep its vote and the decision.
  *
  * @module
  */
@@ -10,7 +10,11 @@ import { Schema } from "effect"
 import { type Model, record, type RecordOf, variables } from "../../src/index.ts"
 import { type Reservation, Reservations, reservations, Stock, type StockCondition } from "../../src/service/index.ts"
 
-/** The variables of {@link AnyRequests}: the store, what each transaction has seen of which item, and what it was told last. */
+/**
+ * The variables of {@link AnyRequests}: the store, and each transaction's latest read and latest result.
+ *
+ * @category Shop
+ */
 export type AnyRequests = {
   readonly store: typeof Reservations
   readonly seen: RecordOf<string, Schema.NullOr<Schema.Struct<{ item: Schema.String; stock: typeof Stock }>>>
@@ -18,18 +22,21 @@ export type AnyRequests = {
 }
 
 /**
- * A store of {@link reservations}, and transactions that ask it for anything at any time.
+ * A model of a {@link reservations} store, and transactions that send it arbitrary requests.
  *
- * | property | formula |
- * |---|---|
- * | `neverNegative` | `∀ item : left(item) ≥ 0` |
- * | `nothingIsLost` | `∀ item : what is left, reserved and taken is together what there was at first` |
- * | `countsChanges` | `∀ item : version(item)` is how often something was taken or given back |
- * | `told` | `∀ transaction : it was told that it has what it wants ⇔ that is reserved for it, or taken` |
- * | `decided` | what is taken stays taken, what is given back is not taken any more, and only what is reserved is taken |
- * | `mayAllTake` | every transaction may have what it wants |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `neverNegative` | no quantity is negative | `∀ item : left[item] ≥ 0` |
+ * | `nothingIsLost` | quantities are conserved | `∀ item : left[item] + prepared[item] + committed[item] = initial[item]` |
+ * | `countsChanges` | the version counts reservations and releases | `∀ item : version[item] = reservations[item] + releases[item]` |
+ * | `told` | a transaction's latest result is true exactly if it holds its item | `∀ t : told[t] ≠ null ⇒ (told[t] ⇔ state[t] ∈ {prepared, committed})` |
+ * | `decided` | decisions are final, and only a prepared transaction commits | `∀ t : state′[t] ≠ state[t] ⇒ state[t] = prepared ∨ (state[t] = none ∧ state′[t] ≠ committed)` |
+ * | `mayAllTake` | all transactions can commit | `∀ t : state[t] = committed` |
  *
- * @param definition - how much there is in `stock` at first; the `items` that transactions look at, which need not be there; the names of the `transactions`.
+ * @param definition - the initial `stock`; the `items` that transactions read, which need not exist; and the names of
+ *   the `transactions`.
+ *
+ * @category Shop
  */
 export const AnyRequests = ({ items, stock, transactions }: {
   readonly stock: { readonly [item: string]: number }
@@ -53,7 +60,7 @@ export const AnyRequests = ({ items, stock, transactions }: {
     Object.values(transactions).filter((taken) => taken.item === item)
 
   return model({
-    name: "a store that is asked for anything",
+    name: "a store under arbitrary requests",
     initial: { store: initial, seen: () => null, told: () => null },
     actions: {
       look: action({ ...transaction, item: items }, ({ store }, { item, transaction }) => {

@@ -1,7 +1,7 @@
 /**
  * # Retries with a budget
  *
- * What must hold where calls that have failed are tried again: how many there are at the last service.
+ * The properties of retries: bounds on the number of calls that reach the last service.
  *
  * @module
  */
@@ -10,7 +10,11 @@ import { ghost, type GhostStep, type Language, type Properties, type RecordOf, s
 import { mostCalls, type Retries, type retriesInChain } from "../../src/service/index.ts"
 import { openCalls } from "./call.ts"
 
-/** What is observed: how often the last service was asked. */
+/**
+ * The variable that these properties read: the number of calls that the last service has received.
+ *
+ * @category Retries
+ */
 export type LoadVariables = {
   readonly asked: RecordOf<"service", Schema.Int>
 }
@@ -22,17 +26,23 @@ const asked = ghost({
   next: (times, { event }: GhostStep<unknown>) => event._tag === "Message" ? times + 1 : times,
 })
 
-/** A chain of services, with how often the last one was asked. */
+/**
+ * Adds ghost variables to a chain of services, which count the calls to the last one and the open calls.
+ *
+ * @category Retries
+ */
 export const countingCalls = ({ definition }: Pick<ReturnType<typeof retriesInChain>, "definition">) =>
   system({ ...definition, ghosts: { asked, open: openCalls(definition.processes) } })
 
 /**
- * The load of the last service.
+ * The load on the last service.
  *
- * | property | formula |
- * |---|---|
- * | `bounded` | `asked ≤ mostCalls` |
- * | `reached` | `asked = mostCalls` is possible |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `bounded` | the last service receives at most the computed number of calls | `asked ≤ mostCalls` |
+ * | `reached` | that bound is reached | `asked = mostCalls` |
+ *
+ * @category Retries
  */
 export const loadIsKnown = (
   { always, reachable }: Pick<Language<LoadVariables>, "always" | "reachable">,
@@ -46,7 +56,15 @@ export const loadIsKnown = (
   }
 }
 
-/** Retries add up along the chain: each service adds its own, for one call, and does not multiply those of the others. */
+/**
+ * Retries add up along the chain: each service adds its own for one call, and does not multiply those of the others.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `addUp` | retries add up instead of multiplying | `asked ≤ calls + Σ (attempts[s] − 1)` |
+ *
+ * @category Retries
+ */
 export const retriesAddUp = (
   { always }: Pick<Language<LoadVariables>, "always">,
   calls: number,

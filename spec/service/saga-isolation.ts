@@ -1,7 +1,7 @@
 /**
  * # Isolation of sagas
  *
- * What sagas do not promise, and countermeasures do: that all of them together do nothing that they could not do one after the other.
+ * Serializability, which sagas do not guarantee and their countermeasures restore.
  *
  * @module
  */
@@ -17,11 +17,17 @@ const after = (kept: Kept, saga: string, [step, ...others]: ReadonlyArray<SagaSt
 }
 
 /**
- * Isolation: when all sagas have ended, those that are done could have come one after the other, and those that are undone not at all (*serializability*).
- * Sagas do not promise it.
+ * When all sagas have ended, the services' data equals the result of running the completed sagas in some serial order,
+ * and the compensated ones not at all. Sagas alone do not guarantee this.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `isolated` | the completed sagas are serializable | `allEnded ⇒ ∃ order of the completed sagas : data = Run(initial, order)` |
  *
  * @param sagas - their steps, without a journal.
- * @param services - what each service keeps at first.
+ * @param services - the initial data of each service.
+ *
+ * @category Sagas
  */
 export const isolated = (
   { always }: Pick<Language<SagaVariables>, "always">,

@@ -1,7 +1,7 @@
 /**
  * # A shop with a saga
  *
- * What must hold of an order that takes one of something from each of some services.
+ * The properties of an order that takes one unit from each of several services.
  *
  * @module
  */
@@ -21,13 +21,15 @@ const isTold = ({ replies }: any, outcome: "done" | "undone"): boolean =>
   replies.some({ _tag: "Reply", value: { saga: "order", outcome } })
 
 /**
- * What must never happen.
+ * The invariants of the order.
  *
- * | property | formula |
- * |---|---|
- * | `takenOnce` | `∀ service : it has given one, or none` |
- * | `onlyCommitted` | `a service has given one ⇒ the order is committed` |
- * | `toldTheTruth` | `the customer is told that it has all ⇒ each service has given one; that it has nothing ⇒ none has` |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `takenOnce` | at most one unit is taken from each service | `∀ s : taken[s] ∈ {0, 1}` |
+ * | `onlyCommitted` | nothing is taken for an uncommitted order | `∀ s : taken[s] ≠ 0 ⇒ committed` |
+ * | `toldTheTruth` | the reported outcome is true | `∀ s : (told(done) ⇒ taken[s] = 1) ∧ (told(undone) ⇒ taken[s] = 0)` |
+ *
+ * @category Shop
  */
 export const sagaShopProperties = (
   { always }: Pick<Language<Variables>, "always">,
@@ -41,6 +43,10 @@ export const sagaShopProperties = (
   ),
 })
 
-/** In the end the customer of a committed order is told that it has all, or nothing. */
+/**
+ * Every committed order eventually reports an outcome to its customer.
+ *
+ * @category Shop
+ */
 export const sagaShopEnds = ({ leadsTo }: Pick<Language<Variables>, "leadsTo">) =>
   leadsTo(isCommitted, (s) => isTold(s, "done") || isTold(s, "undone"))

@@ -1,9 +1,11 @@
 /**
  * # Saga
  *
- * What must hold of sagas, with an orchestrator or without: each is done or undone in the end, never half. After Garcia-Molina and Salem, *Sagas* (SIGMOD 1987).
+ * The properties of orchestrated and choreographed sagas: each eventually completes or is fully compensated. Follows
+ * Garcia-Molina and Salem, *Sagas* (SIGMOD 1987).
  *
- * It is asked of what happens to what the services keep, not of what they remember about it: each step also writes into a {@link withJournal | journal}.
+ * The properties examine the effects on the services' data, not the services' own records: each step also writes to a
+ * {@link withJournal | journal}.
  *
  * @module
  */
@@ -23,7 +25,11 @@ import {
 import { ifDone, type sagaOrchestrator, type SagaOutcome, type SagaStep } from "../../src/service/index.ts"
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 
-/** What is observed: what each service keeps, of which steps it knows, and what the clients are told. */
+/**
+ * The variables that these properties read: each service's data and step records, and the reported outcomes.
+ *
+ * @category Sagas
+ */
 export type SagaVariables = {
   readonly kept: RecordOf<string, Schema.Schema<Schema.Json>>
   readonly steps: RecordOf<string, Schema.Schema<{ readonly [step: string]: "done" | "undone" }>>
@@ -32,7 +38,11 @@ export type SagaVariables = {
 
 type Observed = State<SagaVariables>
 
-/** The steps of each saga, by its name. */
+/**
+ * The steps of each saga, by its name.
+ *
+ * @category Sagas
+ */
 export type Sagas = { readonly [saga: string]: ReadonlyArray<SagaStep> }
 
 /** How often a step of a saga has had an effect, and how often its compensation. */
@@ -43,7 +53,11 @@ interface Times {
 
 type Journal = { readonly [step: string]: Times }
 
-/** What a service keeps, with a journal of the steps that have changed it. */
+/**
+ * A service's data, with a journal of the steps that have changed it.
+ *
+ * @category Sagas
+ */
 export type Journaled<S> = { readonly value: S; readonly journal: Journal }
 
 const NEVER: Times = { done: 0, undone: 0 }
@@ -69,11 +83,15 @@ const journaled = <S>(step: SagaStep<S>): SagaStep<Journaled<S>> => {
   }
 }
 
-/** What services keep, by their names. */
+/**
+ * The data of each service, by name.
+ *
+ * @category Sagas
+ */
 export type Kept = { readonly [service: string]: Schema.Json }
 
 /**
- * Sagas whose steps also write into a journal, in the same transaction, and what the services keep at first.
+ * Instruments sagas and the services' initial data, so that each step also writes to a journal in the same transaction.
  *
  * @example
  * ```ts
@@ -84,6 +102,8 @@ export type Kept = { readonly [service: string]: Schema.Json }
  * sagas["order1"]?.[0]?.does(services["stock"], "order1")
  * // => { value: 4, journal: { "order1: take": { done: 1, undone: 0 } } }
  * ```
+ *
+ * @category Sagas
  */
 export const withJournal = (
   { sagas, services }: { readonly sagas: Sagas; readonly services: Kept },
@@ -103,12 +123,16 @@ export const withJournal = (
 const isJournaled = (kept: unknown): kept is Journaled<Schema.Json> =>
   typeof kept === "object" && kept !== null && Object.hasOwn(kept, "journal")
 
-/** What a service keeps, {@link withJournal}. @throws InvalidDefinition when it has no journal, without which nobody knows how often a step was done. */
+/**
+ * A service's data {@link withJournal}.
+ *
+ * @throws InvalidDefinition when it has no journal, which is needed to count the executions of a step.
+ */
 export const keptBy = (s: Observed, service: string): Journaled<Schema.Json> => {
   const kept: unknown = s.kept[service]
   if (isJournaled(kept)) return kept
   throw new InvalidDefinition({
-    reason: `the service ${service} keeps no journal; make the definition of the sagas withJournal`,
+    reason: `the service ${service} keeps no journal; wrap the definition of the sagas in withJournal`,
   })
 }
 
@@ -121,18 +145,20 @@ const isInEffect = (s: Observed, saga: string, step: SagaStep): boolean => {
   return done > undone
 }
 
-/** Whether the client of a saga is told that it has ended so. */
+/** Whether a saga has reported this outcome to its client. */
 export const isTold = ({ replies }: Observed, saga: string, outcome: SagaOutcome["outcome"]): boolean =>
   replies.some({ _tag: "Reply", value: { saga, outcome } })
 
 /**
- * The properties of sagas {@link withJournal}.
+ * The invariants of sagas {@link withJournal}.
  *
- * | property | meaning |
- * |---|---|
- * | `once` | no step is done twice; none is undone twice, or without having been done |
- * | `inOrder` | what is in effect of a saga are its first steps: each comes after those before it, and is undone before them |
- * | `whole` | when the client is told that the saga is done, all of it is in effect, and stays so; when it is told that it is undone, nothing is |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `once` | a step is executed at most once, and compensated only after that and at most once | `∀ step : undone[step] ≤ done[step] ≤ 1` |
+ * | `inOrder` | the steps in effect are a prefix of the saga | `∀ i < j : inEffect(j) ⇒ inEffect(i)` |
+ * | `whole` | once an outcome is reported, all steps are in effect, or none | `(told(done) ⇒ ∀ i : inEffect(i)) ∧ (told(undone) ⇒ ∀ i : ¬inEffect(i))` |
+ *
+ * @category Sagas
  */
 export const sagaProperties = ({ always }: Pick<Language<SagaVariables>, "always">, sagas: Sagas): Properties => {
   const each = { saga: Object.keys(sagas) }
@@ -157,9 +183,11 @@ export const sagaProperties = ({ always }: Pick<Language<SagaVariables>, "always
 }
 
 /**
- * Once a service knows of a saga, the client is told in the end how it has ended: so nothing stays half done for ever.
+ * Once any service has recorded a step of a saga, its outcome is eventually reported, so no saga stays partly executed.
  *
- * @param outcomes - how each may end; either way, unless given.
+ * @param outcomes - the permitted outcomes of each saga. Defaults to both.
+ *
+ * @category Sagas
  */
 export const sagaEnds = (
   { leadsTo }: Pick<Language<SagaVariables>, "leadsTo">,
@@ -173,9 +201,12 @@ export const sagaEnds = (
   )
 
 /**
- * An orchestrator waits exactly as long as it is owed an answer, and has a deadline exactly as long as it can give up: while nothing that it has asked for is final.
+ * An orchestrator has a retry timer exactly while it awaits a response, and a deadline timer exactly while every
+ * requested step can still be compensated.
  *
- * @param hasDeadline - whether the sagas have one.
+ * @param hasDeadline - whether the sagas have a deadline.
+ *
+ * @category Sagas
  */
 export const orchestratorsWait = (system: TimerLanguage, sagas: Sagas, hasDeadline: boolean): Always =>
   waits(system, Object.keys(sagas), ({ at, phase }: StateOf<ReturnType<typeof sagaOrchestrator>>, saga) => {

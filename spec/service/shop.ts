@@ -1,17 +1,25 @@
 /**
  * # A shop
  *
- * What must hold of an application that sells goods, from end to end: of its customers, its inventory and its payments.
+ * The end-to-end properties of a shop: of its customers, its inventory and its payments.
  *
  * @module
  */
 import type { CommonVariables, Language, Processes, Properties } from "../../src/index.ts"
 import type { KeyedAnswer, Reservations, ShopOrder } from "../../src/service/index.ts"
 
-/** What is observed: what the servers of the stores have, and what each customer was answered last. */
+/**
+ * The variables that these properties read: the states of the stores' servers and of the customers.
+ *
+ * @category Shop
+ */
 export type ShopVariables = Pick<CommonVariables<Processes>, "state" | "status">
 
-/** A shop, as a specification sees it. */
+/**
+ * The parts of a shop system that its properties need.
+ *
+ * @category Shop
+ */
 export interface Shop extends Pick<Language<ShopVariables>, "always" | "eventually"> {
   readonly definition: { readonly processes: Processes }
 }
@@ -45,18 +53,20 @@ const copyOf = ({ state, status }: any, server: string): Reservations | undefine
 const stateOf = (copy: Reservations | undefined, transaction: string) => copy?.transactions[transaction]?.state
 
 /**
- * What must never happen in a shop. Of the servers, those count that are up.
+ * The invariants of a shop. Only running servers are considered.
  *
- * | property | formula |
- * |---|---|
- * | `chargedOnce` | `∀ card, server of payment : as many transactions are committed on the card as there are orders with it, or fewer` |
- * | `neverNegative` | `∀ server of inventory, item : left(item) ≥ 0` |
- * | `nothingIsLost` | `∀ server, item : what is left, reserved and sold is together what there was at first` |
- * | `agree` | `∀ order : no store has committed it while the other has aborted it` |
- * | `keepsOrders` | `∀ customer : it was told that it has what it ordered ⇒ in each store a server that is up has that committed` |
- * | `refusedIsFree` | `∀ customer : it was told that its order is refused ⇒ it is charged for nothing` |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `chargedOnce` | a card is charged at most once per order | `∀ card, payment server : committed[card] ≤ orders[card]` |
+ * | `neverNegative` | nothing is oversold | `∀ inventory server, item : left[item] ≥ 0` |
+ * | `nothingIsLost` | quantities are conserved | `∀ server, item : left[item] + prepared[item] + committed[item] = initial[item]` |
+ * | `agree` | no order is committed in one store and aborted in the other | `∀ o : {inventory[o], payment[o]} ≠ {committed, aborted}` |
+ * | `keepsOrders` | a confirmed order is committed on a running server of each store | `∀ o, store : told[o] = ordered ⇒ ∃ running server of store : state[o] = committed` |
+ * | `refusedIsFree` | a rejected order is not charged | `∀ o : told[o] = refused ⇒ payment[o] ≠ committed` |
  *
- * @param atFirst - how much there was of each item of the inventory, and how much money on each card.
+ * @param atFirst - the initial quantity of each item, and the initial balance of each card.
+ *
+ * @category Shop
  */
 export const shopProperties = (system: Shop, orders: Orders, atFirst: AtFirst): Properties => {
   const { always } = system
@@ -98,7 +108,12 @@ export const shopProperties = (system: Shop, orders: Orders, atFirst: AtFirst): 
   }
 }
 
-/** Who was told that its order is refused keeps nobody else from what it wanted: the inventory has nothing reserved for it. That is so at once where one server keeps the inventory. */
+/**
+ * A rejected order holds no reservation in the inventory. This is an invariant only if the inventory has a single
+ * server.
+ *
+ * @category Shop
+ */
 export const refusedIsGivenBack = (system: Shop, orders: Orders) =>
   system.always(
     { customer: orders.map((_, index) => `c${index + 1}`), server: serversOf(system, "inventory") },
@@ -107,12 +122,14 @@ export const refusedIsGivenBack = (system: Shop, orders: Orders) =>
   )
 
 /**
- * What orders cost, and how they may end.
+ * The cost and the possible outcomes of orders.
  *
- * | property | meaning |
- * |---|---|
- * | `fewRequests` | for each order, a service asks the inventory three times at most, and the payments twice |
- * | `mayBeTold` | a customer may be told this outcome |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `fewRequests` | per order, a service sends at most three requests to the inventory and two to the payment store | `∀ service : inventoryRequests ≤ 3 · orders ∧ paymentRequests ≤ 2 · orders` |
+ * | `mayBeTold` | each customer can receive this outcome | `told[c] = outcome` |
+ *
+ * @category Shop
  */
 export const orderProperties = (
   { always, reachable }: Shop & Pick<Language<ShopVariables>, "reachable">,
@@ -132,9 +149,40 @@ export const orderProperties = (
   ),
 })
 
-/** In the end every customer knows whether it has what it ordered. */
+/**
+ * Every customer eventually receives the result of its order.
+ *
+ * @category Shop
+ */
 export const ordersAnswered = ({ eventually }: Shop, orders: Orders) =>
   eventually(
     { customer: orders.map((_, index) => `c${index + 1}`) },
     (s, { customer }) => toldTo(s, customer) !== undefined,
   )
+
+/**
+ * Recovery: every order that was started is finished, even if its customer gives up.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `neverBlocked` | no reservation is left in a terminal state | `terminal ⇒ ∀ store, t : state[store][t] ≠ prepared` |
+ * | `commitsInBoth` | in a terminal state, an order is committed in both stores or in neither | `terminal ⇒ ∀ t : committed(inventory, t) ⇔ committed(payment, t)` |
+ *
+ * @category Shop
+ */
+export const ordersFinish = (
+  system: Shop & Pick<Language<ShopVariables>, "deadlockFree">,
+  orders: Orders,
+): Properties => {
+  const keys = orders.map((_, index) => keyOf(`c${index + 1}`))
+  const has = (s: unknown, store: "inventory" | "payment", key: string, state: string): boolean =>
+    serversOf(system, store).some((server) => stateOf(copyOf(s, server), key) === state)
+  return {
+    neverBlocked: system.deadlockFree((s) =>
+      !keys.some((key) => has(s, "inventory", key, "prepared") || has(s, "payment", key, "prepared"))
+    ),
+    commitsInBoth: system.deadlockFree((s) =>
+      keys.every((key) => has(s, "inventory", key, "committed") === has(s, "payment", key, "committed"))
+    ),
+  }
+}

@@ -1,9 +1,10 @@
 /**
  * # Events
  *
- * What must hold between a service that commits orders and a consumer of their events: one happens if and only if the other does, and once.
+ * The properties of a service that commits orders and a consumer of their events: an event takes effect exactly once if
+ * its order commits, and never otherwise.
  *
- * The effects are those on a log: the event of an order appends the order.
+ * Each event appends its order to the consumer's log.
  *
  * @module
  */
@@ -22,25 +23,35 @@ import {
 import type { outboxService } from "../../src/service/index.ts"
 import { timesDone } from "./idempotency-key.ts"
 
-/** What is observed: the committed orders of the service, and the log of the consumer. */
+/**
+ * The variables that these properties read: the service's committed orders, and the consumer's log.
+ *
+ * @category Transactional outbox
+ */
 export type EventVariables = {
   readonly committed: RecordOf<"service", Schema.Schema<ReadonlyArray<Schema.Json>>>
   readonly object: RecordOf<"consumer", Schema.Schema<Schema.Json>>
 }
 
-/** What the relay has marked. */
+/**
+ * The outbox, with the relay's marks.
+ *
+ * @category Transactional outbox
+ */
 export type OutboxVariables = {
   readonly outbox: RecordOf<"service", Schema.Schema<ReadonlyArray<{ readonly isSent: boolean }>>>
 }
 
 /**
- * The properties of events.
+ * The safety properties of events.
  *
- * | property | formula |
- * |---|---|
- * | `onlyCommitted` | `∀ order : its event has had its effect ⇒ it is committed` |
- * | `once` | `∀ order : its event has had its effect at most once` |
- * | `mayAllHappen` | some behaviour leads to the effects of all |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `onlyCommitted` | only events of committed orders take effect | `∀ o : o ∈ log ⇒ o ∈ committed` |
+ * | `once` | each event takes effect at most once | `∀ o : Count(log, o) ≤ 1` |
+ * | `mayAllHappen` | the events of all orders can take effect | `∀ o : o ∈ log` |
+ *
+ * @category Transactional outbox
  */
 export const eventsOfOrders = (
   { always, reachable }: Pick<Language<EventVariables>, "always" | "reachable">,
@@ -54,7 +65,11 @@ export const eventsOfOrders = (
   mayAllHappen: reachable(({ object }) => orders.every((order) => timesDone(object.consumer, order) > 0)),
 })
 
-/** While nobody crashes, each number up to the last one belongs to one transaction, which is open or committed: its event has this number. */
+/**
+ * Without crashes, every id up to the latest belongs to exactly one open or committed transaction.
+ *
+ * @category Transactional outbox
+ */
 export const numberedOnce = (
   { always }: Pick<Language<Pick<CommonVariables<Processes>, "state">>, "always">,
 ): Always =>
@@ -65,12 +80,14 @@ export const numberedOnce = (
   })
 
 /**
- * What must happen in the end.
+ * The liveness properties of events.
  *
- * | property | meaning |
- * |---|---|
- * | `inTheEnd` | the event of every committed order has had its effect |
- * | `allMarked` | the relay has nothing left to send, again and again |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `inTheEnd` | the event of every committed order eventually takes effect | `∀ o : o ∈ committed ↝ o ∈ log` |
+ * | `allMarked` | the outbox is drained infinitely often | `□◇ ∀ e ∈ outbox : e.isSent` |
+ *
+ * @category Transactional outbox
  */
 export const eventsInTheEnd = (
   { infinitelyOften, leadsTo }: Pick<Language<EventVariables & OutboxVariables>, "infinitelyOften" | "leadsTo">,

@@ -1,47 +1,48 @@
 /**
  * # ABD register
  *
- * A register that replicas keep together, without consensus and without a leader, after Attiya, Bar-Noy and Dolev, *Sharing memory
- * robustly in message-passing systems* (JACM 42(1), 1995), and for several writers Lynch and Shvartsman, *Robust emulation of shared memory
- * using dynamic quorum-acknowledged broadcasts* (FTCS 1997).
+ * A linearizable read/write register on quorums, without consensus or a leader. Follows Attiya, Bar-Noy and Dolev,
+ * *Sharing Memory Robustly in Message-Passing Systems* (JACM 42(1), 1995), and for multiple writers Lynch and
+ * Shvartsman, *Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged Broadcasts* (FTCS 1997).
  *
- * Each write gives its value a *version*: a number, and the name of the writer, which decides between equal numbers. A replica keeps the
- * latest version that it was sent. An operation has up to two phases, in each of which a client asks all replicas and waits for a quorum:
+ * Each write gives its value a *version*: a number, with the writer's name as a tie-breaker. A replica keeps the latest
+ * version that it has received. An operation has up to two phases. In each, the client contacts all replicas and waits
+ * for a quorum:
  *
  * | | phase 1: *query* | phase 2: *store* |
  * |---|---|---|
- * | read | which versions are there? | the latest of them, *before* it is returned |
- * | write, several writers | which versions are there? | the value, with a number above all of them |
- * | write, the only writer | | the value, with a number above its last one |
+ * | read | collect versions | write back the latest one *before* returning it |
+ * | write, multiple writers | collect versions | store the value under a greater number than all of them |
+ * | write, single writer | | store the value under the writer's next number |
  *
- * **It promises** that clients cannot tell the replicas from one register (linearizability), for any number of clients, however slow
- * messages are, in whatever order they come, lost or duplicated, and however often any process crashes. No clock and no time-out is needed, and no
- * suspicion can be wrong: nobody suspects anybody.
+ * **Guarantees.** The register is linearizable for any number of clients, despite delayed, reordered, lost or
+ * duplicated messages and any number of crashes. It uses no clock, timeout or failure detector.
  *
- * **In the end** every operation is answered while a quorum of each phase is up, and what is sent between those who are up arrives. With
- * majorities, that is any minority down.
+ * **Liveness.** Every operation completes while a quorum for each phase is up and messages between running processes
+ * arrive. With majorities, any minority may be down.
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
- * | a quorum that is up | who asks waits for ever; nobody is told anything wrong | `majority-stops` |
+ * | a quorum is up | operations block, but none returns a wrong result | `majority-stops` |
  *
- * **It assumes** that a replica still has its version after a crash, and a client the number of its last write and of its last operation; that messages
- * are not forged; and that the quorums of phase 1 and 2 intersect.
+ * **Assumes** that a replica keeps its version across crashes, and a client the numbers of its last write and
+ * operation; that messages are not forged; and that every phase 1 quorum intersects every phase 2 quorum.
  *
- * **It costs**, with *n* replicas:
+ * **Costs**, for *n* replicas:
  *
- * | | messages | delays | forced writes | of these one after the other |
+ * | | messages | delays | forced writes | sequential forced writes |
  * |---|---|---|---|---|
- * | a read | 4 *n* | 4 | 1, and 1 of each replica that had an earlier version | 1 or 2 |
+ * | a read | 4 *n* | 4 | 1, and 1 per replica that had an older version | 1 or 2 |
  * | a write | 4 *n* | 4 | *n* + 2 | 3 |
- * | a write of the only writer | 2 *n* | 2 | *n* + 1 | 2 |
+ * | a write by a single writer | 2 *n* | 2 | *n* + 1 | 2 |
  *
- * **It does not offer** any operation whose effect depends on what was there, such as compare-and-set or a lock: these take consensus. Nor does
- * it repeat what a network loses: it counts on channels that do. Replicas are fixed, and must not come back without their disk.
+ * **Not implemented**: read-modify-write operations such as compare-and-set or locks, which need consensus;
+ * retransmission, which is left to the channels; and reconfiguration. A replica must not restart without its disk.
  *
- * **Not in the papers**, whose clients do not come back: a client forces the number of its operation to its disk before it sends anything, so that after
- * a crash it takes no late answer for one to its next operation; and a writer the number of its version, so that it gives none twice. Who crashes
- * during a write never learns whether it has taken effect; it may still do so, once, at any later time.
+ * **Differences from the papers**, in which clients do not restart. A client forces its operation number before
+ * sending, so that after a crash it cannot mistake a late response for a current one. A writer also forces its version
+ * number, so that it never reuses one. A write interrupted by a crash has an unknown outcome: it may still take effect,
+ * once, at any later time.
  *
  * @module
  */
@@ -59,25 +60,37 @@ import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { replicaSet } from "./replica-set.ts"
 
-/** A value, and which write it is of: number 0 is the initial value. */
+/**
+ * A value with the number and writer that identify its write. Number 0 is the initial value.
+ *
+ * @category ABD register
+ */
 export const AbdVersion = Schema.Struct({ number: Schema.Int, writer: Schema.String, value: Schema.Json })
-/** The type of {@link AbdVersion}. */
+/**
+ * The type of {@link AbdVersion}.
+ *
+ * @category ABD register
+ */
 export type AbdVersion = typeof AbdVersion.Type
 
-/** The messages of the ABD register. All carry the number of the client's operation. */
+/**
+ * The messages of the ABD register. Each carries the client's operation number.
+ *
+ * @category ABD register
+ */
 export const AbdMessage = Schema.TaggedUnion({
   /** Phase 1: a client asks a replica for its version. */
   Query: { operation: Schema.Int },
-  /** The replica has this one. */
+  /** The replica's current version. */
   Queried: { operation: Schema.Int, version: AbdVersion },
-  /** Phase 2: a client tells a replica a version. */
+  /** Phase 2: a client sends a version to a replica. */
   Store: { operation: Schema.Int, version: AbdVersion },
-  /** The replica has this one, or a later one. */
+  /** The replica has stored that version or a later one. */
   Stored: { operation: Schema.Int },
 })
 
 /**
- * Whether a version is later than another one.
+ * Whether the first version is later than the second.
  *
  * @example
  * ```ts
@@ -87,13 +100,15 @@ export const AbdMessage = Schema.TaggedUnion({
  * isLaterVersion({ ...version, writer: "c2" }, version) // => true
  * isLaterVersion(version, version) // => false
  * ```
+ *
+ * @category ABD register
  */
 export const isLaterVersion = (one: AbdVersion, other: AbdVersion): boolean =>
   one.number > other.number || (one.number === other.number && one.writer > other.writer)
 
 const replica = machine({
   durable: {
-    /** The latest that it was sent. */
+    /** The latest version that it has received. */
     version: AbdVersion,
   },
   messages: AbdMessage,
@@ -102,7 +117,7 @@ const replica = machine({
 /**
  * A replica of an ABD register.
  *
- * @param initial - the value before anything is written, the same for all replicas.
+ * @param initial - the initial value, which must be the same on all replicas.
  *
  * @example
  * ```ts
@@ -114,6 +129,8 @@ const replica = machine({
  * const reaction = react("r1", replica, replica.start.state, { _tag: "Message", message: store }, { now: 0, from: "c1" })
  * reaction._tag === "Next" && reaction.state.version.value // => "v1"
  * ```
+ *
+ * @category ABD register
  */
 export const abdReplica = (initial: Schema.Json) => {
   const { next, process, send } = replica
@@ -129,7 +146,7 @@ export const abdReplica = (initial: Schema.Json) => {
   })
 }
 
-/** What a client is at: nothing, or a phase of its operation; and which replicas have answered, by name and not in the order of arrival. */
+/** The phase of a client's operation. The replicas that have responded are sorted by name, not by arrival. */
 const Phase = Schema.TaggedUnion({
   Idle: {},
   /** The latest version that was reported. */
@@ -138,15 +155,15 @@ const Phase = Schema.TaggedUnion({
     answered: Schema.Array(Schema.String),
     latest: Schema.NullOr(AbdVersion),
   },
-  /** What it replies when enough replicas have stored the version. */
+  /** `answer` is the result to return once a quorum has stored the version. */
   Storing: { answer: Schema.Union([ReadOk, WriteOk]), answered: Schema.Array(Schema.String) },
 })
 
 const client = machine({
   durable: {
-    /** How many operations it has begun. */
+    /** The number of operations that it has started. */
     operations: Schema.Int,
-    /** The number of the last version that it has made. */
+    /** The number of the latest version that it has created. */
     written: Schema.Int,
   },
   volatile: { phase: Phase },
@@ -155,11 +172,11 @@ const client = machine({
 })
 
 /**
- * A client of an ABD register. It does one operation after the other when its environment wants to (input `ask`), and replies with the result.
+ * A client of an ABD register. It runs one operation at a time (input `ask`) and replies with the result.
  *
- * @param definition - `self`: its name; the `quorums` of replicas; `operations`: what it may be asked for; `requests`: how often at most, any number of
- *   times unless given; `isSoleWriter`: whether nobody else ever writes, as it is not unless given. Then it need not ask for the latest version
- *   before it writes.
+ * @param definition - its name `self`; the replica `quorums`; the `operations` from which the environment chooses; the
+ *   maximum number of `requests` (default: unbounded); and `isSoleWriter` (default: false), which lets a write skip the
+ *   query phase because no other client writes.
  * @throws InvalidBudget
  *
  * @example
@@ -174,6 +191,8 @@ const client = machine({
  * const asked = react("c1", client, client.start.state, ask, { now: 0 })
  * asked._tag === "Next" && asked.commands[0]?._tag // => "Send"
  * ```
+ *
+ * @category ABD register
  */
 export const abdClient = ({ isSoleWriter = false, operations, quorums, requests = "unbounded", self }: {
   readonly self: string
@@ -244,19 +263,24 @@ export const abdClient = ({ isSoleWriter = false, operations, quorums, requests 
   })
 }
 
-/** What a client of an ABD register does: the `operations` that it may be asked for, and how many of them in all. */
+/**
+ * The workload of an ABD client: the `operations` from which the environment chooses, and the maximum number of
+ * `requests`.
+ *
+ * @category ABD register
+ */
 export interface AbdRequests {
   readonly operations: ReadonlyArray<RegisterOperation>
   readonly requests: Budget
 }
 
 /**
- * A register that replicas keep by ABD: as replicas the members of the quorums, and clients `c1`, `c2`, …. Where only one of them may write, it does not
- * ask for the latest version before.
+ * An ABD system: one replica per member of the quorums, and clients `c1`, `c2`, …. If only one client writes, it skips
+ * the query phase.
  *
- * @param definition - the `quorums`; the `initial` value; the `clients`, each with what it does; the `network` and the `faults`, which are none unless
- *   given; what a history notes (`recording`), if there is one.
- * @throws InvalidReplicaSet when a replica is named twice.
+ * @param definition - the `quorums`; the `initial` value; the workloads of the `clients`; the `network`; the `faults`
+ *   (default: none); and an optional history `recording`.
+ * @throws InvalidReplicaSet when a replica is listed twice.
  *
  * @example
  * ```ts
@@ -275,6 +299,8 @@ export interface AbdRequests {
  * })
  * definition.processes.map(({ name }) => name) // => ["r1", "r2", "r3", "c1", "c2"]
  * ```
+ *
+ * @category ABD register
  */
 export const abdRegister = <R extends Recording | undefined = undefined>(
   { clients, faults = {}, initial, network, quorums, recording }: {

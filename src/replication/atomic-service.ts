@@ -1,9 +1,10 @@
 /**
- * The specification of a replicated service: one server that does not fail and takes operations one at a time.
+ * The specification of a replicated service: a single server that never fails and executes one operation at a time.
  *
- * Where the servers of a service are {@link isLinearizable | linearizable}, its clients cannot tell them from this one: whatever can be shown of a program with the
- * one holds with the other (Filipović, O'Hearn, Rinetzky and Yang, *Abstraction for concurrent objects*, Theoretical Computer Science 411, 2010). So it
- * {@link standsFor} them in a system that would be too large.
+ * Clients cannot distinguish a {@link isLinearizable | linearizable} service from this one, so any property of a
+ * program that uses this specification also holds with the real service (Filipović, O'Hearn, Rinetzky and Yang,
+ * *Abstraction for Concurrent Objects*, Theoretical Computer Science 411, 2010). With {@link standsFor}, it replaces
+ * the real service in a system that would otherwise be too large to check.
  *
  * @module
  */
@@ -25,7 +26,7 @@ const server = machine({
 })
 
 /**
- * A server that applies each request at once, and once.
+ * A server that executes each request immediately and at most once.
  *
  * @example
  * ```ts
@@ -38,6 +39,8 @@ const server = machine({
  * reaction._tag === "Next" && reaction.commands
  * // => [{ _tag: "Send", to: "c1", message: { _tag: "Response", sequence: 1, result: { _tag: "ReadOk", value: 7 } } }]
  * ```
+ *
+ * @category Sessions
  */
 export const atomicServer = (object: SequentialObject<any, any, any>, { maxSessions }: SessionLimit = {}) => {
   const { next, process, send } = server
@@ -52,14 +55,23 @@ export const atomicServer = (object: SequentialObject<any, any, any>, { maxSessi
   })
 }
 
-/** What a service is made of, whoever keeps it running: the object, its clients `c1`, `c2`, …, and the network. */
+/**
+ * The parts of a service that do not depend on its replication protocol: the object, the clients `c1`, `c2`, …, and the
+ * network.
+ *
+ * @category Sessions
+ */
 export interface ServiceDefinition extends SessionLimit {
   readonly object: SequentialObject<any, any, any>
   readonly clients: ReadonlyArray<ServiceRequests>
   readonly network: Network
 }
 
-/** The specification of a service: a `server`, and clients `c1`, `c2`, …, which are those of {@link primaryBackup}. */
+/**
+ * The specification of a service: one `server`, and the same clients `c1`, `c2`, … as in {@link primaryBackup}.
+ *
+ * @category Sessions
+ */
 export const atomicService = specification(({ clients, maxSessions, network, object }: ServiceDefinition) => {
   const view = firstView(["server"], ["server"])
   return system({

@@ -1,57 +1,66 @@
 /**
  * # Chain replication
  *
- * Servers that stand in a row keep a service running, after van Renesse and Schneider, *Chain replication for supporting high throughput and availability*
- * (OSDI 2004), with reads anywhere, after Terrace and Freedman, *Object storage on CRAQ* (USENIX ATC 2009).
+ * The servers form a chain. Follows van Renesse and Schneider, *Chain Replication for Supporting High Throughput and
+ * Availability* (OSDI 2004), with reads at any server as in Terrace and Freedman, *Object Storage on CRAQ* (USENIX ATC
+ * 2009).
  *
- * The *head* takes each update and passes it on to its successor, and so on; the *tail* answers. What has reached the tail, all have. The tail
- * acknowledges it, and the news goes back up the chain; until then each server remembers what it has *sent*. A {@link viewService} (the *master* of
- * the paper) tells who is in the chain:
+ * The *head* receives each update, every server forwards it to its successor, and the *tail* responds. An update that
+ * has reached the tail is on every server. The tail's acknowledgement travels back up the chain; until it arrives, each
+ * server keeps the update in its *sent* list. A {@link viewService}, the paper's *master*, configures the chain:
  *
- * | who fails | what happens |
+ * | failed server | recovery |
  * |---|---|
- * | the head | its successor is the head; what nobody else had is lost, and nobody was answered |
- * | a server in the middle | the one before it says again to the one after it what it has sent |
- * | the tail | the one before it is the tail; what it has sent, all have, and it answers |
+ * | the head | its successor becomes the head; updates that only the head had are lost, but were never acknowledged |
+ * | a middle server | its predecessor resends its sent list to its successor |
+ * | the tail | its predecessor becomes the tail, and responds to the updates in its sent list |
  *
- * A new server comes last. The tail before it gives it the state, and it answers nobody until it has that.
+ * A new server joins as the tail. It serves no client until its predecessor has transferred the state.
  *
- * A read may ask any server. If nothing that it has sent is on its way, it is *clean*: the tail has what it has, and it answers alone. Else it is *dirty*, and
- * asks the tail how many updates that has; it answers as of then.
+ * A read may go to any server. A server with an empty sent list is *clean*: it has the same state as the tail, and
+ * responds immediately. A *dirty* server asks the tail for its number of updates, and responds with that version.
  *
- * **It promises** that clients cannot tell the servers from one object that takes operations one at a time (linearizability), and that each update is executed
- * once, whichever servers fail: while one server that has the state does not.
+ * **Guarantees.** The service is linearizable, and each update is executed at most once, even if its client retries or
+ * restarts. This holds whichever servers fail, as long as one server that has the state stays up.
  *
- * **In the end** everybody is answered if the detector is right in the end, and somebody who has the state stays up.
+ * **Liveness.** Every request completes if the failure detector is eventually accurate and a server that has the state
+ * stays up.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | a server that is suspected has failed | a tail that is only slow is not in the chain any more, and still reads what is old | `only-slow` |
- * | then, reads that go down the chain as updates do: `reads: "asUpdates"` | | `only-slow-ordered-reads` holds |
- * | servers refuse earlier views | an update comes so late that it is only in the tail | `sabotage-not-fenced` |
- * | what was sent is said again | nothing arrives after it, and nobody is answered | `sabotage-nothing-sent-again` |
- * | only the tail answers for an update | it is read, and then not any more | `sabotage-head-answers`, `sabotage-dirty-read` |
- * | a server takes updates in their order | it has one that others have not | `sabotage-gap-taken` |
- * | a new tail has the history | an acknowledged update is gone | `sabotage-serves-without-history`, `sabotage-history-without-sent` |
- * | a client asks again in a new view | who was asked is gone, and nobody answers | `sabotage-asks-once` |
+ * | a suspected server has really failed | a slow tail is removed, and keeps serving stale reads | `only-slow` |
+ * | otherwise, reads travel down the chain: `reads: "asUpdates"` | | `only-slow-ordered-reads` holds |
+ * | servers reject earlier views | a delayed update reaches only the tail | `sabotage-not-fenced` |
+ * | the sent list is resent | later updates are stuck behind the gap | `sabotage-nothing-sent-again` |
+ * | an update is visible only once the tail has it | a read returns it, and a later read does not | `sabotage-head-answers`, `sabotage-dirty-read` |
+ * | a server applies updates in order | it has an update that its predecessors lack | `sabotage-gap-taken` |
+ * | a new tail has the whole history | an acknowledged update is lost | `sabotage-serves-without-history`, `sabotage-history-without-sent` |
+ * | a restarted server rejoins as a new incarnation | it serves stale reads outside the chain, or its successors miss updates | `sabotage-same-incarnation`, `sabotage-history-acknowledged` |
+ * | a joining server drops the messages of views that it has missed | its state is queued behind one of them forever | `sabotage-missed-view-deferred` |
+ * | the view service keeps a restarted head's `Join` | its successor is never promoted | `sabotage-join-dropped` |
+ * | a client retries in a new view | its request never completes | `sabotage-asks-once` |
+ * | servers deduplicate updates | a counter is incremented twice | `sabotage-no-deduplication` |
+ * | a client never reuses a sequence number | after a restart it receives an old result | `sabotage-numbers-reused` |
  *
- * **It assumes** that who is suspected has failed, unless reads go down the chain; that the view service does not fail (in practice, consensus keeps its
- * views); that messages between processes that stay up arrive; that a server has the number of its view on its disk; and that a client has one request at a
- * time.
+ * **Assumes** a perfect failure detector, unless reads travel down the chain; that the view service never fails (in
+ * practice it is replicated by consensus); that messages between running processes arrive; that servers and clients
+ * keep their disks, which hold the view, the incarnation and the client's sequence numbers; and that a client has one
+ * outstanding request.
  *
- * **It costs**, with *n* > 1 servers, if nothing fails:
+ * **Costs**, for *n* > 1 servers and no failures:
  *
  * | | messages | delays | forced writes |
  * |---|---|---|---|
- * | an update | 2 *n*, of which *n* − 1 nobody waits for | *n* + 1 | 0 |
+ * | an update | 2 *n*, of which *n* − 1 are off the critical path | *n* + 1 | 0 |
  * | a read at a clean server | 2 | 2 | 0 |
- * | a read at a dirty one | 4 | 4 | 0 |
+ * | a read at a dirty server | 4 | 4 | 0 |
  *
- * So it has no server that sends to all others, and a long way: {@link primaryBackup} takes 4 delays, however many servers there are.
+ * No server has to broadcast, but latency grows with the chain: {@link primaryBackup} takes 4 delays for any number of
+ * servers.
  *
- * **Not in the papers**: views have numbers, without which a wrong suspicion would mix two chains; a client that asks again in a new view has its update go
- * down the chain again, where it changes nothing; and a new server is the tail at once, so that reads there wait for the state, where in the paper the tail before it
- * goes on for so long.
+ * **Differences from the papers.** Views are numbered, because a wrong suspicion could otherwise mix two chains. A
+ * retried update travels down the chain again, without effect. A joining server becomes the tail immediately, so reads
+ * there wait for the state transfer; in the paper, the old tail serves until it is complete.
  *
  * @module
  */
@@ -71,20 +80,27 @@ import { firstView, viewService } from "./view-service.ts"
 export { ChainMessage, ChainReplicationMessage } from "./chain-replication/message.ts"
 export { chainServer } from "./chain-replication/server.ts"
 
-/** What a client of a chain does. */
+/**
+ * The workload of a client of a chain.
+ *
+ * @category Chain replication
+ */
 export interface ChainClient extends ServiceRequests {
-  /** The place in the chain of the server that it asks for what it only wants to know, from 0; the tail unless given, and where the chain is shorter. */
+  /**
+   * The position in the chain, from 0, of the server that receives its reads. Defaults to the tail, which also serves
+   * if the chain is shorter.
+   */
   readonly readsAt?: number
 }
 
 /**
- * A service that a chain of servers keeps running: `servers`, a view service `views`, and clients `c1`, `c2`, ….
+ * A chain replication system: the `servers`, a view service `views`, and clients `c1`, `c2`, ….
  *
- * @param definition - the `object` that is replicated; the `servers`; those of them that are the chain at first, from head to tail: `members`, all unless
- *   given; the `clients`, each with what it does; whether clients read `anywhere`, as they do unless given, or `reads` go down the chain `asUpdates`; the
- *   `network`; the `detector` by which the view service finds out who has failed; the `faults`, which are none unless given; what a history notes (`recording`),
- *   if there is one.
- * @throws InvalidReplicaSet when a server is named twice, a member is no server, or there is none.
+ * @param definition - the replicated `object`; the `servers`; the initial `members` from head to tail (default: all);
+ *   the workloads of the `clients`; whether `reads` are served `"anywhere"` (the default) or travel down the chain
+ *   `"asUpdates"`; `maxSessions` ({@link SessionLimit}); the `network`; the view service's failure `detector`; the
+ *   `faults` (default: none); and an optional history `recording`.
+ * @throws InvalidReplicaSet when a server is listed twice, a member is not a server, or there are no members.
  *
  * @example
  * ```ts
@@ -104,6 +120,8 @@ export interface ChainClient extends ServiceRequests {
  * })
  * definition.processes.map(({ name }) => name) // => ["views", "s1", "s2", "s3", "c1", "c2"]
  * ```
+ *
+ * @category Chain replication
  */
 export const chainReplication = <R extends Recording | undefined = undefined>(
   { clients, detector, faults = {}, maxSessions, members, network, object, reads = "anywhere", recording, servers }:

@@ -1,49 +1,61 @@
 /**
  * # Failover
  *
- * How products keep a service running when a server fails: the others notice, one of them takes over, and the failed one comes back as a replica. After Lin, Yang, Zhang
- * and Zhou, *PacificA: Replication in Log-Based Distributed Storage Systems* (Microsoft Research, 2008).
+ * Automatic failover as databases implement it: the servers detect a failure, a replica takes over, and the failed
+ * server later rejoins as a replica. Follows Lin, Yang, Zhang and Zhou, *PacificA: Replication in Log-Based Distributed
+ * Storage Systems* (Microsoft Research, 2008).
  *
- * Servers copy and serve as in {@link primaryBackup}. Beyond that they watch each other: the primary its replicas, and each replica the primary. A server that suspects another one asks
- * the *manager* for the lead of the next view, without it. The first who asks gets it. All others are refused, since they name a view that is not the last one any more, and are told of that.
+ * Servers replicate and serve requests as in {@link primaryBackup}. In addition, the primary monitors its replicas, and
+ * each replica monitors the primary. A server that suspects another asks the *manager* to make it the primary of a next
+ * view without the suspect. The first request wins. Later ones name an outdated view, and the manager rejects them with
+ * the current one.
  *
- * The operator can move the lead too. The primary then stops, and hands over.
+ * An operator can also request a switchover. The primary then stops serving and hands over.
  *
- * **It promises** that clients cannot tell the servers from one object that takes operations one at a time (linearizability), and that nothing that was acknowledged is lost:
- * while one member that has the state does not fail, whichever servers are taken for failed, and whenever the lead moves.
+ * **Guarantees.** The service is linearizable, and no acknowledged write is lost as long as one member that has the
+ * state stays up, despite wrong suspicions and switchovers. A request is executed at most once, even if its client
+ * retries or restarts.
  *
- * **In the end** everybody is answered if the detector is right in the end, and somebody who has the state stays up.
+ * **Liveness.** Every request completes if the failure detector is eventually accurate and a server that has the state
+ * stays up.
  *
- * It keeps all safeguards unless told otherwise. Products have lost data, or stood still, where one was missing:
+ * All {@link Safeguards} are on by default. Products have lost data or availability because one was missing:
  *
- * | what is missing | what happens | shown by | reported of |
+ * | rule | what happens without it | shown by | reported against |
  * |---|---|---|---|
- * | `waitsForCopies` and `handsOver` | the operator moves the lead, and the old primary goes on to answer for what is lost | `moved-behind-its-back`; one of the two helps: `handed-over`, `moved-after-copy` | Redis with Sentinel, [redis/redis#6062](https://github.com/redis/redis/issues/6062) |
- * | `comparesViews` | the old primary gets the lead back, with an old state | `stale-primary-wins`, `stale-primary-refused` | Patroni, [patroni/patroni#2787](https://github.com/patroni/patroni/pull/2787) |
- * | `waitsForManager` | a primary that reaches nobody answers alone | `isolated-primary-answers`, `isolated-primary-waits` | Elasticsearch, [elastic/elasticsearch#14252](https://github.com/elastic/elasticsearch/issues/14252) |
- * | `leadsWithState` | the lead moves to a server that has nothing yet, and the others copy that | `moved-to-empty`, `moved-when-complete` | RabbitMQ, [rabbitmq/rabbitmq-server#2749](https://github.com/rabbitmq/rabbitmq-server/issues/2749) |
- * | `tellsRefused` | a replica that has not heard of the last view is refused for ever | `never-elected`, `elected-when-told` | Valkey, [valkey-io/valkey#2169](https://github.com/valkey-io/valkey/issues/2169) |
- * | the time-out is as long as {@link leastTimeout} | the lead moves although nobody has failed; nothing is lost | `heartbeats-too-rare` | |
- * | `fences` | a replica that leads already confirms what the old primary copies to it | `not-fenced` | |
+ * | `waitsForCopies` and `handsOver` | after a switchover, the old primary acknowledges writes that are lost | `moved-behind-its-back`; either one prevents it: `handed-over`, `moved-after-copy` | Redis with Sentinel, [redis/redis#6062](https://github.com/redis/redis/issues/6062) |
+ * | `comparesViews` | the old primary is re-elected with stale state | `stale-primary-wins`, `stale-primary-refused` | Patroni, [patroni/patroni#2787](https://github.com/patroni/patroni/pull/2787) |
+ * | `waitsForManager` | an isolated primary acknowledges writes on its own | `isolated-primary-answers`, `isolated-primary-waits` | Elasticsearch, [elastic/elasticsearch#14252](https://github.com/elastic/elasticsearch/issues/14252) |
+ * | `leadsWithState` | an empty server is promoted, and the others copy its state | `moved-to-empty`, `moved-when-complete` | RabbitMQ, [rabbitmq/rabbitmq-server#2749](https://github.com/rabbitmq/rabbitmq-server/issues/2749) |
+ * | `tellsRefused` | a replica that missed the latest view is rejected forever | `never-elected`, `elected-when-told` | Valkey, [valkey-io/valkey#2169](https://github.com/valkey-io/valkey/issues/2169) |
+ * | the timeout is at least {@link leastTimeout} | a failover happens without a failure; nothing is lost | `heartbeats-too-rare` | |
+ * | `fences` | a promoted replica still confirms the old primary's requests | `not-fenced` | |
+ * | replicas are notified of a new primary | if it is already dead, nobody suspects it | `sabotage-replicas-not-told` | |
+ * | the manager keeps a restarted primary's `Join` | no replica is ever promoted | `sabotage-join-dropped` | |
+ * | requests are deduplicated, and sequence numbers never reused | a counter is incremented twice, or a client receives an old result | `sabotage-no-deduplication`, `sabotage-numbers-reused` | |
  *
- * These products differ from this machine in much else. It has what it takes to make the same mistake.
+ * These products differ from this protocol in many other ways. It models only enough to reproduce each mistake.
  *
- * **It assumes** that the manager does not fail (in practice, consensus keeps its views); that messages between two processes arrive in their order while the sender stays up, also at
- * a server that restarts in the meantime; that a server has the number of its view on its disk; and that a client has one request at a time. No suspicion must be right.
+ * **Assumes** that the manager never fails (in practice it is replicated by consensus); that channels are FIFO and
+ * deliver a message if its sender stays up, even if the receiver restarts in between; that servers and clients keep
+ * their disks, which hold the view and the client's sequence numbers; and that a client has one outstanding request.
+ * Safety does not need an accurate failure detector.
  *
- * **It costs**, with *n* > 1 servers:
+ * **Costs**, for *n* > 1 servers:
  *
  * | | messages | delays |
  * |---|---|---|
- * | a request, reads too | 2 *n* | 4 |
- * | another primary, until all have its state | 2 *n* − 1 | 4 |
+ * | a request, including a read | 2 *n* | 4 |
+ * | a change of primary, until all have its state | 3 (*n* − 1) | 4 |
  *
- * To these come one message to each client that tells of the new primary, and the heartbeats: *n* (*n* − 1) in each `period`. A wrong suspicion costs as much as a right one, and
- * the old primary is missing until it has been given the state again.
+ * Each client also receives one message about the new primary, and heartbeats add *n* (*n* − 1) messages per `period`.
+ * A wrong suspicion costs as much as a real failure, and the old primary is absent until it has received the state
+ * again.
  *
- * **It does not offer** a service that goes on when all who have the state have failed, not even when they restart: the state is in memory.
+ * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart.
  *
- * **Not in the paper**, in which the primary reads alone while it has a lease: here it asks its replicas for reads too, and needs no clock.
+ * **Differences from the paper.** There, the primary serves reads locally under a lease. Here, it confirms reads with
+ * its replicas, and needs no clock.
  *
  * @module
  */
@@ -74,25 +86,29 @@ export { FailoverMessage, LeadMessage } from "./failover/message.ts"
 export type { Safeguards } from "./failover/safeguards.ts"
 export { failoverServer } from "./failover/server.ts"
 
-/** A service that fails over. */
+/**
+ * The options of a failover system.
+ *
+ * @category Failover
+ */
 export interface Failover<R extends Recording | undefined = undefined> extends SessionLimit {
-  /** What is replicated. */
+  /** The replicated object. */
   readonly object: SequentialObject<any, any, any>
   readonly servers: ReadonlyArray<string>
-  /** Those of the servers that have the state at first, the primary first; all unless given. */
+  /** The servers that hold the initial state, starting with the primary. Defaults to all. */
   readonly members?: ReadonlyArray<string>
   readonly clients: ReadonlyArray<ServiceRequests>
-  /** How often the operator may ask for another primary; never unless given. */
+  /** The maximum number of switchovers that the operator requests. Defaults to 0. */
   readonly promotions?: Budget
-  /** The safeguards that are left out are `false`. */
+  /** The safeguards to turn off, as `false`. */
   readonly safeguards?: Partial<Safeguards>
-  /** None unless given. */
+  /** Defaults to none. */
   readonly faults?: Faults
-  /** What a history notes, if there is one. */
+  /** The events that the history records. Without it, there is no history. */
   readonly recording?: R
 }
 
-/** The operator, who asks for another primary when its environment wants to (input `promote`). */
+/** The operator, which requests a switchover on the input `promote`. */
 const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
   const limit = budget("promotions", promotions)
   const most = limit === "unbounded" ? Infinity : limit
@@ -140,10 +156,11 @@ const processesOf = (
 }
 
 /**
- * A service that fails over: `servers`, a `manager`, clients `c1`, `c2`, …, and an `operator`, if there are promotions.
+ * A failover system: the `servers`, a `manager`, clients `c1`, `c2`, …, and an `operator` if there are promotions.
  *
- * @param definition - the {@link Failover}; the `network`; the `detector` by which servers find out who has failed.
- * @throws InvalidReplicaSet when a server is named twice, a member is no server, or there is none; InvalidBudget.
+ * @param definition - the {@link Failover} options, the `network`, and the servers' failure `detector`.
+ * @throws InvalidReplicaSet when a server is listed twice, a member is not a server, or there are no members;
+ *   InvalidBudget.
  *
  * @example
  * ```ts
@@ -162,6 +179,8 @@ const processesOf = (
  * })
  * definition.processes.map(({ name }) => name) // => ["manager", "s1", "s2", "c1", "operator"]
  * ```
+ *
+ * @category Failover
  */
 export const failover = <R extends Recording | undefined = undefined>(
   { detector, network, ...service }: Failover<R> & {
@@ -179,11 +198,11 @@ export const failover = <R extends Recording | undefined = undefined>(
   })
 
 /**
- * The same, where servers find out by heartbeats: whoever is not heard of for the `timeout` is suspected.
+ * A failover system that detects failures with heartbeats: a server is suspected after `timeout` ticks of silence.
  *
- * @param definition - the {@link Failover}; the `period` of the heartbeats, and the `timeout`; `mayBeWrong`, which permits one that is too short; the `network`, whose delay must be
- *   known; the `clock`.
- * @throws TimeoutTooShort when a server may be suspected that is up; else as {@link failover}.
+ * @param definition - the {@link Failover} options; the heartbeat `period` and `timeout`; `mayBeWrong`, which permits a
+ *   timeout that is too short; a `network` with bounded delay; and the `clock`.
+ * @throws TimeoutTooShort when a running server could be suspected; otherwise as {@link failover}.
  *
  * @example
  * ```ts
@@ -202,6 +221,8 @@ export const failover = <R extends Recording | undefined = undefined>(
  * })
  * definition.processes.length // => 3
  * ```
+ *
+ * @category Failover
  */
 export const failoverByHeartbeats = <R extends Recording | undefined = undefined>(
   { clock, mayBeWrong = false, network, period, timeout, ...service }: Failover<R> & HeartbeatTiming & {

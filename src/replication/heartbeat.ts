@@ -1,23 +1,24 @@
 /**
  * # Heartbeats
  *
- * How one process finds out that another one has failed: a process that is watched says every `period` that it is there, and a watcher that hears nothing for its
- * `timeout` suspects it. After Chandra and Toueg, *Unreliable failure detectors for reliable distributed systems* (JACM 43(2), 1996): this is how the detectors of a
- * system without a clock are made in one that has one.
+ * A failure detector built from timeouts. A monitored process sends a heartbeat every `period`, and the monitor
+ * suspects it after `timeout` ticks without one. This implements, in a system with a clock, the detectors of Chandra
+ * and Toueg, *Unreliable Failure Detectors for Reliable Distributed Systems* (JACM 43(2), 1996).
  *
- * **It promises** that a process that has stopped is suspected in the end, for ever; that one that comes back is trusted again; and, where messages take no longer than is known and clocks
- * run apart no further, that nobody is suspected who has not failed.
+ * **Guarantees.** A stopped process is eventually suspected forever (*completeness*), and a restarted one is trusted
+ * again. While message delay and clock drift stay within their bounds, no running process is suspected (*accuracy*).
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
- * | the time-out is as long as {@link leastTimeout} | a heartbeat comes just too late | `too-short`, `too-short-drifting` |
- * | nobody is paused | who is paused is suspected, and goes on in the belief that it serves | `paused` |
+ * | the timeout is at least {@link leastTimeout} | a heartbeat arrives just too late | `too-short`, `too-short-drifting` |
+ * | no process pauses | a paused process is suspected, and resumes believing that it still serves | `paused` |
  *
- * **It assumes** nothing for who has stopped. But that nobody is suspected wrongly rests on time: on a real network the bounds hold most of the time. So a service that fails over by
- * heartbeats must be safe without them: {@link primaryBackup} is, by its views.
+ * **Assumes** nothing for completeness. Accuracy depends on timing bounds, which a real network meets only most of the
+ * time. A service that fails over on heartbeats must therefore be safe under wrong suspicions, as {@link primaryBackup}
+ * is because of its views.
  *
- * **It costs** a message per `period` and server watched. A failure is noticed after the `timeout` at the latest, counted from the last heartbeat: the shorter it is, the
- * sooner others take over, and the more often they do so for nothing.
+ * **Costs** one message per `period` and monitored server. A failure is detected at most `timeout` after the last
+ * heartbeat. A shorter timeout gives faster failover and more wrong suspicions.
  *
  * @module
  */
@@ -31,37 +32,54 @@ import { system } from "../system/system.ts"
 import { type Ticks, wholeTicks } from "../system/ticks.ts"
 import { replicaSet } from "./replica-set.ts"
 
-/** The message of who is watched. */
+/**
+ * The message that a monitored process sends.
+ *
+ * @category Failure detection
+ */
 export const HeartbeatMessage = Schema.TaggedUnion({ Heartbeat: {} })
 
-/** How often a heartbeat is sent, and after how long without one its sender is suspected, in ticks of the sender's and of the watcher's clock. */
+/**
+ * The interval between heartbeats, in ticks of the sender's clock, and the timeout, in ticks of the monitor's clock.
+ *
+ * @category Failure detection
+ */
 export interface HeartbeatTiming {
   readonly period: number
   readonly timeout: number
 }
 
-/** Somebody is suspected between two heartbeats, although it is up. */
+/**
+ * The timeout can expire between two heartbeats of a running process.
+ *
+ * @category Errors
+ */
 export class TimeoutTooShort extends Data.TaggedError("TimeoutTooShort")<
   HeartbeatTiming & {
-    /** The least that the time-out must be. */
+    /** The minimum safe timeout. */
     readonly least: number
   }
 > {
   override get message(): string {
-    return `a heartbeat every ${this.period} ticks may come later than a time-out of ${this.timeout} after the one before it, although its ` +
-      `sender is up; give a timeout of ${this.least} or more, or say mayBeWrong if that is what you want`
+    return `with a heartbeat every ${this.period} ticks, a timeout of ${this.timeout} can expire although the ` +
+      `sender is up; give a timeout of ${this.least} or more, or set mayBeWrong to accept wrong suspicions`
   }
 }
 
-/** Clocks that nobody reads, which may run apart. */
+/**
+ * Clocks that may drift and fire timers late. Processes do not read them.
+ *
+ * @category Failure detection
+ */
 export type HeartbeatClock = Pick<Clock, "late" | "rate">
 
 /**
- * The least time-out with which nobody is suspected who is up: the longest time between two heartbeats at the watcher, on its fastest clock, and one tick more, since
- * what happens in the same tick happens in any order.
+ * The minimum timeout under which no running process is suspected: the longest gap between two heartbeats, measured on
+ * the fastest clock, plus one tick because events within a tick happen in any order. Every rounding is upwards, so the
+ * result is also safe in continuous time.
  *
- * @param period - how often a heartbeat is sent.
- * @param delay - how long messages take.
+ * @param period - the interval between heartbeats, in local ticks.
+ * @param delay - the bounds on message delay, in ticks of the global clock.
  *
  * @example
  * ```ts
@@ -70,6 +88,8 @@ export type HeartbeatClock = Pick<Clock, "late" | "rate">
  * leastTimeout(2, {}, { min: 0, max: 1 }) // => 4
  * leastTimeout(2, { rate: { min: 1, max: 2 }, late: 1 }, { min: 0, max: 1 }) // => 9
  * ```
+ *
+ * @category Failure detection
  */
 export const leastTimeout = (period: number, clock: HeartbeatClock, delay: Ticks): number => {
   const { late, rate } = clockOf(clock)
@@ -79,10 +99,10 @@ export const leastTimeout = (period: number, clock: HeartbeatClock, delay: Ticks
 }
 
 /**
- * Checks the times of heartbeats, and returns them.
+ * Validates a heartbeat period and timeout, and returns them.
  *
- * @throws {@link TimeoutTooShort} when somebody may be suspected who is up, unless the detector `mayBeWrong`; InvalidDefinition when a time is no whole number
- *   of ticks, at least 1.
+ * @throws {@link TimeoutTooShort} when a running process could be suspected, unless `mayBeWrong` is set;
+ *   InvalidDefinition when a time is not a positive integer.
  *
  * @example
  * ```ts
@@ -90,6 +110,8 @@ export const leastTimeout = (period: number, clock: HeartbeatClock, delay: Ticks
  *
  * heartbeatTiming({ period: 2, timeout: 4 }, {}, { min: 0, max: 1 }) // => { period: 2, timeout: 4 }
  * ```
+ *
+ * @category Failure detection
  */
 export const heartbeatTiming = (
   { mayBeWrong = false, period, timeout }: HeartbeatTiming & { readonly mayBeWrong?: boolean },
@@ -105,7 +127,7 @@ export const heartbeatTiming = (
 const sender = machine({ messages: HeartbeatMessage, timers: ["beat"] })
 
 /**
- * A process that says every `period` that it is there.
+ * A process that sends a heartbeat to `watcher` every `period`.
  *
  * @example
  * ```ts
@@ -113,6 +135,8 @@ const sender = machine({ messages: HeartbeatMessage, timers: ["beat"] })
  *
  * heartbeatSender("watcher", 2).start.commands.map(({ _tag }) => _tag) // => ["Send", "SetTimer"]
  * ```
+ *
+ * @category Failure detection
  */
 export const heartbeatSender = (watcher: string, period: number) => {
   const { next, process, send, setTimer } = sender
@@ -122,7 +146,7 @@ export const heartbeatSender = (watcher: string, period: number) => {
 }
 
 /**
- * A process that suspects whoever it has not heard of for its `timeout`, until it hears of it again.
+ * A monitor that suspects a server after `timeout` ticks without a heartbeat, and trusts it again on the next one.
  *
  * @example
  * ```ts
@@ -133,6 +157,8 @@ export const heartbeatSender = (watcher: string, period: number) => {
  * const reaction = react("watcher", watcher, watcher.start.state, { _tag: "Timer", timer: "s2" }, { now: 0 })
  * reaction._tag === "Next" && reaction.state // => { suspected: ["s2"] }
  * ```
+ *
+ * @category Failure detection
  */
 export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number) => {
   const watcher = machine({
@@ -160,11 +186,11 @@ export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number
 }
 
 /**
- * Servers that are watched by their heartbeats: a `watcher`, and the `servers`.
+ * A heartbeat system: a `watcher` that monitors the `servers`.
  *
- * @param definition - the `servers`; the `period` of their heartbeats, and the `timeout` of the watcher; `mayBeWrong`, which permits one that is too short; the
- *   `network`, whose delay must be known; the `clock`; and the `faults`, which are none unless given.
- * @throws {@link TimeoutTooShort}; InvalidReplicaSet when a server is named twice, or there is none.
+ * @param definition - the `servers`; the heartbeat `period` and `timeout`; `mayBeWrong`, which permits a timeout that
+ *   is too short; a `network` with bounded delay; the `clock`; and the `faults` (default: none).
+ * @throws {@link TimeoutTooShort}; InvalidReplicaSet when a server is listed twice or there are none.
  *
  * @example
  * ```ts
@@ -180,6 +206,8 @@ export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number
  * })
  * definition.processes.map(({ name }) => name) // => ["watcher", "s1", "s2"]
  * ```
+ *
+ * @category Failure detection
  */
 export const heartbeats = <O extends Order>(
   { clock, faults = {}, mayBeWrong = false, network, period, servers, timeout }: HeartbeatTiming & {

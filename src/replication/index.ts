@@ -1,5 +1,5 @@
 /**
- * Replication: several servers keep the same, so that a service goes on when some of them fail.
+ * Replication protocols: several servers hold the same state, so that a service survives the failure of some of them.
  *
  * @module touchstone/replication
  */

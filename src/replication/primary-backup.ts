@@ -1,51 +1,58 @@
 /**
  * # Primary-backup replication
  *
- * A service that one server runs, the *primary*, while others, its *backups*, keep copies of its state and take over when it fails. After Alsberg and
- * Day, *A principle for resilient sharing of distributed resources* (ICSE 1976), and Budhiraja, Marzullo, Schneider and Toueg, *The primary-backup
- * approach* (1993), with a {@link viewService} that says who is the primary, as in the
- * [second exercise of MIT's course 6.824](https://pdos.csail.mit.edu/archive/6.824-2013/labs/lab-2.html) (2013).
+ * One server, the *primary*, runs the service. Its *backups* hold copies of the state and take over when it fails.
+ * Follows Alsberg and Day, *A Principle for Resilient Sharing of Distributed Resources* (ICSE 1976), and Budhiraja,
+ * Marzullo, Schneider and Toueg, *The Primary-Backup Approach* (1993). A {@link viewService} appoints the primary, as
+ * in [lab 2 of MIT 6.824](https://pdos.csail.mit.edu/archive/6.824-2013/labs/lab-2.html) (2013).
  *
- * The primary numbers the requests, applies each, copies it to all backups, and answers when all have it. When the view service suspects the primary,
- * it makes a new *view*, in which the next member is the primary. That one gives its state to the backups that are left, and goes on. Each message
- * between servers carries the number of its view, and no server takes one of an earlier view than its own.
+ * The primary numbers each request, applies it, replicates it to all backups, and responds once they have all confirmed
+ * it. When the view service suspects the primary, it creates a new *view* led by the next member, which transfers its
+ * state to the remaining backups. Every message between servers carries a view number, and servers reject messages from
+ * earlier views.
  *
- * So the old primary may go on for as long as it likes: its backup has a new view, confirms nothing any more, and nobody is answered. **That goes for reads
- * too.** A primary that waits for its backups before it confirms a write, and reads alone, still answers with old values when it has been replaced.
+ * A deposed primary is therefore harmless: its backups stop confirming, so it completes no request. **This must include
+ * reads.** A primary that replicates writes but serves reads locally returns stale values after it has been replaced.
  *
- * **It promises** that clients cannot tell the servers from one object that takes operations one at a time (linearizability), that each view has one
- * primary, and that nothing that was acknowledged is lost: while one member that has the state does not fail, however slow messages are, in whatever order they
- * come, and whichever servers are taken for failed. A client that asks again in a new view has its request executed once.
+ * **Guarantees.** The service is linearizable, each view has one primary, and no acknowledged write is lost as long as
+ * one member that has the state stays up. This holds under any message delay, reordering or wrong suspicion. A request
+ * is executed at most once, even if its client retries or restarts.
  *
- * **In the end** everybody is answered if the detector is right in the end, and somebody who has the state stays up.
+ * **Liveness.** Every request completes if the failure detector is eventually accurate and a server that has the state
+ * stays up.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
  * | the primary waits for its backups | an acknowledged write is lost | `sabotage-answers-early-stopped`, `sabotage-answers-early-slow` |
- * | it waits for them also when it reads | it reads what is lost, or what is old | `sabotage-reads-alone-stopped`, `sabotage-reads-alone-slow` |
- * | a backup takes requests in their order | a read is answered with what is not copied yet | `sabotage-gap-taken` |
- * | servers refuse earlier views | the old primary reads old values | `sabotage-not-fenced` |
- * | only who was given the state may come first | the service begins anew, with nothing | `sabotage-promoted-without-state` |
- * | a client asks again in a new view | who was asked is gone, and nobody answers | `sabotage-asks-once` |
+ * | it also waits for them on reads | a read returns a value that is later lost, or a stale one | `sabotage-reads-alone-stopped`, `sabotage-reads-alone-slow` |
+ * | a backup applies requests in order | a read returns a value that is not replicated yet | `sabotage-gap-taken` |
+ * | servers reject earlier views | the deposed primary serves stale reads | `sabotage-not-fenced` |
+ * | only a server that has the state is promoted | the service restarts empty | `sabotage-promoted-without-state` |
+ * | a client retries in a new view, and remembers the view across a crash | its request never completes | `sabotage-asks-once`, `sabotage-view-forgotten` |
+ * | servers deduplicate requests, also those of expired sessions | a counter is incremented twice | `sabotage-no-deduplication`, `sabotage-expired-executed-again` |
+ * | a client never reuses a sequence number | after a restart it receives an old result | `sabotage-numbers-reused` |
+ * | the view service keeps a restarted primary's `Join`, and asks the backups for their state | no backup is ever promoted | `sabotage-join-dropped`, `sabotage-complete-lost` |
  *
- * **It assumes** that the view service does not fail (in practice, consensus keeps its views), that messages arrive whose sender stays up, also at a server that
- * restarts in the meantime, that a server has the number of its view on its disk, and that a client has one request at a time. No clock is needed, and no
- * suspicion must be right.
+ * **Assumes** that the view service never fails (in practice it is replicated by consensus); that a message arrives if
+ * its sender stays up, even if the receiver restarts in between; that servers and clients keep their disks, which hold
+ * the view and the client's sequence numbers; and that a client has one outstanding request. Safety needs neither
+ * clocks nor an accurate failure detector.
  *
- * **It costs**, with *n* > 1 servers, if nothing fails:
+ * **Costs**, for *n* > 1 servers and no further failures:
  *
  * | | messages | delays | forced writes |
  * |---|---|---|---|
- * | a request, reads too | 2 *n* | 4 | 0 |
- * | another primary, until all have its state | 2 (*n* − 1) | 3 | *n* |
+ * | a request, including a read | 2 *n* | 4 | 0 |
+ * | a change of primary, until all have its state | 2 (*n* − 1) | 3 | *n* |
  *
- * A wrong suspicion costs as much as a right one: a new view, in which the old primary is missing until it has been given the state again.
+ * Each client also forces every new view to its disk. A wrong suspicion costs as much as a real failure: a new view,
+ * from which the old primary is absent until it has received the state again.
  *
- * **It does not offer** a service that goes on when all who have the state have failed, not even when they restart: the state is in memory. Who needs that
- * writes it to a disk. Nor does it go on without one of its backups until that is suspected.
+ * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart. A
+ * failed backup blocks all requests until it is suspected.
  *
- * **Not in the papers**, in which who has failed stays away: a server that was left out of a view drops what it had alone, which nobody was answered with,
- * and comes back as the last backup, also after a crash.
+ * **Differences from the papers**, in which a failed server stays down: a server that was removed or has restarted
+ * discards its unacknowledged updates and rejoins as the last backup.
  *
  * @module
  */
@@ -66,12 +73,12 @@ export { CopyMessage, PrimaryBackupMessage } from "./primary-backup/message.ts"
 export { primaryBackupServer } from "./primary-backup/server.ts"
 
 /**
- * A service that a primary and its backups keep running: `servers`, a view service `views`, and clients `c1`, `c2`, ….
+ * A primary-backup system: the `servers`, a view service `views`, and clients `c1`, `c2`, ….
  *
- * @param definition - the `object` that is replicated; the `servers`; those of them that have the state at first, in the order in which they become the
- *   primary: `members`, all unless given; the `clients`, each with what it does; the `network`; the `detector` by which the view service finds out who has
- *   failed; the `faults`, which are none unless given; what a history notes (`recording`), if there is one.
- * @throws InvalidReplicaSet when a server is named twice, a member is no server, or there is none.
+ * @param definition - the replicated `object`; the `servers`; the initial `members` in order of succession (default:
+ *   all); the workloads of the `clients`; `maxSessions` ({@link SessionLimit}); the `network`; the view service's
+ *   failure `detector`; the `faults` (default: none); and an optional history `recording`.
+ * @throws InvalidReplicaSet when a server is listed twice, a member is not a server, or there are no members.
  *
  * @example
  * ```ts
@@ -88,6 +95,8 @@ export { primaryBackupServer } from "./primary-backup/server.ts"
  * })
  * definition.processes.map(({ name }) => name) // => ["views", "s1", "s2", "c1"]
  * ```
+ *
+ * @category Primary-backup
  */
 export const primaryBackup = <R extends Recording | undefined = undefined>(
   { clients, detector, faults = {}, maxSessions, members, network, object, recording, servers }: SessionLimit & {

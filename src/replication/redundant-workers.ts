@@ -1,33 +1,35 @@
 /**
  * # Redundant workers
  *
- * Several workers that do the same task, so that it is done although some of them fail: a card is charged, a letter is sent. Each also has a
- * supervisor, which starts the task again when it has heard nothing for too long. The Jobs of Kubernetes are such workers, and its documentation warns
- * that a program may be started twice although one run was asked for ([*Handling Pod and container
+ * Several workers run the same task, such as charging a card, so that it is done even if some fail. Each worker has a
+ * supervisor that restarts it after a timeout. Kubernetes Jobs work this way, and their documentation warns that a
+ * program may start twice although one run was requested ([*Handling Pod and container
  * failures*](https://kubernetes.io/docs/concepts/workloads/controllers/job/)).
  *
- * Nobody can tell a slow worker from a dead one, so the task may be asked for many times. What makes it happen once is the service that does it: each
- * request has an *idempotency key*, and for a key that it knows, the service repeats its answer and does nothing.
+ * A slow worker is indistinguishable from a dead one, so the task may be requested many times. The service that
+ * performs it deduplicates the requests by their *idempotency key*: for a known key, it only repeats its response.
  *
- * **It promises** that the task is done at most once if the key names the *task*: however many workers there are, whichever process crashes, and whatever is lost,
- * late or duplicated.
+ * **Guarantees.** If the key identifies the *task*, the task takes effect at most once, for any number of workers and
+ * despite crashes and lost, delayed or duplicated messages.
  *
- * | the key names | the task may be done twice | shown by |
+ * | the key identifies | duplicate execution | shown by |
  * |---|---|---|
  * | the task | never | `same-key` |
  * | the worker | by two workers | `key-of-worker` |
- * | the attempt | by one worker that is started again | `key-of-attempt` |
- * | nothing | by either | `no-key`, `slow-taken-for-dead` |
+ * | the attempt | by one restarted worker | `key-of-attempt` |
+ * | nothing | in both ways | `no-key`, `slow-taken-for-dead` |
  *
- * **In the end** the task is done, and every worker that goes on knows it, if messages that are sent again and again arrive at some time, and the service does
- * not stop for good. Without a restart it takes one message that is lost, and nobody ever does the task (`sabotage-not-restarted`).
+ * **Liveness.** The task is eventually done and every running worker learns so, if retransmitted messages eventually
+ * arrive and the service does not stop permanently. Without restarts, one lost message means that the task never runs
+ * (`sabotage-not-restarted`).
  *
- * **It assumes** that the service writes the key and does the task in one step, as in one transaction of a database. Where the effect is outside, as with a
- * letter, nothing can do both at once, and one must choose between at most once and at least once.
+ * **Assumes** that the service stores the key and performs the task atomically, as in one database transaction. That is
+ * impossible for an external effect such as sending a letter, where you must choose between at-most-once and
+ * at-least-once.
  *
- * **It costs** 2 messages and 2 delays for each worker if nothing fails, and a forced write of the service in all.
+ * **Costs**, without failures: 2 messages and 2 delays per worker, and one forced write by the service.
  *
- * Each restart waits longer than the one before: see {@link touchstone!backOff | backOff}.
+ * Restarts use exponential {@link touchstone!backOff | backoff}.
  *
  * @module
  */
@@ -42,19 +44,27 @@ import type { Network } from "../system/network.ts"
 import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 
-/** The messages between workers and the service. */
+/**
+ * The messages between workers and the service.
+ *
+ * @category Redundant workers
+ */
 export const TaskMessage = Schema.TaggedUnion({
-  /** A worker asks for the task. Without a key, the service cannot know that it was asked before. */
+  /** A worker requests the task. Without a key, the service cannot recognise a duplicate. */
   Perform: { key: Schema.NullOr(Schema.String) },
-  /** It is done, now or earlier. */
+  /** The task was performed, now or earlier. */
   Performed: {},
 })
 
-/** What the idempotency key of a request names; nothing if there is none. */
+/**
+ * The thing that a request's idempotency key identifies. With `"nothing"`, requests have no key.
+ *
+ * @category Redundant workers
+ */
 export type KeyOf = "task" | "worker" | "attempt" | "nothing"
 
 /**
- * The service that does the task. It writes a key in the same step.
+ * The service that performs the task, and stores the request's key in the same step.
  *
  * @example
  * ```ts
@@ -65,11 +75,13 @@ export type KeyOf = "task" | "worker" | "attempt" | "nothing"
  * const reaction = react("service", taskService(), { performed: 1, keys: ["task"] }, again, { now: 0, from: "w2" })
  * reaction._tag === "Next" && reaction.state.performed // => 1
  * ```
+ *
+ * @category Redundant workers
  */
 export const taskService = () => {
   const { next, process, send } = machine({
     durable: {
-      /** How often it has done the task. */
+      /** The number of times that it has performed the task. */
       performed: Schema.Int,
       keys: Schema.Array(Schema.String),
     },
@@ -91,7 +103,7 @@ export const taskService = () => {
 
 const worker = machine({
   durable: {
-    /** How often it was started. */
+    /** The number of times that it was started. */
     attempts: Schema.Int,
     isDone: Schema.Boolean,
   },
@@ -100,11 +112,12 @@ const worker = machine({
 })
 
 /**
- * A worker with its supervisor. It asks for the task at once, and again after a crash and whenever the timer `restart` fires, until it is told that the task is done.
+ * A worker with its supervisor. It requests the task at the start, after each crash, and whenever the timer `restart`
+ * fires, until it learns that the task is done.
  *
- * @param definition - `self`: its name; the `service`; `keyOf`: what its idempotency keys name, the task unless given; `attempts`: how often it may be
- *   started, any number of times unless given; `backOff`: how many ticks the first restart waits (`min`), and how many each may wait at most (`max`).
- * @throws InvalidBudget, and InvalidDefinition when the bounds of the back-off are no whole numbers of ticks, at least 1, or the wrong way round.
+ * @param definition - its name `self`; the `service`; `keyOf` (default: `"task"`); the maximum number of `attempts`
+ *   (default: unbounded); and the `backOff` in ticks: the first wait (`min`) and the longest (`max`).
+ * @throws InvalidBudget; InvalidDefinition when the backoff bounds are not positive integers with `min` ≤ `max`.
  *
  * @example
  * ```ts
@@ -113,6 +126,8 @@ const worker = machine({
  * const worker = supervisedWorker({ self: "w1", service: "service", backOff: { min: 10, max: 360 } })
  * worker.start.commands[1] // => { _tag: "SetTimer", timer: "restart", after: 10 }
  * ```
+ *
+ * @category Redundant workers
  */
 export const supervisedWorker = (
   { attempts = "unbounded", backOff: bounds, keyOf = "task", self, service }: {
@@ -153,9 +168,10 @@ export const supervisedWorker = (
 }
 
 /**
- * Workers `w1`, `w2`, … that do one task at a `service`.
+ * A system of workers `w1`, `w2`, … that request one task from a `service`.
  *
- * @param definition - `workers`: how many; `keyOf` and `attempts` of each, as for {@link supervisedWorker}; the `network` and the `faults`, which are none unless given.
+ * @param definition - the number of `workers`; `keyOf` and `attempts`, as for {@link supervisedWorker}; the `network`;
+ *   and the `faults` (default: none).
  *
  * @example
  * ```ts
@@ -165,6 +181,8 @@ export const supervisedWorker = (
  * const { definition } = redundantWorkers({ workers: 2, keyOf: "task", attempts: 2, network: unordered() })
  * definition.processes.map(({ name }) => name) // => ["service", "w1", "w2"]
  * ```
+ *
+ * @category Redundant workers
  */
 export const redundantWorkers = ({ attempts, faults = {}, keyOf, network, workers }: {
   readonly workers: number

@@ -1,11 +1,15 @@
 /**
- * Replica sets: the servers that keep copies of one thing.
+ * Validation of replica sets.
  *
  * @module
  */
 import { Data } from "effect"
 
-/** Servers that cannot be a replica set: it says why, and what to do. */
+/**
+ * The given servers do not form a valid replica set. The message states the reason and the remedy.
+ *
+ * @category Errors
+ */
 export class InvalidReplicaSet extends Data.TaggedError("InvalidReplicaSet")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
@@ -13,34 +17,34 @@ export class InvalidReplicaSet extends Data.TaggedError("InvalidReplicaSet")<{ r
 }
 
 /**
- * Checks that these are servers of a replica set.
+ * Checks that every name is a server of the replica set.
  *
- * @throws {@link InvalidReplicaSet} when one of them is not.
+ * @throws {@link InvalidReplicaSet} when one is not.
  */
 export const refuseUnknown = (servers: ReadonlyArray<string>, names: ReadonlyArray<string>): void => {
   const unknown = names.find((name) => !servers.includes(name))
   if (unknown === undefined) return
   throw new InvalidReplicaSet({
-    reason: `there is no replica ${unknown}; there are: ${servers.join(", ") || "none"}`,
+    reason: `there is no replica ${unknown}; expected one of: ${servers.join(", ") || "none"}`,
   })
 }
 
 /**
- * Checks the servers of a replica set, and those of them that have the state at first.
+ * Validates the servers of a replica set, and the members that hold the initial state.
  *
- * @throws {@link InvalidReplicaSet} when a server is named twice, a member is no server, or there is no member.
+ * @throws {@link InvalidReplicaSet} when a server is listed twice, a member is not a server, or there are no members.
  */
 export const replicaSet = (servers: ReadonlyArray<string>, members: ReadonlyArray<string>): void => {
   for (const names of [servers, members]) {
     const twice = names.find((name, index) => names.indexOf(name) !== index)
     if (twice !== undefined) {
       throw new InvalidReplicaSet({
-        reason: `${twice} is in the replica set twice; give each server a name of its own`,
+        reason: `${twice} is in the replica set twice; give each server a unique name`,
       })
     }
   }
   refuseUnknown(servers, members)
   if (members.length === 0) {
-    throw new InvalidReplicaSet({ reason: "nobody has the state at first; name one member or more of the first view" })
+    throw new InvalidReplicaSet({ reason: "the first view has no members; give at least one" })
   }
 }

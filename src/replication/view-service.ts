@@ -1,98 +1,37 @@
 /**
  * # View service
  *
- * Says which servers serve, in which order, and under which number: a *view*. The views follow one another, and no number is given twice. So
- * a server can tell who speaks from an earlier view than its own, and refuses it: the number *fences*. Oki and Liskov, *Viewstamped
- * replication* (PODC 1988), have the word; van Renesse and Schneider, *Chain replication for supporting high throughput and availability* (OSDI 2004),
- * call such a service the *master*.
+ * A configuration service that decides which servers serve, and in which order. Each such *view* has a unique,
+ * increasing number, so a server can reject messages from an earlier view: the number is a fencing token. The term
+ * comes from Oki and Liskov, *Viewstamped Replication* (PODC 1988). Van Renesse and Schneider, *Chain Replication for
+ * Supporting High Throughput and Availability* (OSDI 2004), call the service the *master*.
  *
- * It watches the servers. Whom it suspects it leaves out of the next view, whether rightly or not; who is left out, or has lost its state,
- * asks to join, and comes last in the next view.
+ * The service monitors the servers, and removes a suspected one in the next view, whether or not the suspicion is
+ * correct. A server that was removed or has lost its state asks to join, and is appended in the next view.
  *
- * **It promises** that the first server of a view has had the state ever since that was last complete. The state is what all members of the views
- * before had in common, so nothing is lost that all of them had. A member that has joined has nothing at first: it does not come first until the
- * first member has said that all have the state (`Complete`). Where only such members would be left, the view stays, and nobody takes over: it is
- * better to wait than to begin anew.
+ * **Guarantees.** The first member of every view has the state, which contains everything that all members of the
+ * earlier views had in common. A server that joins starts empty. It can lead only after the service has learned that it
+ * has the state: from a `Complete` message, or, if the leader fails before that arrives, from the server itself. While
+ * no other member has the state, the view stays unchanged and the service is unavailable.
  *
- * **It assumes** that it never fails: in practice, its views are the entries of a log that is kept by consensus.
+ * **Assumes** that the view service never fails. In practice, its views are the entries of a log that is replicated by
+ * consensus.
  *
  * @module
  */
-import { Schema } from "effect"
 import { machine, type MachineState } from "../system/machine.ts"
-import { ignore } from "../system/process.ts"
-import { replicaSet } from "./replica-set.ts"
+import { andThen } from "../system/process.ts"
+import { viewChanges, viewKeeperFields } from "./view-change.ts"
+import { nextView, type ReplicaView, ViewMessage } from "./view.ts"
 
-/** Who serves. */
-export const ReplicaView = Schema.Struct({
-  /** Above those of all views before. */
-  number: Schema.Int,
-  members: Schema.Array(Schema.String),
-  /** The members that had the state when the view was made, or have got it since. The first one is one of them. */
-  complete: Schema.Array(Schema.String),
-})
-/** The type of {@link ReplicaView}. */
-export type ReplicaView = typeof ReplicaView.Type
+export * from "./view.ts"
 
 /**
- * The first view: these `members` have the state, which is empty.
+ * The view service process.
  *
- * @throws InvalidReplicaSet when a server is named twice, a member is no server, or there is none.
- *
- * @example
- * ```ts
- * import { firstView } from "touchstone/replication"
- *
- * firstView(["s1", "s2", "s3"], ["s1", "s2"]) // => { number: 1, members: ["s1", "s2"], complete: ["s1", "s2"] }
- * ```
- */
-export const firstView = (servers: ReadonlyArray<string>, members: ReadonlyArray<string>): ReplicaView => {
-  replicaSet(servers, members)
-  return { number: 1, members, complete: members }
-}
-
-/**
- * The next view, in which `out` is not, and those that join are the last. Nothing where its first member would not be known to have the state.
- *
- * @example
- * ```ts
- * import { nextView } from "touchstone/replication"
- *
- * const view = { number: 1, members: ["s1", "s2"], complete: ["s1", "s2"] }
- * nextView(view, "s1", ["s3"]) // => { number: 2, members: ["s2", "s3"], complete: ["s2"] }
- * nextView({ ...view, complete: ["s1"] }, "s1", []) // => undefined
- * ```
- */
-export const nextView = (
-  { complete, members, number }: ReplicaView,
-  out: string,
-  joining: ReadonlyArray<string>,
-): ReplicaView | undefined => {
-  const [leading, ...others] = members.filter((name) => name !== out)
-  return leading === undefined || !complete.includes(leading)
-    ? undefined
-    : {
-      number: number + 1,
-      members: [leading, ...others, ...joining],
-      complete: complete.filter((name) => name !== out),
-    }
-}
-
-/** What a view service says and hears. */
-export const ViewMessage = Schema.TaggedUnion({
-  /** The view service tells who serves from now on. */
-  NewView: { view: ReplicaView },
-  /** A server has no state in this view, and asks to be given it in the next one. */
-  Join: { view: Schema.Int },
-  /** All members of a view have the state. */
-  Complete: { view: Schema.Int },
-})
-
-/**
- * A view service.
- *
- * @param definition - the `servers` that it watches; the first `view`; who of the members `hears` of a view, all of them or the first one, from
- *   which the others hear; who else is told of it, such as clients: `told`.
+ * @param definition - the `servers` to monitor; the first `view`; `hears`, which sends each view to `"all"` members or
+ *   only to the `"first"`, which passes it on together with the state; and `told`, other processes to notify, such as
+ *   clients.
  *
  * @example
  * ```ts
@@ -104,6 +43,8 @@ export const ViewMessage = Schema.TaggedUnion({
  * const reaction = react("views", service, service.start.state, { _tag: "Timer", timer: "s1" }, { now: 0 })
  * reaction._tag === "Next" && reaction.state.view // => { number: 2, members: ["s2"], complete: ["s2"] }
  * ```
+ *
+ * @category Views
  */
 export const viewService = ({ hears, servers, told, view: first }: {
   readonly servers: ReadonlyArray<string>
@@ -111,38 +52,37 @@ export const viewService = ({ hears, servers, told, view: first }: {
   readonly hears: "all" | "first"
   readonly told: ReadonlyArray<string>
 }) => {
-  const service = machine({ durable: { view: ReplicaView }, messages: ViewMessage, timers: servers })
+  const service = machine({ durable: viewKeeperFields, messages: ViewMessage, timers: servers })
   const { broadcast, next, process, setTimer } = service
   type State = MachineState<typeof service>
 
-  const change = ({ view }: State, out: string, joins: ReadonlyArray<string>) => {
-    const changed = nextView(view, out, joins)
-    if (changed === undefined) return undefined
+  const install = (view: ReplicaView, joined?: string) => {
     const hearing = servers.filter((name) =>
-      hears === "all" || name === changed.members[0] || !changed.members.includes(name)
+      hears === "all" || name === view.members[0] || !view.members.includes(name)
     )
     return next(
-      { view: changed },
-      joins.map((name) => setTimer(name)),
-      broadcast([...hearing, ...told], { _tag: "NewView", view: changed }),
+      { view },
+      joined === undefined ? [] : setTimer(joined),
+      broadcast([...hearing, ...told], { _tag: "NewView", view }),
     )
+  }
+  const { inquire, receive } = viewChanges({
+    install,
+    // A first member that distributes the view also overwrites the others' state, so their order is free to change.
+    successors: ({ members }) => hears === "first" ? members.slice(1) : members.slice(1, 2),
+  })
+
+  const suspect = (name: string) => (state: State) => {
+    const view = nextView(state.view, name, [])
+    return view !== undefined
+      ? install(view)
+      : andThen<State>(inquire(state, null), (state) => next(state, setTimer(name)))
   }
 
   return process({
     initial: { view: first },
     start: (state) => next(state, state.view.members.map((name) => setTimer(name))),
-    receive: {
-      // A member that asks has crashed, and has lost what it had. Who asks in an earlier view hears of this one, and asks again.
-      Join: (state, { view }, { from }) => view === state.view.number ? change(state, from, [from]) ?? ignore : ignore,
-      Complete: (state, { view }) =>
-        view === state.view.number ? next({ view: { ...state.view, complete: state.view.members } }) : ignore,
-    },
-    timers: Object.fromEntries(
-      servers.map((name) => [
-        name,
-        // Nobody could take over yet: it goes on to watch.
-        (state: State) => change(state, name, []) ?? next(state, setTimer(name)),
-      ]),
-    ),
+    receive,
+    timers: Object.fromEntries(servers.map((name) => [name, suspect(name)])),
   })
 }

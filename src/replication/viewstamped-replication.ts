@@ -1,48 +1,59 @@
 /**
  * # Viewstamped Replication
  *
- * A service that 2 *f* + 1 replicas keep running while *f* of them fail, after Liskov and Cowling, *Viewstamped Replication Revisited* (MIT, 2012); first by Oki and
- * Liskov (PODC 1988). One replica is the *primary* of the *view*. It gives each request a place in the log, and answers when *f* backups have it. A replica that hears nothing of the
- * primary begins the next view, whose primary is the next replica. The comments of {@link viewstampedReplica} name the sections and steps of the paper.
+ * State machine replication with 2 *f* + 1 replicas that tolerates *f* failures. Follows Liskov and Cowling,
+ * *Viewstamped Replication Revisited* (MIT, 2012), which updates Oki and Liskov (PODC 1988). One replica is the
+ * *primary* of each *view*. It appends each request to the log, and responds once *f* backups have logged it. A replica
+ * that suspects the primary starts a change to the next view, whose primary is the next replica. The comments in
+ * {@link viewstampedReplica} cite the paper's sections and steps.
  *
- * What makes it different from Paxos and Raft is that no replica writes to a disk: a replica that has crashed asks the others for the state, and takes part again when *f* + 1 of
- * them have answered. **As published, this is not right.** Before it crashed, a replica may have told others to leave the view. It forgets that, and goes on in the old view,
- * while its message is still on its way. Michael, Ports, Sharma and Szekeres, *Recovering Shared Objects Without Stable Storage* (DISC 2017), have found it. One such crash
- * does no harm, so who tests with one crash sees nothing. `recovery` says what is done about it: see {@link ViewstampedRecovery}.
+ * Unlike Paxos and Raft, the protocol needs no disk: a restarted replica asks the others for the state, and rejoins
+ * after *f* + 1 responses. **As published, this recovery is unsafe.** Before it crashed, the replica may have told
+ * others to leave the view. It forgets this and resumes in the old view, while its message is still in flight. Michael,
+ * Ports, Sharma and Szekeres found the bug: *Recovering Shared Objects Without Stable Storage* (DISC 2017). It takes
+ * two crashes, so tests with one crash miss it. The option `recovery` selects a fix: see {@link ViewstampedRecovery}.
  *
- * **It promises** that each view has one log, that nothing that was acknowledged is lost, and that clients cannot tell the replicas from one object that takes operations one at a
- * time (linearizability): while at most *f* replicas have failed at a time, those included that still recover, however slow messages are, in whatever order they
- * come, and whichever replicas are taken for failed. A request that a client repeats is executed once.
+ * **Guarantees.** The service is linearizable, each view has one log, and no acknowledged write is lost, as long as at
+ * most *f* replicas are down or recovering at a time. This holds under any message delay, reordering or wrong
+ * suspicion. A request is executed at most once, even if its client retries or restarts.
  *
- * **In the end** everybody is answered if at most *f* replicas fail, the detector is right in the end, and messages arrive.
+ * **Liveness.** Every request completes and every restarted replica recovers if at most *f* replicas fail, messages
+ * arrive, and the failure detector is eventually accurate. The detector must also suspect a primary that is recovering,
+ * as heartbeats do.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | something of the last view survives a crash | two replicas crash, one after the other, and an acknowledged write is lost | `two-crashes` |
- * | who gives away its log knows that *f* others have left the view, too | the same, with one crash | `sabotage-no-round` |
- * | *f* + 1 replicas answer who recovers | the same, with one crash | `sabotage-one-answer` |
- * | replicas refuse earlier views | the old primary acknowledges what the new one does not have | `sabotage-not-fenced` |
- * | the log of the last view is taken | the new primary takes that of a replica that was not in it | `sabotage-missed-view` |
- * | backups wait for a heartbeat long enough ({@link leastTimeout}) | a primary that is up is replaced, and nothing is lost | `too-short` |
- * | clients hear of the new view | who was asked is gone, and nobody answers | `sabotage-clients-not-told` |
+ * | knowledge of the latest view survives a crash | two successive crashes lose an acknowledged write | `two-crashes` |
+ * | a replica sends its log only after *f* others have left the view | one crash loses an acknowledged write | `sabotage-no-round` |
+ * | recovery waits for *f* + 1 responses | one crash loses an acknowledged write | `sabotage-one-answer` |
+ * | a recovering replica asks again after a view change, or after another replica has recovered | it stays in recovery forever | `sabotage-recovery-asks-once`, `sabotage-lost-response` |
+ * | replicas reject earlier views | the old primary acknowledges a write that the new one lacks | `sabotage-not-fenced` |
+ * | the log from the latest view wins | the new primary adopts the log of a replica that missed that view | `sabotage-missed-view` |
+ * | the heartbeat timeout is at least {@link leastTimeout} | a running primary is replaced; nothing is lost | `too-short` |
+ * | clients are notified of a new view | their requests never complete | `sabotage-clients-not-told` |
+ * | a client never reuses a sequence number | after a restart it receives an old result | `sabotage-numbers-reused` |
  *
- * **It assumes** that a replica counts its recoveries on its disk (the paper also allows a clock that never goes back), that messages between processes that stay up arrive,
- * in any order, and that a client has one request at a time.
+ * **Assumes** that a replica counts its recoveries on disk (the paper also allows a monotonic clock); that a client
+ * keeps its disk; that messages between running processes arrive, in any order; and that a client has one outstanding
+ * request.
  *
- * **It costs**, with *n* replicas, if nothing fails:
+ * **Costs**, for *n* replicas and no further failures:
  *
  * | | messages | delays | forced writes |
  * |---|---|---|---|
- * | a request, reads too | 2 *n* | 4 | 0 |
- * | a recovery | 2 (*n* − 1) | 2 | 1 |
+ * | a request, including a read | 2 *n* | 4 | 0 |
+ * | a recovery | 2 (*n* − 1), and *n* − 1 more if *f* > 1 | 2 | 1 |
  *
- * With `viewOnDisk`, each replica also forces the number of each new view. If nobody asks for a while, *n* − 1 messages tell the backups what is committed.
+ * With `viewOnDisk`, each replica also forces every new view number. When the service is idle, *n* − 1 messages tell
+ * the backups the commit number.
  *
- * **It does not offer** what the paper has besides: state transfer to a replica that has missed messages (here they wait until it can take them), checkpoints, other replicas, and reads that cost less than a
- * write. A replica that recovers asks once: where the view changes while it is being answered, it may wait for ever.
+ * **Not implemented** from the paper: state transfer to a replica that has missed messages (here they wait until it can
+ * apply them), checkpoints, reconfiguration, and reads that are cheaper than writes.
  *
- * **Not in the paper**, whose clients ask all replicas if they are not answered: a new primary tells the clients of its view, and who waits asks again there. A replica that
- * is asked for the state by the primary of its own view waits with the answer until another one leads.
+ * **Differences from the paper.** There, a client that times out broadcasts its request; here, a new primary notifies
+ * the clients, and they retry. A replica defers a recovery request from the primary of its own view until another
+ * replica leads. A recovering replica repeats its request when a `StartView` or `Recovered` message shows that a
+ * response is outdated or may be lost.
  *
  * @module
  */
@@ -50,6 +61,7 @@ import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
 import { named } from "../system/blueprint.ts"
+import { clock as clockOf } from "../system/clock.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -65,7 +77,7 @@ export { viewstampedView } from "./viewstamped-replication/configuration.ts"
 export { ViewstampedMessage, ViewstampedReplicationMessage } from "./viewstamped-replication/message.ts"
 export { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
 
-/** What is replicated, by whom, and for whom. */
+/** The options that both variants share. */
 interface Service extends SessionLimit {
   readonly object: SequentialObject<any, any, any>
   readonly replicas: ReadonlyArray<string>
@@ -73,7 +85,10 @@ interface Service extends SessionLimit {
   readonly recovery: ViewstampedRecovery
 }
 
-const processesOf = ({ clients, maxSessions, object, recovery, replicas }: Service, heartbeats?: HeartbeatTiming) => {
+const processesOf = (
+  { clients, maxSessions, object, recovery, replicas }: Service,
+  heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout: number },
+) => {
   refuseWithoutMajority(replicas)
   const view = viewstampedView(replicas, 1)
   const clientNames = names("c", clients.length)
@@ -87,12 +102,12 @@ const processesOf = ({ clients, maxSessions, object, recovery, replicas }: Servi
 }
 
 /**
- * A service that Viewstamped Replication keeps running: the `replicas`, and clients `c1`, `c2`, ….
+ * A Viewstamped Replication system: the `replicas`, and clients `c1`, `c2`, ….
  *
- * @param definition - the `object` that is replicated; the `replicas`, 2 f + 1 of them, in the order in which they become the primary; the `clients`, each with what it does; what
- *   is left of a replica after a crash: `recovery`; the `network`, in which messages overtake each other; the `detector` by which backups find out that the primary has failed; the `faults`,
- *   which are none unless given; what a history notes (`recording`), if there is one.
- * @throws InvalidReplicaSet when one failure leaves no majority, a replica is named twice, or they are an even number.
+ * @param definition - the replicated `object`; the 2f + 1 `replicas` in the order in which they become the primary; the
+ *   workloads of the `clients`; the `recovery` variant; `maxSessions` ({@link SessionLimit}); an unordered `network`;
+ *   the backups' failure `detector`; the `faults` (default: none); and an optional history `recording`.
+ * @throws InvalidReplicaSet when there are fewer than 3 replicas, their number is even, or one is listed twice.
  *
  * @example
  * ```ts
@@ -110,6 +125,8 @@ const processesOf = ({ clients, maxSessions, object, recovery, replicas }: Servi
  * })
  * definition.processes.map(({ name }) => name) // => ["r1", "r2", "r3", "c1"]
  * ```
+ *
+ * @category Viewstamped Replication
  */
 export const viewstampedReplication = <R extends Recording | undefined = undefined>(
   { detector, faults = {}, network, recording, ...service }: Service & {
@@ -129,11 +146,13 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
   })
 
 /**
- * The same service where time passes: the primary speaks every `period` at least, and a backup that hears nothing of it for its `timeout` begins the next view.
+ * Viewstamped Replication with heartbeats: the primary sends a message at least every `period`, and a backup starts a
+ * view change after `timeout` ticks of silence. A view change is given at least four message delays to complete.
  *
- * @param definition - as of {@link viewstampedReplication}, with these times and a `clock` in the place of the detector, and a `network` whose delay is known; `mayBeWrong`
- *   permits a time-out that is too short.
- * @throws {@link TimeoutTooShort} when a primary that is up may be suspected; InvalidReplicaSet as before.
+ * @param definition - as for {@link viewstampedReplication}, with these times and a `clock` instead of the detector,
+ *   and a `network` with bounded delay. `mayBeWrong` permits a timeout that is too short.
+ * @throws {@link TimeoutTooShort} when a running primary could be suspected; InvalidReplicaSet as for the other
+ *   variant.
  *
  * @example
  * ```ts
@@ -152,6 +171,8 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
  * })
  * definition.processes.map(({ name }) => name) // => ["r1", "r2", "r3"]
  * ```
+ *
+ * @category Viewstamped Replication
  */
 export const viewstampedReplicationByHeartbeats = <R extends Recording | undefined = undefined>(
   { clock, faults = {}, mayBeWrong = false, network, period, recording, timeout, ...service }:
@@ -165,9 +186,12 @@ export const viewstampedReplicationByHeartbeats = <R extends Recording | undefin
       readonly recording?: R
     },
 ) => {
+  const timing = heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)
+  // StartViewChange there and back, DoViewChange, StartView. With less, each view change could time out the previous one.
+  const viewChangeTimeout = Math.max(timeout, 4 * clockOf(clock).rate.max * network.delay.max + 1)
   return system({
     name: "Viewstamped Replication by heartbeats",
-    processes: processesOf(service, heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)),
+    processes: processesOf(service, { ...timing, viewChangeTimeout }),
     network,
     clock,
     faults,

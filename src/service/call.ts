@@ -1,5 +1,5 @@
 /**
- * Calls: one process asks another for something, and waits until it is told what came of it.
+ * Remote calls: a caller sends a request to a service and waits for the outcome.
  *
  * @module
  */
@@ -8,29 +8,40 @@ import { atMost, type Budget } from "../system/budget.ts"
 import { machine, type MachineState } from "../system/machine.ts"
 import { ignore } from "../system/process.ts"
 
-/** Which call it is: the `id`-th of its `caller`. */
+/** Identifies a call by its `caller` and that caller's `id`. */
 const call = { caller: Schema.String, id: Schema.Int }
 
 /**
- * The messages between a caller and a service. They name the caller, so whoever stands between the two passes them on as they are: a call to the next one, and what comes of it to whom
- * the call came from.
+ * The messages between a caller and a service. They name the original caller, so a proxy forwards them unchanged: a
+ * call to the next hop, and its outcome back to the previous one.
+ *
+ * @category Calls
  */
 export const CallMessage = Schema.TaggedUnion({
   Call: { ...call, request: Schema.Json },
   Answer: { ...call, result: Schema.Json },
-  /** There is no answer. What was asked for may have been done all the same. */
+  /** There is no result, but the request may have been executed. */
   Failed: call,
-  /** The service was not asked. */
+  /** The call was rejected before it reached the service. */
   Refused: call,
 })
-/** The type of {@link CallMessage}. */
+/**
+ * The type of {@link CallMessage}.
+ *
+ * @category Calls
+ */
 export type CallMessage = typeof CallMessage.Type
 
-/** The messages that end a call. */
+/**
+ * The messages that end a call.
+ *
+ * @category Calls
+ */
 export type CallOutcome = Exclude<CallMessage, { readonly _tag: "Call" }>
 
 /**
- * The timer of a caller's call. It has not the name of the caller, for then a failure detector would take it for a wait for that process.
+ * The name of the timer for a caller's call. It differs from the caller's name, because a failure detector governs
+ * timers that are named after a process.
  *
  * @example
  * ```ts
@@ -38,23 +49,40 @@ export type CallOutcome = Exclude<CallMessage, { readonly _tag: "Call" }>
  *
  * callTimer("order") // => "call-order"
  * ```
+ *
+ * @category Calls
  */
 export const callTimer = (caller: string): string => `call-${caller}`
 
-/** How often somebody calls. */
+/**
+ * The workload of a caller.
+ *
+ * @category Calls
+ */
 export interface Calls {
-  /** At most so many times. */
+  /** The maximum number of calls between two restarts. */
   readonly calls: Budget
-  /** Whether it calls again and again, as long as it may. Unless given, it calls if it wants to. */
+  /** Whether it keeps calling until its budget is spent. By default, each call is optional. */
   readonly isDue?: boolean | undefined
 }
 
-/** What a caller replies: what came of its call. */
+/**
+ * The outcome of a call, as a caller reports it to its environment.
+ *
+ * @category Calls
+ */
 export const CallReply = Schema.TaggedUnion({ Answer: { result: Schema.Json }, Failed: {}, Refused: {} })
 
+/** Each incarnation of a caller has its own range of ids, so it never takes an earlier one's answer for its own. */
+const IDS_PER_INCARNATION = 1_000_000_000
+
 const calling = machine({
+  durable: {
+    /** Absent before the first restart. */
+    restarts: Schema.optionalKey(Schema.Int),
+  },
   volatile: {
-    /** The number of its last call. */
+    /** The id of its latest call. */
     id: Schema.Int,
     waits: Schema.Boolean,
   },
@@ -63,10 +91,12 @@ const calling = machine({
 })
 
 /**
- * Somebody who calls when its environment wants to (input `call`), waits until the call has ended, and replies what came of it. As a role of another process
- * ({@link touchstone!composedProcess | composedProcess}) it calls for that.
+ * A process that makes one call at a time (input `call`) and replies with the outcome. As a role in a
+ * {@link touchstone!composedProcess | composedProcess}, it makes calls for the other roles. It never reuses a call id,
+ * even after a restart.
  *
- * @param definition - `self`: its name; `to`: whom it calls; its {@link Calls}; the `requests` that its environment may choose, `null` alone unless given.
+ * @param definition - its name `self`; the service `to` call; its {@link Calls}; and the `requests` from which the
+ *   environment chooses (default: only `null`).
  * @throws InvalidBudget
  *
  * @example
@@ -80,6 +110,8 @@ const calling = machine({
  * reaction._tag === "Next" && reaction.commands
  * // => [{ _tag: "Send", to: "payment", message: { _tag: "Call", caller: "order", id: 1, request: { amount: 10 } } }]
  * ```
+ *
+ * @category Calls
  */
 export const caller = ({ calls, isDue = false, requests = [null], self, to }: Calls & {
   readonly self: string
@@ -88,30 +120,37 @@ export const caller = ({ calls, isDue = false, requests = [null], self, to }: Ca
 }) => {
   const most = atMost("calls", calls)
   const { due, input, next, process, reply, send } = calling
-  const call = input({ request: requests }, ({ id, waits }, { request }) =>
-    waits || id >= most
-      ? ignore
-      : next({ id: id + 1, waits: true }, send(to, { _tag: "Call", caller: self, id: id + 1, request })))
-  const end = (state: MachineState<typeof calling>, outcome: CallOutcome) =>
+  type State = MachineState<typeof calling>
+  const isSpent = ({ id, restarts = 0 }: State): boolean => id - restarts * IDS_PER_INCARNATION >= most
+  const call = input({ request: requests }, (state, { request }) => {
+    if (state.waits || isSpent(state)) return ignore
+    const id = state.id + 1
+    return next({ ...state, id, waits: true }, send(to, { _tag: "Call", caller: self, id, request }))
+  })
+  const end = (state: State, outcome: CallOutcome) =>
     state.waits && outcome.id === state.id
       ? next(
-        { id: state.id, waits: false },
+        { ...state, waits: false },
         reply(outcome._tag === "Answer" ? { _tag: "Answer", result: outcome.result } : { _tag: outcome._tag }),
       )
       : ignore
   return process({
     initial: { id: 0, waits: false },
+    restart: ({ restarts = 0 }) =>
+      next({ restarts: restarts + 1, id: (restarts + 1) * IDS_PER_INCARNATION, waits: false }),
     inputs: { call: isDue ? due(call) : call },
     receive: { Answer: end, Failed: end, Refused: end },
-    exhausted: ({ id, waits }) => isDue && !waits && id >= most,
+    exhausted: (state) => isDue && !state.waits && isSpent(state),
     observed: ["waits"],
   })
 }
 
 /**
- * A service that answers, unless something is wrong with it. Its environment says when that begins (input `fail`), and when it is over (`recover`), as it is in the end.
+ * A service that responds to calls except during an outage. The environment starts an outage with the input `fail`, and
+ * eventually ends it with `recover`.
  *
- * @param definition - `outages`: how often something is wrong; `answer`: its answer to a request, `null` unless given.
+ * @param definition - the maximum number of `outages`, and `answer`, which computes the result of a request (default:
+ *   `null`).
  * @throws InvalidBudget
  *
  * @example
@@ -125,6 +164,8 @@ export const caller = ({ calls, isDue = false, requests = [null], self, to }: Ca
  * reaction._tag === "Next" && reaction.commands
  * // => [{ _tag: "Send", to: "order", message: { _tag: "Failed", caller: "order", id: 1 } }]
  * ```
+ *
+ * @category Calls
  */
 export const fallibleService = ({ answer = () => null, outages: most }: {
   readonly outages: Budget

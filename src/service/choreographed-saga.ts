@@ -1,29 +1,31 @@
 /**
  * # Choreographed saga
  *
- * A {@link saga} without an orchestrator: each service does its step when it hears that the one before is done, and undoes it when it hears that nothing is left of the one
- * after. After Richardson, *Microservices Patterns* (2018), chapter 4.
+ * A {@link saga} without an orchestrator. Each service executes its step on the event that the previous step is done,
+ * and compensates it on the event that the next step was rejected or undone. Follows Richardson, *Microservices
+ * Patterns* (2018), chapter 4.
  *
- * **It promises** what a saga with an orchestrator does: all of it is done in the end, or nothing is left of it, and the client is told which. No step is done twice,
- * and none is undone twice.
+ * **Guarantees.** As with an orchestrator, a saga either completes or is fully compensated, and the client learns
+ * which. Each step and each compensation takes effect at most once.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | a service that restarts publishes its events again, as with an outbox | it has done its step, crashes, and nobody hears of it: the saga stays half done | `sabotage-event-lost` |
- * | a service knows an event that comes again | the step is done twice | `sabotage-done-twice` |
- * | a service remembers what it has undone | an old event arrives again, and the step is done after the saga has ended | `sabotage-done-after-all` |
- * | every service listens to what comes after it | the step is never undone | `sabotage-nobody-listens` |
+ * | a restarted service republishes its events, as an outbox does | a crash after a step loses its event, and the saga stays partly executed | `sabotage-event-lost` |
+ * | a service deduplicates events | the step is executed twice | `sabotage-done-twice` |
+ * | a service records its compensations | a duplicate event runs the step after the saga has ended | `sabotage-done-after-all` |
+ * | every service subscribes to the failure of the next step | the step is never compensated | `sabotage-nobody-listens` |
  *
- * **In the end** every saga ends, if each compensation succeeds at some time, and services come back whenever they crash. But one that publishes and one that listens must be up at
- * the same time at some time (`never-up-together`), unless a broker keeps the events of those that are down.
+ * **Liveness.** Every saga ends if each compensation eventually succeeds and crashed services restart. A publisher and
+ * its subscriber must also eventually be up at the same time (`never-up-together`), unless a broker stores the events.
  *
- * **It assumes** that every event arrives once or more, as from a broker that keeps it: nobody asks again. And that a service changes its data, remembers the step and
- * writes down the event in one local transaction.
+ * **Assumes** at-least-once delivery, as from a durable broker, since no process retries; and that a service updates
+ * its data, records the step and stores the event in one local transaction.
  *
- * **It costs** 1 message and 1 delay for each step but the first, and as many for each compensation: half as many as with an orchestrator. But nobody knows where a saga is,
- * so nobody can give it up: a step that is never answered holds up all. No compensation can overtake its step either, as it follows from it.
+ * **Costs** 1 message and 1 delay per step after the first, and per compensation: half as many as with an orchestrator.
+ * No process knows a saga's progress, so none can abort it, and a step that never responds blocks it. On the other
+ * hand, a compensation cannot overtake its step, because it is caused by it.
  *
- * **It does not promise** isolation: see {@link semanticLock} for what helps.
+ * **Not guaranteed.** Sagas are not isolated: see {@link semanticLock} for a countermeasure.
  *
  * @module
  */
@@ -41,11 +43,11 @@ import { InvalidSaga, ownSteps, refuseStrangers, type SagaStep, sagaSteps } from
 const participant = machine({ durable: participantLog, messages: SagaMessage, replies: SagaOutcome })
 
 /**
- * A service that takes part in sagas without an orchestrator. Where a saga begins with a step of its own, its environment tells it to `begin({ saga })`. Where one ends with
- * it, it tells the client.
+ * A service that takes part in choreographed sagas. If a saga starts with one of its steps, the input `begin({ saga })`
+ * starts it. If a saga ends at this service, it replies with the outcome.
  *
- * @param definition - its name (`self`); what it `keeps` at first; the steps of all `sagas`, by their names.
- * @throws InvalidSaga when steps cannot be a saga, or two of its own have the same name.
+ * @param definition - its name `self`; its initial data, `keeps`; and the steps of all `sagas` by name.
+ * @throws InvalidSaga when steps do not form a valid saga, or two of its steps have the same name.
  *
  * @example
  * ```ts
@@ -60,6 +62,8 @@ const participant = machine({ durable: participantLog, messages: SagaMessage, re
  * reaction._tag === "Next" && reaction.commands
  * // => [{ _tag: "Send", to: "payment", message: { _tag: "StepUndone", saga: "order1", step: "take" } }]
  * ```
+ *
+ * @category Sagas
  */
 export const choreographedParticipant = ({ keeps, sagas, self }: {
   readonly self: string
@@ -74,7 +78,7 @@ export const choreographedParticipant = ({ keeps, sagas, self }: {
     const { [saga]: steps } = sagas
     if (steps !== undefined) return steps
     const known = Object.keys(sagas).join(", ") || "none"
-    throw new InvalidSaga({ reason: `${self} does not know the saga ${saga}; it knows: ${known}` })
+    throw new InvalidSaga({ reason: `${self} does not know the saga ${saga}; expected one of: ${known}` })
   }
 
   /** Tells those whom it concerns what has become of a step: the one after it if it is done, the one before it if nothing is left of it; the client, if there is none. */
@@ -119,11 +123,11 @@ export const choreographedParticipant = ({ keeps, sagas, self }: {
 }
 
 /**
- * Services that take part in sagas without an orchestrator.
+ * A system of services that run sagas without an orchestrator.
  *
- * @param definition - the steps of each of the `sagas`, by its name; what each of the `services` keeps at first, by its name; the `network` and the `faults`, which are none
- *   unless given.
- * @throws InvalidSaga when steps cannot be a saga, belong to a service that does not exist, or two of one service have the same name.
+ * @param definition - the steps of the `sagas` by name; the initial data of the `services` by name; the `network`; and
+ *   the `faults` (default: none).
+ * @throws InvalidSaga when steps do not form a valid saga, name an unknown service, or share a name within a service.
  *
  * @example
  * ```ts
@@ -139,6 +143,8 @@ export const choreographedParticipant = ({ keeps, sagas, self }: {
  * })
  * definition.processes.map(({ name }) => name) // => ["payment", "stock"]
  * ```
+ *
+ * @category Sagas
  */
 export const choreographedSaga = ({ faults = {}, network, sagas, services }: {
   readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }

@@ -1,34 +1,40 @@
 /**
  * # Circuit breaker
  *
- * Stands between callers and a service that may fail. When calls have failed, it *opens*: callers are refused at once instead of waiting for a time-out, and the service is left alone.
- * After a rest it lets one call through, to see whether the service is back. After Nygard, *Release It!* (2nd edition, 2018), chapter 5.
+ * A proxy between callers and a service that may fail. After repeated failures it *opens*: it rejects calls
+ * immediately, so callers do not wait for timeouts and the service can recover. After a cool-down it admits one call to
+ * test the service. Follows Nygard, *Release It!* (2nd edition, 2018), chapter 5.
  *
- * | the circuit is | a call | it becomes |
+ * | state | a call is | next state |
  * |---|---|---|
- * | `closed` | is passed on | `open` after so many `failures` in a row |
- * | `open` | is refused | `half-open` after a `rest` |
- * | `half-open` | is passed on if it is the first: the *probe* | `closed` if the probe is answered, else `open` |
+ * | `closed` | forwarded | `open` after `failures` consecutive failures |
+ * | `open` | rejected | `half-open` after the cool-down, `rest` |
+ * | `half-open` | forwarded if it is the first: the *probe* | `closed` if the probe succeeds, otherwise `open` |
  *
- * **It promises** that no call reaches the service through it while it is open, and one at a time while it is half-open.
+ * **Guarantees.** No call is forwarded while the breaker is open, and only one at a time while it is half-open.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | an open circuit refuses calls | callers wait for a service that is down | `sabotage-passes-while-open` |
- * | there is one probe | all callers come at once when the service is barely back | `sabotage-many-probes` |
- * | what was passed on earlier counts for nothing | an old answer closes it, although the service is down again | `sabotage-late-answer-counts` |
- * | the rest begins again when the probe fails | it is open for ever | `sabotage-no-second-rest` |
+ * | an open breaker rejects calls | callers wait for a service that is down | `sabotage-passes-while-open` |
+ * | there is only one probe | all callers hit a service that has only just restarted | `sabotage-many-probes` |
+ * | calls forwarded in an earlier state do not count | a late response closes the breaker although the service is down again | `sabotage-late-answer-counts` |
+ * | a failed probe restarts the cool-down | the breaker stays open forever | `sabotage-no-second-rest` |
+ * | a restarted caller uses new call ids | it accepts the response to an earlier call | `sabotage-ids-reused` |
  *
- * **In the end** it is closed if the service is well in the end *and somebody calls*: it learns only from calls. Without a caller it stays half-open for ever (`nobody-calls`).
+ * **Liveness.** The breaker eventually closes if the service stays healthy *and calls keep coming*. It learns only from
+ * calls, so without them it stays half-open (`nobody-calls`).
  *
- * **It assumes** that each caller has one call at a time, for another one takes its place; and that no call arrives twice, for an old one would do so too. The breaker keeps all in memory: when it restarts, it is closed.
+ * **Assumes** that each caller has one outstanding call and that calls are not duplicated, since another call replaces
+ * the outstanding one. The breaker's state is in memory, so it restarts closed.
  *
- * **It does not offer** that it opens only when something is wrong. It cannot tell a slow service from one that is down (`only-slow`). Nor does it know whether a call that has
- * failed was carried out: a caller that tries again needs an idempotency key.
+ * **Not guaranteed.** The breaker may open although the service is healthy, since it cannot distinguish a slow service
+ * from a failed one (`only-slow`). A failed call may still have been executed, so a caller that retries needs an
+ * idempotency key.
  *
- * **It costs** a message more, there and back. As a part of the caller's own program it costs none.
+ * **Costs** one extra message in each direction as a proxy, and none as a part of the caller's program.
  *
- * **Not in the book**: that an earlier call counts for nothing. The book does not say which calls the breaker counts.
+ * **Differences from the book**, which does not say which calls count: calls forwarded before the latest state change
+ * are ignored.
  *
  * @module
  */
@@ -47,13 +53,17 @@ import { system } from "../system/system.ts"
 import { wholeTicks } from "../system/ticks.ts"
 import { caller, CallMessage, type CallOutcome, type Calls, callTimer, fallibleService } from "./call.ts"
 
-/** When a breaker opens, and for how long: each is 1 unless given. */
+/**
+ * The thresholds of a circuit breaker. Each defaults to 1.
+ *
+ * @category Circuit breaker
+ */
 export interface BreakerThresholds {
-  /** After how many failures in a row it opens. */
+  /** The number of consecutive failures that opens it. */
   readonly failures?: number
-  /** For how many ticks it is open. */
+  /** The cool-down: the number of ticks for which it stays open. */
   readonly rest?: number
-  /** After how many ticks without an answer a call has failed. */
+  /** The number of ticks after which a call without a response has failed. */
   readonly timeout?: number
 }
 
@@ -61,9 +71,12 @@ const breakerOf = (callers: ReadonlyArray<string>) =>
   machine({
     volatile: {
       circuit: Schema.Literals(["closed", "open", "half-open"]),
-      /** How many calls have failed in a row while it was closed. */
+      /** The number of consecutive failures while closed. */
       failures: Schema.Int,
-      /** The call of each caller that is under way, and `from` whom it came. It `counts` unless the circuit has changed since it was passed on. */
+      /**
+       * Each caller's outstanding call and its sender. A call `counts` unless the state has changed since it was
+       * forwarded.
+       */
       underWay: Schema.Record(
         Schema.String,
         Schema.Struct({ id: Schema.Int, from: Schema.String, counts: Schema.Boolean }),
@@ -73,14 +86,18 @@ const breakerOf = (callers: ReadonlyArray<string>) =>
     timers: ["rest", ...callers.map(callTimer)],
   })
 
-/** The state of a {@link circuitBreaker}. */
+/**
+ * The state of a {@link circuitBreaker}.
+ *
+ * @category Circuit breaker
+ */
 export type BreakerState = MachineState<ReturnType<typeof breakerOf>>
 
 /**
- * A circuit breaker. Callers call it instead of the service, and get the service's own answers.
+ * A circuit breaker process. Callers call it instead of the service, and receive the service's responses.
  *
- * @param definition - the names of the `callers` and of the `service`; its {@link BreakerThresholds}.
- * @throws InvalidDefinition when a caller is named twice, or a threshold is no whole number from 1.
+ * @param definition - the names of the `callers` and the `service`, and the {@link BreakerThresholds}.
+ * @throws InvalidDefinition when a caller is listed twice, or a threshold is not a positive integer.
  *
  * @example
  * ```ts
@@ -94,6 +111,8 @@ export type BreakerState = MachineState<ReturnType<typeof breakerOf>>
  * reaction._tag === "Next" && reaction.commands
  * // => [{ _tag: "Send", to: "order", message: { _tag: "Refused", caller: "order", id: 7 } }]
  * ```
+ *
+ * @category Circuit breaker
  */
 export const circuitBreaker = (
   { callers, failures: most = 1, rest = 1, service, timeout = 1 }: BreakerThresholds & {
@@ -101,12 +120,12 @@ export const circuitBreaker = (
     readonly service: string
   },
 ) => {
-  distinctNames({ named: "callers of a circuit breaker", remedy: "give each a name of its own" }, callers)
+  distinctNames({ named: "callers of a circuit breaker", remedy: "give each a unique name" }, callers)
   wholeTicks("the rest of a circuit breaker", rest, 1)
   wholeTicks("the timeout of a circuit breaker", timeout, 1)
   if (!Number.isSafeInteger(most) || most < 1) {
     throw new InvalidDefinition({
-      reason: `a circuit breaker opens after ${most} failures; give a whole number from 1`,
+      reason: `a circuit breaker opens after ${most} failures; give a positive integer`,
     })
   }
   const { cancelTimer, next, process, send, setTimer } = breakerOf(callers)
@@ -163,10 +182,10 @@ export const circuitBreaker = (
 }
 
 /**
- * Callers `c1`, `c2`, …, which call a `service` through a `breaker`.
+ * A system of callers `c1`, `c2`, … that call a `service` through a `breaker`.
  *
- * @param definition - how many `callers`, and their {@link Calls}; the {@link BreakerThresholds} of the breaker; `outages`: how often something is wrong with the service; the `network`, the
- *   `clock` and the `faults`, of which the last two are none unless given.
+ * @param definition - the number of `callers` and their {@link Calls}; the {@link BreakerThresholds}; the maximum
+ *   number of service `outages`; the `network`; and optionally a `clock` and `faults`.
  *
  * @example
  * ```ts
@@ -176,6 +195,8 @@ export const circuitBreaker = (
  * const { definition } = callsThroughBreaker({ callers: 2, calls: 1, outages: 1, network: unordered() })
  * definition.processes.map(({ name }) => name) // => ["breaker", "service", "c1", "c2"]
  * ```
+ *
+ * @category Circuit breaker
  */
 export const callsThroughBreaker = (
   { callers: many, calls, clock, faults = {}, isDue, network, outages, ...thresholds }: Calls & BreakerThresholds & {

@@ -1,24 +1,29 @@
 /**
  * # Deadlines
  *
- * The caller of a service waits only so long. A service that does not know that goes on, and calls others in turn, for a caller that is gone. So each call says how much time is `left`, and each service
- * passes on what is left of that: time-outs shrink along the call. After Beyer et al., *Site Reliability Engineering* (2016), chapter 22, Latency and deadlines; in gRPC it is the header `grpc-timeout`.
+ * Deadline propagation. A service that does not know its caller's timeout keeps working, and calling other services,
+ * after the caller has given up. Each call therefore carries the time that is `left`, and each service passes on the
+ * remainder, so timeouts shrink along the call chain. Follows Beyer et al., *Site Reliability Engineering* (2016),
+ * chapter 22, "Latency and Deadlines". In gRPC, this is the `grpc-timeout` header.
  *
- * **It promises** that nobody works for a caller that is gone.
+ * **Guarantees.** No service works on a call after its caller has timed out.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | a call has no more time than is left | the next service works on, when the one before has given up | `same-timeout` |
- * | the time on the way is taken off: {@link leastAllowance} | the same, for as long as the call was on its way | `way-not-counted` |
- * | a service stops when its time is over | it works on for nobody | `sabotage-never-stops` |
+ * | a call gets no more time than is left | the next service keeps working after the previous one has given up | `same-timeout` |
+ * | the time in transit is subtracted: {@link leastAllowance} | the service overruns by the time that the call was in transit | `way-not-counted` |
+ * | a service stops at its deadline | it keeps working for no caller | `sabotage-never-stops` |
  *
- * **It assumes** that messages take no longer than is known, and that clocks run equally fast. They need not show the same time: a call says how long its caller waits, and not until when.
+ * **Assumes** that message delay has a known bound, and that clocks run at the same rate. They need not be
+ * synchronised, because a call carries a duration and not a timestamp.
  *
- * **It does not offer** that there is an answer. Nor does it undo what was done for a caller that is gone by now: see {@link saga}.
+ * **Not guaranteed.** A call may get no response. Work that was done before the timeout is not undone: see
+ * {@link saga}.
  *
- * **It costs** a number in each call, and a timer for each.
+ * **Costs** one number and one timer per call.
  *
- * **Not in the book**: the allowance for the way. With gRPC, a service works on for as long as the call was on its way.
+ * **Differences from the book**: the allowance for the time in transit. Without it, as in gRPC, a service overruns by
+ * that time.
  *
  * @module
  */
@@ -33,7 +38,11 @@ import { system } from "../system/system.ts"
 import { type Ticks, wholeTicks } from "../system/ticks.ts"
 import { CallMessage, callTimer } from "./call.ts"
 
-/** A call that says for how many more ticks somebody waits for its answer. */
+/**
+ * A call that carries the number of ticks `left` until its deadline.
+ *
+ * @category Deadlines
+ */
 export const TimedCall = Schema.TaggedStruct("TimedCall", {
   caller: Schema.String,
   id: Schema.Int,
@@ -43,23 +52,27 @@ export const TimedCall = Schema.TaggedStruct("TimedCall", {
 
 const DeadlineMessage = Schema.Union([TimedCall, CallMessage.cases.Answer, CallMessage.cases.Failed])
 
-/** Somebody would work for a caller that is gone. */
+/**
+ * A service's timeout would let it work after its caller has given up.
+ *
+ * @category Errors
+ */
 export class TimeoutTooLong extends Data.TaggedError("TimeoutTooLong")<{
-  /** Who would. */
+  /** The service concerned. */
   readonly service: string
   readonly timeout: number
-  /** The most that the time-out may be. */
+  /** The maximum safe timeout. */
   readonly most: number
 }> {
   override get message(): string {
-    return `${this.service} has ${this.timeout} ticks for a call, and whoever waits for it may be gone after ${this.most}; give it ${this.most} or less, ` +
-      "or say mayOutlive if that is what you want"
+    return `${this.service} has ${this.timeout} ticks for a call, but its caller may give up after ${this.most}; give it ${this.most} or less, ` +
+      "or set mayOutlive to accept that"
   }
 }
 
 /**
- * What a call has less time than its caller waits, so that nobody works on it when the caller is gone: the longest time on the way, and one tick more, since what happens in the same tick happens in
- * any order.
+ * The minimum time to subtract from a deadline at each hop: the maximum message delay, plus one tick because events
+ * within a tick happen in any order.
  *
  * @example
  * ```ts
@@ -67,6 +80,8 @@ export class TimeoutTooLong extends Data.TaggedError("TimeoutTooLong")<{
  *
  * leastAllowance({ min: 0, max: 1 }) // => 2
  * ```
+ *
+ * @category Deadlines
  */
 export const leastAllowance = ({ max }: Ticks): number => max + 1
 
@@ -77,10 +92,11 @@ const waiting = machine({
 })
 
 /**
- * Somebody who calls once, when its environment wants to (input `call`), and waits for its `timeout`.
+ * A caller that makes one call (input `call`) and waits for `timeout` ticks.
  *
- * @param definition - `self`: its name; `to`: whom it calls; the `timeout`; and the `allowance`: by how much less time the call has.
- * @throws InvalidDefinition when these are no whole numbers of ticks.
+ * @param definition - its name `self`; the service `to` call; the `timeout`; and the `allowance` to subtract from the
+ *   call's deadline.
+ * @throws InvalidDefinition when a time is not an integer, or the timeout does not exceed the allowance.
  *
  * @example
  * ```ts
@@ -92,6 +108,8 @@ const waiting = machine({
  * const [call] = reaction._tag === "Next" ? reaction.commands : []
  * call?._tag === "Send" && call.message // => { _tag: "TimedCall", caller: "ann", id: 1, request: null, left: 8 }
  * ```
+ *
+ * @category Deadlines
  */
 export const impatientCaller = ({ allowance, request = null, self, timeout, to }: {
   readonly self: string
@@ -122,7 +140,7 @@ export const impatientCaller = ({ allowance, request = null, self, timeout, to }
 const serverOf = (callers: ReadonlyArray<string>) =>
   machine({
     volatile: {
-      /** The call of each caller that is under way: `from` whom it came, `until` when on its own clock, and whether it is now the next service that works on it. */
+      /** Each caller's outstanding call: its sender, its deadline on the local clock, and whether it was forwarded. */
       underWay: Schema.Record(
         Schema.String,
         Schema.Struct({ call: TimedCall, from: Schema.String, until: Schema.Int, isPassedOn: Schema.Boolean }),
@@ -132,16 +150,21 @@ const serverOf = (callers: ReadonlyArray<string>) =>
     timers: callers.map(callTimer),
   })
 
-/** The state of a {@link timedService}. */
+/**
+ * The state of a {@link timedService}.
+ *
+ * @category Deadlines
+ */
 export type TimedServiceState = MachineState<ReturnType<typeof serverOf>>
 
 /**
- * A service that stops when nobody waits any more. Its environment says when it has done its own work on a call (input `work`): then it calls the next service, if there is one, and answers when that has
- * answered.
+ * A service that stops working on a call at its deadline. The input `work` completes its own part of a call. It then
+ * calls the next service, if there is one, and passes the response back.
  *
- * @param definition - the names of the `callers`, and of the `next` service if there is one; the `allowance`: by how much less time than it has the next one gets; the `timeout`: how many ticks it gets at most,
- *   if there is a limit; and `mayOutlive`: whether it gets all of these, although whoever called may be gone by then.
- * @throws InvalidDefinition when a caller is named twice, or a number is no whole number of ticks.
+ * @param definition - the names of the `callers` and of the optional `next` service; the `allowance` to subtract from
+ *   the remaining time; an optional `timeout` that caps the next service's time; and `mayOutlive`, which gives it the
+ *   whole timeout regardless of the remaining time.
+ * @throws InvalidDefinition when a caller is listed twice, or a time is not a whole number of ticks.
  *
  * @example
  * ```ts
@@ -151,11 +174,13 @@ export type TimedServiceState = MachineState<ReturnType<typeof serverOf>>
  * const orders = timedService({ callers: ["ann"], next: "payment", allowance: 2 })
  * const call = { _tag: "TimedCall", caller: "ann", id: 1, request: null, left: 8 } as const
  * const state = { underWay: { ann: { call, from: "ann", until: 108, isPassedOn: false } } }
- * // It has worked for 3 of 8 ticks, and the call may be on its way for 1.
+ * // It has used 3 of its 8 ticks, and subtracts the allowance of 2.
  * const reaction = react("orders", orders, state, { _tag: "Input", input: "work", args: { caller: "ann" } }, { now: 103 })
  * const [passedOn] = reaction._tag === "Next" ? reaction.commands : []
  * passedOn?._tag === "Send" && passedOn.message // => { _tag: "TimedCall", caller: "ann", id: 1, request: null, left: 3 }
  * ```
+ *
+ * @category Deadlines
  */
 export const timedService = ({ allowance, callers, mayOutlive = false, next: following, timeout = Infinity }: {
   readonly callers: ReadonlyArray<string>
@@ -164,7 +189,7 @@ export const timedService = ({ allowance, callers, mayOutlive = false, next: fol
   readonly timeout?: number | undefined
   readonly mayOutlive?: boolean
 }) => {
-  distinctNames({ named: "callers of a service", remedy: "give each a name of its own" }, callers)
+  distinctNames({ named: "callers of a service", remedy: "give each a unique name" }, callers)
   wholeTicks("the allowance of a service", allowance, 0)
   if (timeout !== Infinity) wholeTicks("the timeout of a service", timeout, 1)
   const { cancelTimer, due, input, next, process, send, setTimer } = serverOf(callers)
@@ -225,11 +250,13 @@ const refuseLonger = ([first = 0, ...others]: ReadonlyArray<number>, allowance: 
 }
 
 /**
- * A caller `c1`, which calls the first of some services `s1`, `s2`, …, each of which calls the next one.
+ * A system in which a caller `c1` calls a chain of services `s1`, `s2`, ….
  *
- * @param definition - the `timeouts`: how long the caller waits, and how much time the first service gives the second one at most, and so on, a service for each; the `allowance`, which is the {@link leastAllowance} unless
- *   given; whether a service `mayOutlive` who waits for it, which it may not unless given; the `network`, whose delay must be known; and the `horizon`: for how many ticks of the clock it goes on.
- * @throws {@link TimeoutTooLong} when a service may work for a caller that is gone, unless that is permitted; InvalidDefinition when a time is no whole number of ticks.
+ * @param definition - the `timeouts`, one per service: the caller's, then the most that each service gives the next;
+ *   the `allowance` (default: {@link leastAllowance}); `mayOutlive`, which lets a service outlive its caller (default:
+ *   false); a `network` with bounded delay; and the clock's `horizon` in ticks.
+ * @throws {@link TimeoutTooLong} when a service could outlive its caller and `mayOutlive` is not set; InvalidDefinition
+ *   when a time is not a whole number of ticks.
  *
  * @example
  * ```ts
@@ -239,6 +266,8 @@ const refuseLonger = ([first = 0, ...others]: ReadonlyArray<number>, allowance: 
  * const { definition } = callsWithDeadline({ timeouts: [8, 4], network: fifo({ delay: { min: 0, max: 1 } }), horizon: 10 })
  * definition.processes.map(({ name }) => name) // => ["c1", "s1", "s2"]
  * ```
+ *
+ * @category Deadlines
  */
 export const callsWithDeadline = <O extends Order>(
   { allowance: given, horizon, mayOutlive = false, network, timeouts }: {

@@ -1,40 +1,44 @@
 /**
  * # Idempotency key
  *
- * A client that hears nothing cannot know whether its request has had its effect, so it asks again, and a card must not be charged twice for
- * that. It makes up a key before it asks for the first time, and sends it with every attempt; the service does what comes with a new key, and
- * repeats its answer to a key that it knows. After the IETF's draft *The Idempotency-Key HTTP Header Field* (Jena and Dalal), whose status codes are in the
- * table, and Helland, *Life beyond Distributed Transactions* (CIDR 2007) and *Idempotence Is Not a Medical Condition* (CACM 55(5), 2012).
+ * A client that times out cannot know whether its request took effect, so it retries, and the retry must not charge a
+ * card twice. The client therefore generates a key before the first attempt and sends it with every retry. The service
+ * executes a request with a new key, and replays the stored result for a known one. Follows the IETF draft *The
+ * Idempotency-Key HTTP Header Field* (Jena and Dalal), whose status codes are in the table, and Helland, *Life beyond
+ * Distributed Transactions* (CIDR 2007) and *Idempotence Is Not a Medical Condition* (CACM 55(5), 2012).
  *
- * | a request comes with a key | the service | in HTTP |
+ * | the key is | the service | HTTP status |
  * |---|---|---|
- * | that is new | does it, and writes the key with the answer in the same transaction | |
- * | of a request that is done | repeats the answer | |
- * | of a request at which it still works | says so, and the client asks again later | 409 |
- * | of *another* request | refuses it | 422 |
+ * | new for this client | executes the request, and stores the key and the result in the same transaction | |
+ * | that of a completed request | replays the result | |
+ * | that of a request in progress | says so, and the client retries later | 409 |
+ * | that of a *different* request | rejects the request | 422 |
  *
- * **It promises** that each request has its effect at most once, however often it is asked for, whatever is lost, late or repeated, and whichever process crashes; and
- * that a client is told only of an effect that its own request has had.
+ * **Guarantees.** Each request takes effect at most once, despite retries, crashes, and lost, delayed or duplicated
+ * messages. A client receives only the result of its own request: keys are scoped to the client by default
+ * ({@link KeyScope}).
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | the service claims the key when it begins, and not when it has done the work | two requests look first, find nothing, and both charge | `sabotage-look-then-charge` |
- * | it writes the key in the transaction of the effect | a crash comes between the two | `sabotage-key-forgotten` |
- * | it compares the request | a client is told that its order is done, and it was that of another | `sabotage-not-compared` |
- * | the claim ends in a crash, like the lock of a session | the key is in use for ever, and nobody works on it | `sabotage-claim-outlives-crash` |
- * | the key lives as long as {@link leastKeyLife} | it is forgotten before the last attempt comes, which has its effect again | `forgotten-too-soon` |
- * | nobody asks again later than that | so does a request that was kept while its client was down | `client-down-too-long` |
+ * | the service claims the key before it starts the work | two requests find no key, and both charge | `sabotage-look-then-charge` |
+ * | it stores the key in the same transaction as the effect | a crash between the two repeats the effect | `sabotage-key-forgotten` |
+ * | it compares the request with the stored one | a client receives the confirmation of a different order | `sabotage-not-compared` |
+ * | keys are scoped to the client | a client receives another client's result | `sabotage-keys-not-scoped` |
+ * | a crash releases the claim, like a session-level lock | the key stays in progress forever | `sabotage-claim-outlives-crash` |
+ * | a key lives at least {@link leastKeyLife} | it expires before the last retry, which takes effect again | `forgotten-too-soon` |
+ * | no client retries later than that | a retry after a long downtime takes effect again | `client-down-too-long` |
  *
- * **In the end** every client is answered that goes on asking, if messages that are sent again and again arrive at some time, and the service does not stop
- * for good.
+ * **Liveness.** Every client that keeps retrying gets a result, if retransmitted messages eventually arrive and the
+ * service does not stop permanently.
  *
- * **It assumes** that the effect and the key are written in one transaction, and that all instances of the service look for keys and claims in the same database, in which a claim is
- * a lock or a row that only one can insert. Where the effect is at another service, pass the key on to it: then that
- * one keeps this promise. Where nothing there knows keys, as with a letter, choose between at most once and at least once.
+ * **Assumes** that the effect and the key are written in one transaction, and that all instances of the service share
+ * one database, in which a claim is a lock or a uniquely keyed row. If the effect happens in another service, pass the
+ * key on to it. If that system has no keys, as with sending a letter, choose between at-most-once and at-least-once.
  *
- * **It costs** 2 messages in 2 delays, and one forced write, which the effect needs anyway; and a row for each request as long as its key lives.
+ * **Costs** 2 messages and 2 delays, one forced write that the effect needs anyway, and one row per request until its
+ * key expires.
  *
- * **It does not offer** an order: a request that is asked for again may come after a later one.
+ * **Not guaranteed.** Requests are not ordered: a retry may arrive after a later request.
  *
  * @module
  */
@@ -53,35 +57,56 @@ import type { AnyNetwork } from "../system/network.ts"
 import { andThen, type Context, ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { type Ticks, wholeTicks } from "../system/ticks.ts"
+import { isPerClient, type KeyScope } from "./key-scope.ts"
 
-/** The messages between clients and a service that knows idempotency keys. */
+export type { KeyScope } from "./key-scope.ts"
+
+/**
+ * The messages between clients and a service that supports idempotency keys.
+ *
+ * @category Idempotency keys
+ */
 export const KeyedMessage = Schema.TaggedUnion({
-  /** A client asks for something. */
+  /** A request with its idempotency key. */
   KeyedRequest: { key: Schema.String, request: Schema.Json },
-  /** The request has had its effect, now or earlier, and this came of it. */
+  /** The request has taken effect, now or earlier, with this result. */
   Completed: { key: Schema.String, result: Schema.Json },
-  /** The request came before, and the service is still at it. */
+  /** The service is still executing an earlier attempt. */
   InProgress: { key: Schema.String },
-  /** Another request came with this key, so the service does nothing for this one. */
+  /** The key belongs to a different request, so this one is rejected. */
   KeyReused: { key: Schema.String },
 })
-/** The type of {@link KeyedMessage}. */
+/**
+ * The type of {@link KeyedMessage}.
+ *
+ * @category Idempotency keys
+ */
 export type KeyedMessage = typeof KeyedMessage.Type
 
-/** What a service answers to a request with a key. */
+/**
+ * A service's response to a request with a key.
+ *
+ * @category Idempotency keys
+ */
 export const KeyedAnswer = Schema.Union([
   KeyedMessage.cases.Completed,
   KeyedMessage.cases.InProgress,
   KeyedMessage.cases.KeyReused,
 ])
-/** The type of {@link KeyedAnswer}. */
+/**
+ * The type of {@link KeyedAnswer}.
+ *
+ * @category Idempotency keys
+ */
 export type KeyedAnswer = typeof KeyedAnswer.Type
 
-/** A request at which a service works, and who is to be answered. */
+/** A request in progress, and the client to respond to. */
 const Claim = Schema.Struct({ key: Schema.String, request: Schema.Json, client: Schema.String })
 
-/** What a service remembers of a request that is done, and until when on its clock; for ever, where that is `null`. */
+/** A completed request. It expires at `until` on the service's clock, or never if that is `null`. */
 const Done = Schema.Struct({
+  /** Absent if the key is valid for all clients: with the `global` scope, and in logs of release 0.3.0. */
+  client: Schema.optionalKey(Schema.String),
   key: Schema.String,
   request: Schema.Json,
   result: Schema.Json,
@@ -89,12 +114,14 @@ const Done = Schema.Struct({
 })
 
 /**
- * A service that has each effect once. What an effect is, says an object: a bank whose accounts are charged, a log to which letters are appended.
+ * A service that executes each request at most once per key. The effect is an operation on an object, such as charging
+ * an account or appending to a log.
  *
- * @param definition - the `object`, to which requests are applied, and whose state must be JSON; the `life` of a key, in ticks from when the
- *   request is done: for ever, unless given; and whether a request is done `atOnce`, in the step in which it comes. Unless it is, the service claims the key and
- *   works, so others may come meanwhile.
- * @throws InvalidDefinition when the life is not a whole number of ticks, at least 1.
+ * @param definition - the `object`, whose state must be JSON; the `life` of a key in ticks after its request completes
+ *   (default: forever); the `keyScope` (default: `"client"`); and `atOnce`, which executes a request in the step in
+ *   which it arrives. By default the service claims the key first and works later, so other requests can arrive in
+ *   between.
+ * @throws InvalidDefinition when the life is not a positive integer, or the scope is unknown.
  *
  * @example
  * ```ts
@@ -110,22 +137,26 @@ const Done = Schema.Struct({
  * const reaction = react("service", service, state, again, { now: 0, from: "ann" })
  * reaction._tag === "Next" && reaction.state.object // => ["charge Ann"]
  * ```
+ *
+ * @category Idempotency keys
  */
 export const keyedService = (
-  { atOnce = false, life, object }: {
+  { atOnce = false, keyScope = "client", life, object }: {
     readonly object: SequentialObject<any, any, any>
     readonly life?: number
     readonly atOnce?: boolean
+    readonly keyScope?: KeyScope
   },
 ) => {
   if (life !== undefined) wholeTicks("the life of a key", life, 1)
+  const isScoped = isPerClient(keyScope)
   const service = machine({
     durable: {
       object: Schema.Json,
       done: Schema.Array(Done),
     },
     volatile: {
-      /** The requests at which it works, the first one first. Who is here has claimed its key. */
+      /** The requests in progress, oldest first. Each has claimed its key. */
       working: Schema.Array(Claim),
     },
     messages: KeyedMessage,
@@ -143,7 +174,11 @@ export const keyedService = (
     const [after, result] = object.apply(state.object, request)
     const until = life === undefined ? null : context.now + life
     return next(
-      { ...state, object: after, done: [...remembered(state, context), { key, request, result, until }] },
+      {
+        ...state,
+        object: after,
+        done: [...remembered(state, context), { ...isScoped && { client }, key, request, result, until }],
+      },
       send(client, { _tag: "Completed", key, result }),
     )
   }
@@ -153,7 +188,9 @@ export const keyedService = (
     receive: {
       KeyedRequest: (state, { key, request }, context) => {
         const { from } = context
-        const known = [...remembered(state, context), ...state.working].find((known) => known.key === key)
+        const known = [...remembered(state, context), ...state.working].find(({ client = from, key: own }) =>
+          own === key && (!isScoped || client === from)
+        )
         if (known === undefined) {
           const claim = { key, request, client: from }
           return atOnce
@@ -186,20 +223,25 @@ export const keyedService = (
 
 const client = machine({
   volatile: {
-    /** How often it has asked since it is up. */
+    /** The number of attempts since the client started. */
     attempts: Schema.Int,
-    /** What it was answered last. */
+    /** The latest response. */
     answer: Schema.NullOr(KeyedAnswer),
   },
   messages: KeyedMessage,
   timers: ["retry"],
 })
 
-/** How often a client asks at most while it is up, and how long it waits before it asks again: see {@link touchstone!backOff | backOff}. */
+/**
+ * A client's retry policy: the maximum number of attempts between two restarts, and the
+ * {@link touchstone!backOff | backoff} between them.
+ *
+ * @category Idempotency keys
+ */
 export interface Attempts {
-  /** Any number of times unless given. */
+  /** Defaults to unbounded. */
   readonly attempts?: Budget
-  /** A tick each time unless given. */
+  /** Defaults to one tick between attempts. */
   readonly backOff?: Ticks
 }
 
@@ -208,11 +250,11 @@ const mostOf = ({ attempts = "unbounded" }: Attempts): number => atMost("attempt
 const waitOf = ({ backOff: bounds }: Attempts) => backOff("a client", bounds)
 
 /**
- * A client with one request. It asks at once, and again after a crash and whenever the timer `retry` fires, with the same key, until it hears that the
- * request is done or refused.
+ * A client with a single request. It sends the request at the start, after each crash, and whenever the timer `retry`
+ * fires, always with the same key, until the request is completed or rejected.
  *
- * @param definition - the `service`; the `key` and the `request`; the `attempts` that it makes, and its `backOff`.
- * @throws InvalidBudget, and InvalidDefinition when the bounds of the back-off are no whole numbers of ticks, at least 1, or the wrong way round.
+ * @param definition - the `service`; the `key` and the `request`; the maximum number of `attempts`; and the `backOff`.
+ * @throws InvalidBudget; InvalidDefinition when the backoff bounds are not positive integers with `min` ≤ `max`.
  *
  * @example
  * ```ts
@@ -222,6 +264,8 @@ const waitOf = ({ backOff: bounds }: Attempts) => backOff("a client", bounds)
  * client.start.commands[0]
  * // => { _tag: "Send", to: "payments", message: { _tag: "KeyedRequest", key: "order 7", request: { charge: 25 } } }
  * ```
+ *
+ * @category Idempotency keys
  */
 export const keyedClient = (
   { key, request, service, ...attempts }: Attempts & {
@@ -260,27 +304,33 @@ export const keyedClient = (
   })
 }
 
-/** Clocks that may run apart, and never go back. */
+/**
+ * Monotonic clocks that may drift.
+ *
+ * @category Idempotency keys
+ */
 export type KeyClock = Pick<Clock, "horizon" | "late" | "rate">
 
 /**
- * The least life of a key with which no attempt comes after it is forgotten: from the first attempt to the last one, as long as that is on its way,
- * and one tick more. `Infinity` where the client never stops to ask, or nobody knows how long
- * messages take.
+ * The minimum lifetime of a key that outlasts every retry: the time from the first attempt to the last, plus the
+ * variation in message delay, plus one tick. Returns `Infinity` if the attempts or the delay are unbounded. Every
+ * rounding is upwards, so the result is also safe in continuous time.
  *
- * That is for clients that do not crash: one that was down asks again when it is up, however late that is.
+ * This assumes that the client does not crash. A restarted client retries however late it is.
  *
- * @param attempts - how often the client asks, and how long it waits in between.
- * @param delay - how long messages take.
+ * @param attempts - the client's retry policy.
+ * @param delay - the bounds on message delay.
  *
  * @example
  * ```ts
  * import { leastKeyLife } from "touchstone/service"
  *
- * // It asks after 0, 10 and 30 seconds, and a message may take 5.
+ * // It sends attempts after 0, 10 and 30 seconds, and a message may take 5.
  * leastKeyLife({ attempts: 3, backOff: { min: 10, max: 60 } }, {}, { min: 0, max: 5 }) // => 36
  * leastKeyLife({}, {}, { min: 0, max: 5 }) // => Infinity
  * ```
+ *
+ * @category Idempotency keys
  */
 export const leastKeyLife = (attempts: Attempts, clock: KeyClock, delay: Ticks | undefined): number => {
   const { late, rate } = clockOf(clock)
@@ -291,27 +341,32 @@ export const leastKeyLife = (attempts: Attempts, clock: KeyClock, delay: Ticks |
   return rate.max * (waits.reduce((sum, ticks) => sum + ticks, 0) + delay.max - delay.min) + 1
 }
 
-/** A key may be forgotten while its client still asks. */
+/**
+ * A key can expire while its client is still retrying.
+ *
+ * @category Errors
+ */
 export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
   readonly life: number
-  /** The least that it must be; `Infinity` where none is long enough. */
+  /** The minimum safe lifetime, or `Infinity` if there is none. */
   readonly least: number
 }> {
   override get message(): string {
     const remedy = this.least === Infinity
       ? "bound the attempts of the client and the delay of the network"
       : `give a life of ${this.least} or more`
-    return `a key that lives for ${this.life} ticks may be forgotten before the last attempt of its client comes, whose request has its effect ` +
-      `again then; ${remedy}, or say mayBeForgotten if that is what you want`
+    return `a key that lives for ${this.life} ticks can expire before the last retry, which would take effect ` +
+      `again; ${remedy}, or set mayBeForgotten to accept that`
   }
 }
 
 /**
- * A `service` that knows idempotency keys, and clients `c1`, `c2`, … with one request each.
+ * A system of a `service` with idempotency keys, and clients `c1`, `c2`, … with one request each.
  *
- * @param definition - the `object` that requests change; the `requests` of the clients with their keys; their `attempts` and `backOff`; the `life` of a key, for
- *   ever unless given, and `mayBeForgotten`, which permits one that is too short; the `network`, the `clock`, and the `faults`, which are none unless given.
- * @throws {@link KeyLifeTooShort}, InvalidBudget, and InvalidDefinition when a time is no whole number of ticks, at least 1.
+ * @param definition - the `object` that the requests change; the clients' `requests` with their keys; their `attempts`
+ *   and `backOff`; the `keyScope` (default: `"client"`); the `life` of a key (default: forever); `mayBeForgotten`,
+ *   which permits a life that is too short; the `network`; and optionally a `clock` and `faults`.
+ * @throws {@link KeyLifeTooShort}; InvalidBudget; InvalidDefinition when a time is not a positive integer.
  *
  * @example
  * ```ts
@@ -323,17 +378,22 @@ export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
  * const { definition } = idempotencyKey({ object: appendLog(), requests: [charge, charge], network: unordered({ loss: 1 }) })
  * definition.processes.map(({ name }) => name) // => ["service", "c1", "c2"]
  * ```
+ *
+ * @category Idempotency keys
  */
 export const idempotencyKey = <N extends AnyNetwork>(
-  { clock, faults = {}, life, mayBeForgotten = false, network, object, requests, ...attempts }: Attempts & {
-    readonly object: SequentialObject<any, any, any>
-    readonly requests: ReadonlyArray<{ readonly key: string; readonly request: Schema.Json }>
-    readonly life?: number
-    readonly mayBeForgotten?: boolean
-    readonly network: N
-    readonly clock?: KeyClock
-    readonly faults?: Faults
-  },
+  { clock, faults = {}, keyScope = "client", life, mayBeForgotten = false, network, object, requests, ...attempts }:
+    & Attempts
+    & {
+      readonly object: SequentialObject<any, any, any>
+      readonly requests: ReadonlyArray<{ readonly key: string; readonly request: Schema.Json }>
+      readonly life?: number
+      readonly mayBeForgotten?: boolean
+      readonly keyScope?: KeyScope
+      readonly network: N
+      readonly clock?: KeyClock
+      readonly faults?: Faults
+    },
 ) => {
   if (life !== undefined && !mayBeForgotten) {
     const least = leastKeyLife(attempts, clock ?? {}, network.delay)
@@ -343,7 +403,7 @@ export const idempotencyKey = <N extends AnyNetwork>(
   return system({
     name: "idempotency key",
     processes: [
-      named("service", keyedService({ object, ...life !== undefined && { life } })),
+      named("service", keyedService({ object, keyScope, ...life !== undefined && { life } })),
       ...clients.map((name, index) =>
         named(name, keyedClient({ service: "service", ...requests[index]!, ...attempts }))
       ),

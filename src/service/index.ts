@@ -1,5 +1,6 @@
 /**
- * Services: what applications of small services are built with, so that they stay right when requests are repeated, late or lost.
+ * Microservice patterns that stay correct when requests are duplicated, delayed or lost: idempotency keys, the
+ * transactional outbox, sagas, circuit breakers, retry budgets and deadlines.
  *
  * @module touchstone/service
  */

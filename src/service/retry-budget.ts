@@ -1,30 +1,33 @@
 /**
  * # Retries with a budget
  *
- * A caller that is told that its call has failed tries again, and waits longer each time ({@link touchstone!backOff | back-off}). In a chain of services each one does so, and that multiplies: where three services
- * try three times each, one call becomes 27 at the last one, just when it has too much to do. A budget lets few of the calls through that are retries. After Beyer et al., *Site
- * Reliability Engineering* (2016), chapter 21, Deciding to retry.
+ * A service retries a failed call with exponential {@link touchstone!backOff | backoff}. In a call chain, retries
+ * multiply: with three services and three attempts each, one call becomes 27 at the last service, just when it is
+ * overloaded. A retry budget limits retries to a small fraction of the calls. Follows Beyer et al., *Site Reliability
+ * Engineering* (2016), chapter 21, "Deciding to Retry".
  *
- * **It promises** that *n* calls lead to at most *n* + `reserve` + (*n* − 1) / `callsPerRetry` at the next one, and to no more than `attempts` for each. Along a chain these add up, and do not multiply:
- * see {@link mostCalls}.
+ * **Guarantees.** *n* calls cause at most *n* + `reserve` + (*n* − 1) / `callsPerRetry` calls to the next service, and
+ * at most `attempts` each. Along a chain, retries add up instead of multiplying: see {@link mostCalls}.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | a budget | one call becomes 4, or 27 | `multiplied`, `three-services` |
- * | each retry is paid for | the same | `sabotage-retries-for-free` |
- * | a service that gives up says so | the caller waits for ever | `sabotage-gives-up-in-silence` |
+ * | there is a budget | one call becomes 4, or 27 | `multiplied`, `three-services` |
+ * | each retry consumes budget | retries multiply again | `sabotage-retries-for-free` |
+ * | a service that gives up reports the failure | the caller waits forever | `sabotage-gives-up-in-silence` |
  *
- * **In the end** every caller is told what came of its call.
+ * **Liveness.** Every call eventually gets an outcome.
  *
- * **It assumes** that a call may be carried out twice: give it an {@link idempotencyKey}. It assumes too that a service says when a call has failed, as a {@link circuitBreaker} does after a time-out, and that no message arrives twice.
- * A call that is refused is not tried again, for a breaker refuses it so that the service is left alone.
+ * **Assumes** that a call may be executed twice, so give it an {@link idempotencyKey}; that failed calls are reported,
+ * as a {@link circuitBreaker} does after a timeout; and that messages are not duplicated. A rejected call is not
+ * retried, because a breaker rejects it in order to shed load.
  *
- * **It does not offer** that a call is tried again: where many fail, most are not.
+ * **Not guaranteed.** A failed call may not be retried. When many calls fail, most are not.
  *
- * **It costs** a number: what is left of the budget.
+ * **Costs** one counter for the remaining budget.
  *
- * **Not in the book**: the book compares how many of the last calls were retries. Here each call pays for a part of one, as in Finagle and gRPC, so that no time is needed. The `retryBudget` of `touchstone/balance` is Envoy's,
- * which counts what is at work at one moment: it does not bound retries that come one after the other.
+ * **Differences from the book**, which tracks the ratio of retries among recent calls. Here, as in Finagle and gRPC,
+ * each call earns a fraction of a retry, so no clock is needed. The `retryBudget` of `touchstone/balance` is Envoy's,
+ * which limits concurrent retries and does not bound sequential ones.
  *
  * @module
  */
@@ -43,41 +46,49 @@ import type { Ticks } from "../system/ticks.ts"
 import { caller, CallMessage, type CallOutcome, type Calls, callTimer, fallibleService } from "./call.ts"
 import { type BreakerThresholds, circuitBreaker } from "./circuit-breaker.ts"
 
-/** How many retries there may be: a `reserve`, and one more for so many calls. */
+/**
+ * A token bucket for retries: it holds at most `reserve` retries, and earns one for every `callsPerRetry` calls.
+ *
+ * @category Retries
+ */
 export interface RetryBudget {
   readonly reserve: number
   readonly callsPerRetry: number
 }
 
-/** When somebody tries again. */
+/**
+ * A retry policy.
+ *
+ * @category Retries
+ */
 export interface Retries {
-  /** How often a call is tried at most, the first time included. */
+  /** The maximum number of attempts per call, including the first. */
   readonly attempts: number
-  /** None unless given. */
+  /** Defaults to no budget. */
   readonly budget?: RetryBudget | undefined
 }
 
 /** Refuses what is no whole number from 1. */
 const refuseLess = (of: string, value: number, instead: string): void => {
   if (Number.isSafeInteger(value) && value >= 1) return
-  throw new InvalidDefinition({ reason: `${of} is ${value}; give a whole number from 1${instead}` })
+  throw new InvalidDefinition({ reason: `${of} is ${value}; give a positive integer${instead}` })
 }
 
 const checked = ({ attempts, budget }: Retries): Retries => {
   refuseLess("the number of attempts", attempts, "")
   if (budget !== undefined) {
-    refuseLess("the reserve of a retry budget", budget.reserve, ", or 1 attempt if nothing is to be tried again")
+    refuseLess("the reserve of a retry budget", budget.reserve, ", or 1 attempt to turn retries off")
     refuseLess("the number of calls per retry", budget.callsPerRetry, "")
   }
   return { attempts, budget }
 }
 
 /**
- * To how many calls at the last service some calls at the first one may lead.
+ * The maximum number of calls that reach the last service of a chain.
  *
- * @param calls - how many there are.
- * @param chain - how each of the services on the way tries again, the first one first.
- * @throws InvalidDefinition when a number is no whole number from 1.
+ * @param calls - the number of calls to the first service.
+ * @param chain - the retry policy of each service, in call order.
+ * @throws InvalidDefinition when a number in a policy is not a positive integer.
  *
  * @example
  * ```ts
@@ -89,6 +100,8 @@ const checked = ({ attempts, budget }: Retries): Retries => {
  * const budgeted = { attempts: 3, budget: { reserve: 1, callsPerRetry: 10 } }
  * mostCalls(100, [budgeted, budgeted, budgeted]) // => 134
  * ```
+ *
+ * @category Retries
  */
 export const mostCalls = (calls: number, chain: ReadonlyArray<Retries>): number =>
   chain.map(checked).reduce((all, { attempts, budget }) => {
@@ -102,9 +115,9 @@ export const mostCalls = (calls: number, chain: ReadonlyArray<Retries>): number 
 const retrierOf = (callers: ReadonlyArray<string>) =>
   machine({
     volatile: {
-      /** What is left of the budget, in calls. */
+      /** The remaining budget, measured in calls. */
       credit: Schema.Int,
-      /** The call of each caller that is under way, `from` whom it came, and how often it was tried. */
+      /** Each caller's outstanding call, with its sender and its number of attempts. */
       underWay: Schema.Record(
         Schema.String,
         Schema.Struct({ call: CallMessage.cases.Call, from: Schema.String, attempt: Schema.Int }),
@@ -114,15 +127,20 @@ const retrierOf = (callers: ReadonlyArray<string>) =>
     timers: callers.map(callTimer),
   })
 
-/** The state of a {@link retrier}. */
+/**
+ * The state of a {@link retrier}.
+ *
+ * @category Retries
+ */
 export type RetrierState = MachineState<ReturnType<typeof retrierOf>>
 
 /**
- * Somebody who passes calls on to the next service, and tries again those that have failed: a service that needs another one for its answer, or a proxy.
+ * A process that forwards calls to the next service and retries those that fail: a proxy, or a service with a
+ * dependency.
  *
- * @param definition - the names of the `callers` and of the next `service`; its {@link Retries}; and its `backOff`: how many ticks it waits before it tries again for the first time (`min`), and how
- *   many at most (`max`).
- * @throws InvalidDefinition when a caller is named twice, the bounds of the back-off are the wrong way round, or a number is no whole number from 1.
+ * @param definition - the names of the `callers` and of the next `service`; its {@link Retries}; and its `backOff` in
+ *   ticks: the first wait (`min`) and the longest (`max`).
+ * @throws InvalidDefinition when a caller is listed twice, `min` exceeds `max`, or a number is not a positive integer.
  *
  * @example
  * ```ts
@@ -136,13 +154,15 @@ export type RetrierState = MachineState<ReturnType<typeof retrierOf>>
  * const reaction = react("orders", orders, state, failed, { now: 0, from: "payment" })
  * reaction._tag === "Next" && reaction.commands // => [{ _tag: "SetTimer", timer: "call-ann", after: 10 }]
  * ```
+ *
+ * @category Retries
  */
 export const retrier = ({ backOff: bounds = { min: 1, max: 1 }, callers, service, ...retries }: Retries & {
   readonly callers: ReadonlyArray<string>
   readonly service: string
   readonly backOff?: Ticks
 }) => {
-  distinctNames({ named: "callers of a retrier", remedy: "give each a name of its own" }, callers)
+  distinctNames({ named: "callers of a retrier", remedy: "give each a unique name" }, callers)
   const { attempts, budget } = checked(retries)
   const wait = backOff("a retrier", bounds)
   const { next, process, send, setTimer } = retrierOf(callers)
@@ -184,10 +204,11 @@ export const retrier = ({ backOff: bounds = { min: 1, max: 1 }, callers, service
 }
 
 /**
- * Callers `c1`, `c2`, …, which call a `service` through a chain `s1`, `s2`, … of others, each of which tries again.
+ * A system in which callers `c1`, `c2`, … call a `service` through a chain of retriers `s1`, `s2`, ….
  *
- * @param definition - how many `callers`, and their {@link Calls}; how many `services` there are on the way, and the {@link Retries} of each; the
- *   {@link BreakerThresholds} of a `breaker` before the last one, if there is one; `outages`: how often something is wrong with the last one; the `network`.
+ * @param definition - the number of `callers` and their {@link Calls}; the number of intermediate `services` and their
+ *   {@link Retries}; the {@link BreakerThresholds} of an optional `breaker` before the last service; the maximum number
+ *   of that service's `outages`; and the `network`.
  *
  * @example
  * ```ts
@@ -197,6 +218,8 @@ export const retrier = ({ backOff: bounds = { min: 1, max: 1 }, callers, service
  * const { definition } = retriesInChain({ callers: 1, calls: 1, services: 2, attempts: 3, outages: 1, network: unordered() })
  * definition.processes.map(({ name }) => name) // => ["c1", "s1", "s2", "service"]
  * ```
+ *
+ * @category Retries
  */
 export const retriesInChain = ({ breaker, callers: many, calls, isDue, network, outages, services, ...retries }:
   & Calls

@@ -1,22 +1,25 @@
 /**
  * # Isolation of sagas
  *
- * A {@link saga} lets all others see its steps at once, also those that it undoes later. So two sagas can do together what neither would do alone. Here are
- * *countermeasures*, after Richardson, *Microservices Patterns* (2018), chapter 4. None of them needs anything of the orchestrator: each is a way to write steps.
+ * Every step of a {@link saga} is visible immediately, even if it is compensated later, so concurrent sagas can produce
+ * anomalies. These *countermeasures* follow Richardson, *Microservices Patterns* (2018), chapter 4. Each is a way to
+ * write steps, and needs no support from the orchestrator.
  *
- * | what goes wrong | without a countermeasure | with it | the countermeasure |
+ * | anomaly | without a countermeasure | with it | countermeasure |
  * |---|---|---|---|
- * | a *dirty read*: a saga takes what another one has put there, and takes away again | `dirty-read` | `semantic-lock` | {@link semanticLock}: a step marks what it changes, and other sagas wait until it has ended |
- * | | | `pessimistic-view` | the order of the steps: what others could take comes when nothing can fail any more |
- * | a *lost update*: a compensation writes back what was there before | `old-value-restored` | `commutative-updates` | it adds what was taken, so it does not matter what others have done meanwhile |
- * | a *lost update*: a step writes what it has computed from what an earlier step has read | `stale-value` | `reread-value` | {@link rereadValue}: it reads again, and refuses if that has changed |
+ * | *dirty read*: a saga takes an item that another saga added and later removes | `dirty-read` | `semantic-lock` | {@link semanticLock}: a step marks the data that it changes, and other sagas wait until its saga ends |
+ * | | | `pessimistic-view` | reorder the steps, so that the item appears only after the last step that can fail |
+ * | *lost update*: a compensation restores an old value | `old-value-restored` | `commutative-updates` | compensate with the inverse update, which commutes with the updates of other sagas |
+ * | *lost update*: a step writes a value computed from an earlier step's read | `stale-value` | `reread-value` | {@link rereadValue}: read the value again, and reject the step if it has changed |
  *
- * **They promise** that those sagas that are done could have come one after the other (*serializability*), and that those that are undone leave nothing.
+ * **Guarantees.** The completed sagas are serializable, and the compensated ones leave no effect.
  *
- * **They cost**: a semantic lock one more step at its service, and a saga that comes meanwhile waits. So sagas that lock in different orders wait for each other for ever
- * (`deadlock`), unless they give up after a deadline (`deadlock-ends`). A value that is read again makes sagas fail that would succeed alone.
+ * **Costs.** A semantic lock adds one step at its service, and makes concurrent sagas wait. Sagas that lock in
+ * different orders therefore deadlock (`deadlock`), unless they have a deadline (`deadlock-ends`). Rereading a value
+ * rejects sagas that would succeed alone.
  *
- * **Not offered**: a *version file*, which puts updates into their order where they arrive; and the choice between a saga and a distributed transaction *by value*.
+ * **Not implemented**: the *version file*, which reorders updates at their destination; and choosing between a saga and
+ * a distributed transaction *by value*.
  *
  * @module
  */
@@ -25,14 +28,18 @@ import { encode } from "../model/encoding.ts"
 import { defer } from "../system/process.ts"
 import { ifDone, type SagaStep } from "./saga/step.ts"
 
-/** What a service keeps, and the saga that has changed it and has not ended yet. */
+/**
+ * A service's data, and the unfinished saga that holds the semantic lock on it.
+ *
+ * @category Sagas
+ */
 export type Marked<S> = { readonly value: S; readonly pending: string | null }
 
 /**
- * A semantic lock: the step marks what it changes as pending, and steps of other sagas that do the same wait. The mark goes with the compensation, or with
- * the step `clear`, which belongs to the end of the saga.
+ * Wraps a step in a semantic lock. The step marks its data as pending, and the locking steps of other sagas wait. The
+ * mark is removed by the compensation, or by the step `clear`, which belongs at the end of the saga.
  *
- * @returns two steps for what is kept as {@link Marked}: `mark` in place of the one that is given, and `clear`, which cannot fail.
+ * @returns two steps on {@link Marked} data: `mark`, which replaces the given step, and `clear`, which cannot fail.
  *
  * @example
  * ```ts
@@ -49,6 +56,8 @@ export type Marked<S> = { readonly value: S; readonly pending: string | null }
  * mark.does({ value: 0, pending: "order1" }, "order2") === defer // => true
  * clear.does({ value: 0, pending: "order1" }, "order1") // => { value: 0, pending: null }
  * ```
+ *
+ * @category Sagas
  */
 export const semanticLock = <S>({ does, undoes, ...step }: SagaStep<S>): {
   readonly mark: SagaStep<Marked<S>>
@@ -73,7 +82,11 @@ export const semanticLock = <S>({ does, undoes, ...step }: SagaStep<S>): {
   },
 })
 
-/** What a service keeps, and what each saga that has not ended yet has read of it. */
+/**
+ * A service's data, and the value that each unfinished saga has read.
+ *
+ * @category Sagas
+ */
 export type Reread<S> = { readonly value: S; readonly read: { readonly [saga: string]: S } }
 
 /** Without what a saga has read. */
@@ -83,9 +96,9 @@ const forgotten = <S>({ read, value }: Reread<S>, saga: string): Reread<S> => ({
 })
 
 /**
- * A value that is read again: the step is refused if what the saga has read has changed since. It is an optimistic lock across steps.
+ * Wraps a step in an optimistic lock across steps: it is rejected if the value has changed since the saga read it.
  *
- * @returns two steps for what is kept as {@link Reread}: `read`, and `change` in place of the one that is given.
+ * @returns two steps on {@link Reread} data: `read`, and `change`, which replaces the given step.
  *
  * @example
  * ```ts
@@ -95,6 +108,8 @@ const forgotten = <S>({ read, value }: Reread<S>, saga: string): Reread<S> => ({
  * change.does({ value: 5, read: { sale1: 5 } }, "sale1") // => { value: 10, read: {} }
  * change.does({ value: 4, read: { sale1: 5 } }, "sale1") // => undefined
  * ```
+ *
+ * @category Sagas
  */
 export const rereadValue = <S extends Schema.Json>({ does, undoes, ...step }: SagaStep<S>): {
   readonly read: SagaStep<Reread<S>>

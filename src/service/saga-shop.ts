@@ -1,21 +1,24 @@
 /**
  * # A shop with a saga
  *
- * The same order as in the {@link shop}, without a transaction across services: the order is committed alone, with an event in a {@link transactionalOutbox}, and the event begins a
- * {@link saga} that takes the goods and the money, or gives back what it has taken. After Richardson, *Microservices Patterns* (2018), chapters 3 and 4. Both are subsystems, as they are.
- * New is one role: a consumer that begins a saga for each event.
+ * The order of the {@link shop}, without a distributed transaction. The order commits locally together with an event in
+ * a {@link transactionalOutbox}. The event starts a {@link saga} that takes the goods and the money, or returns what it
+ * has taken. Follows Richardson, *Microservices Patterns* (2018), chapters 3 and 4. Both patterns are used unchanged,
+ * as subsystems. The only new role is a consumer that starts a saga for each event.
  *
- * **It promises** that nothing is taken twice, nor for an order that was never committed, and that the customer is told the truth.
+ * **Guarantees.** Nothing is taken twice or for an uncommitted order, and the outcome reported to the customer is true.
  *
- * **In the end** every committed order has all that it wants, or nothing, if messages that are sent again and again arrive at some time, and every process that crashes comes back.
+ * **Liveness.** Every committed order completes or is fully compensated, if retransmitted messages eventually arrive
+ * and every crashed process restarts.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | the event is in the database of the order | a crash comes between the two, and the order waits for ever | `sabotage-outbox-forgotten` |
- * | the orchestrator writes the saga into its log before it answers | the event is marked, and nobody remembers it | `sabotage-saga-forgotten` |
- * | the services remember what they have done | the money is taken again | `sabotage-step-forgotten` |
+ * | the event is stored in the order's database | a crash loses it, and the order is never processed | `sabotage-outbox-forgotten` |
+ * | the orchestrator logs the saga before it acknowledges the event | the event is marked as sent, and the saga is lost | `sabotage-saga-forgotten` |
+ * | the services record their steps | the card is charged twice | `sabotage-step-forgotten` |
  *
- * **Which one?** In the {@link shop}, goods and money go together at once, and all stores must be up. Here each service is on its own, and others see an order that is undone later.
+ * **Choosing between the two.** The {@link shop} commits goods and money atomically, but needs all stores to be up.
+ * Here each service is independent, but others can see an order that is compensated later.
  *
  * @module
  */
@@ -35,7 +38,8 @@ import { transactionalOutbox } from "./transactional-outbox.ts"
 const starting = machine({ messages: KeyedMessage, replies: Schema.Json })
 
 /**
- * The role of a consumer that begins something for each event: it replies with the event. It may do so more than once, so what it begins must begin once, as a saga does.
+ * A consumer role that replies with each event, so that another role can start work on it. It does not deduplicate, so
+ * starting the work must be idempotent, as it is for a saga.
  *
  * @example
  * ```ts
@@ -46,6 +50,8 @@ const starting = machine({ messages: KeyedMessage, replies: Schema.Json })
  * const reaction = react("orders", eventStarter, {}, event, { now: 0, from: "shop" })
  * reaction._tag === "Next" && reaction.commands[0] // => { _tag: "SendReply", value: "order1" }
  * ```
+ *
+ * @category Shop
  */
 export const eventStarter = starting.process({
   initial: {},
@@ -59,10 +65,12 @@ export const eventStarter = starting.process({
 const nothing: SequentialObject<null, unknown, null> = { initial: null, apply: () => [null, null] }
 
 /**
- * A shop with one order: a database with an outbox, `outbox.service`; an orchestrator, `orders`; and the services `saga.stock`, `saga.payment`, or whatever they are called.
+ * A shop with one order: a database with an outbox, `outbox.service`; an orchestrator, `orders`; and the given
+ * services, such as `saga.stock` and `saga.payment`.
  *
- * @param definition - the `steps` of the order; what each of the `services` keeps at first, by its name; the `network`, and the `faults`, which are none unless given.
- * @throws InvalidSaga when the steps cannot be a saga, or belong to a service that does not exist.
+ * @param definition - the `steps` of the order; the initial data of the `services` by name; the `network`; and the
+ *   `faults` (default: none).
+ * @throws InvalidSaga when the steps do not form a valid saga, or name an unknown service.
  *
  * @example
  * ```ts
@@ -74,6 +82,8 @@ const nothing: SequentialObject<null, unknown, null> = { initial: null, apply: (
  * const { definition } = sagaShop({ steps: [take, charge], services: { stock: 1, payment: 1 }, network: unordered() })
  * definition.processes.map(({ name }) => name) // => ["outbox.service", "saga.stock", "saga.payment", "orders"]
  * ```
+ *
+ * @category Shop
  */
 export const sagaShop = ({ faults = {}, network, services, steps }: {
   readonly steps: ReadonlyArray<SagaStep>

@@ -1,37 +1,41 @@
 /**
  * # Saga
  *
- * A transaction across services, without a lock that all of them hold: a row of *steps*, each a transaction of one service. If one fails, those before it are undone, the last
- * one first, each by its *compensation*. After Garcia-Molina and Salem, *Sagas* (SIGMOD 1987), who have one database in mind; among services, and with steps that
- * need no compensation, after Richardson, *Microservices Patterns* (2018), chapter 4.
+ * A transaction across services without distributed locks: a sequence of *steps*, each a local transaction of one
+ * service. If a step fails, the earlier ones are undone in reverse order by their *compensations*. Follows
+ * Garcia-Molina and Salem, *Sagas* (SIGMOD 1987), which assumes a single database, and Richardson, *Microservices
+ * Patterns* (2018), chapter 4, for services and for steps that need no compensation.
  *
- * Here an *orchestrator* asks the services, one after the other, and keeps a log of where it is. Services that react to each other's events, without one, are a
- * {@link choreographedSaga}.
+ * Here an *orchestrator* requests the steps sequentially and logs its progress. {@link choreographedSaga} is the
+ * event-driven form without one.
  *
- * **It promises** that all of the saga is done in the end, or nothing is left of it, and that the client is told which: whatever crashes, and whatever is lost, late
- * or repeated. No step is done twice, and none is undone twice.
+ * **Guarantees.** A saga either completes or is fully compensated, and the client learns which, despite crashes and
+ * lost, delayed or duplicated messages. Each step and each compensation takes effect at most once.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | the log of the orchestrator survives a crash | nobody knows of the saga any more, and it stays half done | `sabotage-log-forgotten` |
- * | the orchestrator asks again | one message is lost, and the saga stays half done | `sabotage-asks-once` |
- * | each step that is done is undone | the client is told that nothing is left, and something is | `sabotage-never-undone` |
- * | a compensation has its effect once | the customer gets the money back twice | `sabotage-undone-twice` |
- * | a service remembers what it was told to undo, also if it had not done it | the compensation overtakes its step, which is done then; Seata calls that [*hanging*](https://seata.apache.org/docs/user/mode/saga/) | `sabotage-hanging` |
- * | a service remembers what it has refused | the request arrives again, and the step is done after the saga has ended | `sabotage-refusal-forgotten` |
+ * | the orchestrator's log is durable | after a crash, the saga stays partly executed | `sabotage-log-forgotten` |
+ * | the orchestrator retries | after one lost message, the saga stays partly executed | `sabotage-asks-once` |
+ * | every executed step is compensated | the client is told that the saga was undone, but a step remains in effect | `sabotage-never-undone` |
+ * | compensations are idempotent | the customer is refunded twice | `sabotage-undone-twice` |
+ * | a service records a compensation even if its step never ran | the compensation overtakes its step, which then runs; Seata calls this [*hanging*](https://seata.apache.org/docs/user/mode/saga/) | `sabotage-hanging` |
+ * | a service records its rejections | a duplicate request runs the step after the saga has ended | `sabotage-refusal-forgotten` |
  *
- * **In the end** every saga ends, if *each compensation succeeds at some time*: one that never does leaves its saga half undone for ever (`cannot-be-undone`). And if the
- * orchestrator and the services come back whenever they crash, the orchestrator and the one that it asks are up at the same time at some time, and messages that are sent again and
- * again arrive at some time.
+ * **Liveness.** Every saga ends if *each compensation eventually succeeds*; otherwise it stays partly compensated
+ * forever (`cannot-be-undone`). In addition, crashed processes must restart, the orchestrator and the service that it
+ * needs must eventually be up at the same time, and retransmitted messages must eventually arrive.
  *
- * **It does not promise** isolation: all others see each step at once, also if it is undone later.
+ * **Not guaranteed.** Sagas are not isolated: other transactions see each step immediately, even if it is compensated
+ * later.
  *
- * **It assumes** that a service changes its data and remembers the step in one local transaction, and that the steps after the last one that can fail
- * succeed at some time (*retriable*).
+ * **Assumes** that a service updates its data and records the step in one local transaction, and that the steps after
+ * the last one that can fail eventually succeed (they are *retriable*).
  *
- * **It costs** 2 messages and 2 delays for each step, as many for each compensation, and a forced write of the orchestrator and of the service for each.
+ * **Costs** 2 messages, 2 delays, and one forced write each by the orchestrator and the service, per step and per
+ * compensation.
  *
- * **Not in the paper**: a deadline, after which the orchestrator gives up what can still be undone. **Not offered**: steps side by side.
+ * **Differences from the paper**: an optional deadline, after which the orchestrator aborts a saga that can still be
+ * compensated. **Not implemented**: parallel steps.
  *
  * @module
  */
@@ -54,7 +58,7 @@ export { ifDone, InvalidSaga, type SagaStep, sagaSteps } from "./saga/step.ts"
 const orchestrator = machine({
   durable: {
     phase: Schema.Literals(["idle", "doing", "undoing", "done", "undone"]),
-    /** Which step it does or undoes: its place among the steps. */
+    /** The index of the step that it is executing or compensating. */
     at: Schema.Int,
   },
   messages: SagaMessage,
@@ -63,11 +67,11 @@ const orchestrator = machine({
 })
 
 /**
- * The orchestrator of one saga. Its environment tells it to `begin`, and is told how the saga has ended, again after each crash.
+ * The orchestrator of one saga. The input `begin` starts it. It replies with the outcome, and again after each restart.
  *
- * @param definition - the name of the `saga`, by which services know it; its `steps`; after how many ticks it asks again (`retry`), 1 unless given; after how many it gives up
- *   what can still be undone (`deadline`), never unless given.
- * @throws InvalidSaga when the steps cannot be a saga; InvalidDefinition when a time is no whole number of ticks, at least 1.
+ * @param definition - the name of the `saga`, which identifies it to the services; its `steps`; the `retry` interval in
+ *   ticks (default: 1); and an optional `deadline` in ticks, after which it aborts if it still can.
+ * @throws InvalidSaga when the steps do not form a valid saga; InvalidDefinition when a time is not a positive integer.
  *
  * @example
  * ```ts
@@ -80,6 +84,8 @@ const orchestrator = machine({
  * reaction._tag === "Next" && reaction.commands[0]
  * // => { _tag: "Send", to: "stock", message: { _tag: "DoStep", saga: "order1", step: "take" } }
  * ```
+ *
+ * @category Sagas
  */
 export const sagaOrchestrator = ({ deadline, retry = 1, saga, steps: given }: {
   readonly saga: string
@@ -88,7 +94,7 @@ export const sagaOrchestrator = ({ deadline, retry = 1, saga, steps: given }: {
   readonly deadline?: number
 }) => {
   const steps = sagaSteps(given)
-  wholeTicks("the time after which an orchestrator asks again", retry, 1)
+  wholeTicks("the retry interval of an orchestrator", retry, 1)
   if (deadline !== undefined) wholeTicks("the deadline of a saga", deadline, 1)
   const { cancelTimer, input, next, process, reply, send, setTimer } = orchestrator
   type State = MachineState<typeof orchestrator>
@@ -134,10 +140,12 @@ export const sagaOrchestrator = ({ deadline, retry = 1, saga, steps: given }: {
 const participant = machine({ durable: participantLog, messages: SagaMessage })
 
 /**
- * A service that takes part in sagas. It does and undoes its steps as it is told, each once, and answers also if that was earlier.
+ * A service that takes part in orchestrated sagas. It executes and compensates each of its steps at most once, and
+ * repeats its response to a duplicate request.
  *
- * @param definition - its name (`self`); what it `keeps` at first; the `steps` of sagas, of which it does its own.
- * @throws InvalidSaga when two of its own have the same name.
+ * @param definition - its name `self`; its initial data, `keeps`; and the `steps` of the sagas, of which it executes
+ *   its own.
+ * @throws InvalidSaga when two of its steps have the same name.
  *
  * @example
  * ```ts
@@ -155,9 +163,11 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
  * taken.kept // => 4
  * hear(taken, "DoStep").kept // => 4
  *
- * // It was told to undo the step before it was told to do it.
+ * // The compensation has overtaken its step.
  * hear(hear(stock.start.state, "UndoStep"), "DoStep").kept // => 5
  * ```
+ *
+ * @category Sagas
  */
 export const sagaParticipant = ({ keeps, self, steps }: {
   readonly self: string
@@ -186,11 +196,11 @@ export const sagaParticipant = ({ keeps, self, steps }: {
 }
 
 /**
- * Sagas, each with its orchestrator, and the services that take part in them.
+ * A system of sagas, each with its own orchestrator, and the participating services.
  *
- * @param definition - the steps of each of the `sagas`, by its name; what each of the `services` keeps at first, by its name; the `deadline` of each saga, as for
- *   {@link sagaOrchestrator}; the `network`, the `clock` and the `faults`, of which the last two are none unless given.
- * @throws InvalidSaga when steps cannot be a saga, belong to a service that does not exist, or two of one service have the same name.
+ * @param definition - the steps of the `sagas` by name; the initial data of the `services` by name; the `deadline` of
+ *   each saga, as for {@link sagaOrchestrator}; the `network`; and optionally a `clock` and `faults`.
+ * @throws InvalidSaga when steps do not form a valid saga, name an unknown service, or share a name within a service.
  *
  * @example
  * ```ts
@@ -206,6 +216,8 @@ export const sagaParticipant = ({ keeps, self, steps }: {
  * })
  * definition.processes.map(({ name }) => name) // => ["order1", "order2", "stock", "payment"]
  * ```
+ *
+ * @category Sagas
  */
 export const saga = ({ clock, deadline, faults = {}, network, sagas, services }: {
   readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }

@@ -1,46 +1,57 @@
 /**
- * # A shop of small services
+ * # A microservice shop
  *
- * Customers order goods from an application that consists of small services, any one of which may stop. It is composed of machines that exist: customers with an
- * {@link idempotencyKey}; a balancer that chooses as {@link roundRobin} does; and two replicated services, such as {@link primaryBackup}, for the inventory and the
- * payments. New is only what lies between them: order services that are the coordinators of *two-phase commit* (Gray, *Notes on Data Base Operating Systems*, 1978), as clients of both
- * stores.
+ * An application that survives the failure of any one server, composed from existing parts: customers with an
+ * {@link idempotencyKey}, a {@link roundRobin} load balancer, and two replicated stores, such as {@link primaryBackup},
+ * for the inventory and the payments. The new part is the order services. They are clients of both stores, and
+ * coordinate *two-phase commit* between them (Gray, *Notes on Data Base Operating Systems*, 1978).
  *
- * | | |
+ * | process | role |
  * |---|---|
- * | customer | sends its order with a key, and again until it is answered |
- * | balancer | passes each request on to one of the order services |
- * | order service | looks what is left, reserves the goods in the version that it has seen, then the money; takes both, and tells the customer |
- * | store | keeps its vote on each order, and answers when all its servers have it |
+ * | customer | sends its order with a key, and retries until it gets a result |
+ * | balancer | routes each request to an order service, and sends an order that stays unfinished to the next one |
+ * | order service | reads the stock, reserves the goods at that version and then the money, commits both, and responds |
+ * | store | records its vote on each order, and responds once all its servers have it |
  *
- * An order service keeps nothing on a disk. The votes are kept by the stores and never change, and the decision follows from them alone. So any service that is asked for
- * an order can end what another has begun, and both come to the same decision. No participant is ever blocked.
+ * An order service stores nothing about an order on disk. The stores keep the votes, which never change and alone
+ * determine the decision. Any service can therefore finish an order that another one started, and reaches the same
+ * decision.
  *
- * **It promises** that a customer pays once for an order, or not at all; that no more is sold than there is; that goods and money go together; and that an order that was
- * confirmed is not lost when any one server stops.
+ * **Guarantees.** A customer pays at most once per order. Nothing is oversold. No order commits in one store and aborts
+ * in the other. A confirmed order survives the failure of any one server.
  *
- * **In the end** every order is answered, if messages that are sent again and again arrive at some time, and an order service and a server of each store stay up.
+ * **Liveness.** Every order gets a result if its customer keeps retrying, retransmitted messages eventually arrive, and
+ * one order service and one server of each store stay up. If the customer gives up, the balancer's recovery still
+ * finishes the order, so no reservation is blocked forever.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | the stores know an order by the key of its customer | two services charge for it | `key-of-attempt` |
- * | goods are taken in the version that was seen | the last book is sold twice | `no-version` |
- * | both stores vote before one of them takes anything | the goods are gone, and the money is not there | `one-phase` |
- * | the stores alone decide | a service aborts an order that another one commits | `sabotage-refuses-alone` |
+ * | the stores identify an order by the customer's key | two services both charge for it | `key-of-attempt` |
+ * | the reservation checks the version that was read | the last book is sold twice | `no-version` |
+ * | both stores vote before either commits | the goods are gone, and the payment fails | `one-phase` |
+ * | only the stores' votes decide | one service aborts an order that another commits | `sabotage-refuses-alone` |
  * | each store has a second server | a confirmed order is lost | `one-server` |
- * | a store waits for that one before it answers | a confirmed order is lost | `sabotage-answers-early` |
- * | there is a second order service | nobody answers | `one-service` |
- * | the balancer goes on to another service | it always chooses the one that has stopped | `sticky-balancer` |
- * | customers ask again | the service that was asked has stopped | `sabotage-asks-once` |
+ * | a store replicates before it responds | a confirmed order is lost | `sabotage-answers-early` |
+ * | there is a second order service | orders get no result | `one-service` |
+ * | the balancer moves on to another service | it keeps choosing the stopped one | `sticky-balancer` |
+ * | customers retry | an order sent to a stopped service gets no result | `sabotage-asks-once` |
+ * | the balancer recovers unfinished orders | a reservation is blocked forever when its service stops and its customer gives up | `sabotage-no-recovery` |
  *
- * **It assumes** that the balancer does not stop, that an order service that has stopped comes back under another name, and that each customer has one order.
+ * Recovery repeats an order's work just as a retry does. To keep them small, the suite's configurations that are not
+ * about recovery turn it off.
  *
- * **It costs** 13 messages, one after the other, for an order that is accepted, and those that the stores exchange among their servers.
+ * **Assumes** that the balancer does not stop permanently, that an order service which loses its disk comes back under
+ * a new name, and that each customer has one order.
  *
- * **It does not offer** that an order is accepted whenever there are goods: of two that come at once, the second may be refused since the version has changed.
- * Nor does a store forget an order.
+ * **Costs** 13 sequential messages for an accepted order, one more to report it to the balancer, and the replication
+ * within the stores. The balancer forces two writes per order.
  *
- * **Where the whole is too large**, {@link atomicService} stands for a store, which {@link standsFor} allows only with a check that says so.
+ * **Not guaranteed.** An order may be rejected although goods are in stock, if a concurrent order has changed the
+ * version. The stores commit one after the other, so a reader can see one commit before the other. Stores never forget
+ * an order.
+ *
+ * If the whole system is too large to check, {@link standsFor} replaces a store with {@link atomicService}, given a
+ * check that justifies it.
  *
  * @module
  */
@@ -57,35 +68,47 @@ import type { Network } from "../system/network.ts"
 import type { AnyProcess } from "../system/process.ts"
 import { subsystem } from "../system/subsystem.ts"
 import { type Attempts, keyedClient } from "./idempotency-key.ts"
-import { loadBalancer } from "./shop/load-balancer.ts"
+import { loadBalancer, type OrderRecovery } from "./shop/load-balancer.ts"
 import { type OrderTaking, orderTaking, type ShopOrder } from "./shop/order-taking.ts"
 import { reservations } from "./shop/reservations.ts"
 
-export { loadBalancer, RoutedMessage } from "./shop/load-balancer.ts"
+export { loadBalancer, type OrderRecovery, RoutedMessage } from "./shop/load-balancer.ts"
 export { OrderResult, type OrderTaking, orderTaking, ShopOrder, StoreRequest } from "./shop/order-taking.ts"
 export * from "./shop/reservations.ts"
 
-/** An order names an item, or a card, that is not there. */
+/**
+ * An order names an item or a card that does not exist.
+ *
+ * @category Errors
+ */
 export class UnknownItem extends Data.TaggedError("UnknownItem")<{
   readonly store: "inventory" | "payment"
   readonly item: string
   readonly known: ReadonlyArray<string>
 }> {
   override get message(): string {
-    return `there is no ${this.item} in the ${this.store} store; there are: ${this.known.join(", ") || "none"}`
+    return `there is no ${this.item} in the ${this.store} store; expected one of: ${this.known.join(", ") || "none"}`
   }
 }
 
-/** Makes a replicated service, whose clients are `c1`, `c2`, …: `primaryBackup`, say, or what stands for it. */
+/**
+ * Creates a replicated service with clients `c1`, `c2`, …, such as `primaryBackup` or a specification that stands for
+ * it.
+ *
+ * @category Shop
+ */
 export type ReplicatedStore = (service: ServiceDefinition) => SystemDefinition<any>
 
 /**
- * A shop: customers `c1`, `c2`, …, a `balancer`, order services `o1`, `o2`, …, and the stores `inventory` and `payment`.
+ * A shop: customers `c1`, `c2`, …, a `balancer`, order services `o1`, `o2`, …, and the stores `inventory` and
+ * `payment`.
  *
- * @param definition - the `orders`, one for each customer, with the `attempts` and the `backOff` of {@link keyedClient}; the `stock` of the inventory, and the `money` on each
- *   card; how many order `services`; how each store is kept running: `inventory`, `payment`; the `balancer`, {@link roundRobin} unless given; how orders are taken, as
- *   {@link OrderTaking} says; the `network`; and the `faults` besides those of the stores, none unless given.
- * @throws {@link UnknownItem} when an order is for an item, or from a card, that is not there.
+ * @param definition - the `orders`, one per customer, with the `attempts` and `backOff` of {@link keyedClient}; the
+ *   `stock`, and the `money` on each card; the number of order `services`; the replication protocols of `inventory` and
+ *   `payment`; the `balancer` (default: {@link roundRobin}); the {@link OrderTaking} options; the {@link OrderRecovery}
+ *   options; the `network`; and `faults` in addition to those of the stores. By default, `recoveries` gives every
+ *   service one turn, and one more for each message that the network may lose.
+ * @throws {@link UnknownItem} when an order names an unknown item or card.
  *
  * @example
  * ```ts
@@ -106,6 +129,8 @@ export type ReplicatedStore = (service: ServiceDefinition) => SystemDefinition<a
  * definition.processes.map(({ name }) => name)
  * // => ["inventory.views", "inventory.s1", "inventory.s2", "payment.views", "payment.s1", "payment.s2", "balancer", "o1", "o2", "c1"]
  * ```
+ *
+ * @category Shop
  */
 export const shop = (
   {
@@ -118,11 +143,13 @@ export const shop = (
     network,
     orders,
     payment,
+    recoverAfter,
+    recoveries: givenRecoveries,
     services,
     stock,
     transactionOf = "order",
     ...attempts
-  }: Attempts & Partial<OrderTaking> & {
+  }: Attempts & OrderRecovery & Partial<OrderTaking> & {
     readonly orders: ReadonlyArray<ShopOrder>
     readonly stock: { readonly [item: string]: number }
     readonly money: { readonly [card: string]: number }
@@ -139,6 +166,9 @@ export const shop = (
     if (!Object.hasOwn(money, card)) throw new UnknownItem({ store: "payment", item: card, known: Object.keys(money) })
   }
   const servers = names("o", services)
+  // Every service gets a turn, and one more for each message that may be lost.
+  const { loss } = network
+  const recoveries = givenRecoveries ?? (loss === "unbounded" ? loss : Math.max(0, (loss + 1) * services - 1))
   // The order service says what it asks.
   const clients = servers.map(() => ({ operations: [], requests: "unbounded" as const }))
   const players = Object.fromEntries(names("c", services).map((client, index) => [client, servers[index]!]))
@@ -146,7 +176,7 @@ export const shop = (
   const moneyStore = subsystem("payment", payment({ object: reservations(money), clients, network }), players)
   const orderService = (self: string, client: string): AnyProcess =>
     composedProcess({
-      orders: orderTaking(self, { commitment, goods, transactionOf }),
+      orders: orderTaking(self, { commitment, goods, transactionOf, ...recoveries !== 0 && { balancer: "balancer" } }),
       inventory: goodsStore.roles[client] as AnyProcess,
       payment: moneyStore.roles[client] as AnyProcess,
     }, {
@@ -158,7 +188,10 @@ export const shop = (
     name: "a shop",
     subsystems: [goodsStore, moneyStore],
     processes: [
-      named("balancer", loadBalancer(servers, balancer)),
+      named(
+        "balancer",
+        loadBalancer(servers, balancer, { recoveries, ...recoverAfter !== undefined && { recoverAfter } }),
+      ),
       ...servers.map((self, index) => named(self, orderService(self, `c${index + 1}`))),
       ...names("c", orders.length).map((name, index) =>
         named(name, keyedClient({ service: "balancer", key: `order of ${name}`, request: orders[index]!, ...attempts }))

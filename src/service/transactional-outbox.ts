@@ -1,33 +1,34 @@
 /**
  * # Transactional outbox and idempotent consumer
  *
- * A service writes an order into its database, and others must hear of it. No transaction holds the database and the message together: whichever comes first,
- * a crash between the two leaves one without the other. So the service writes the event into a table of the same database, the *outbox*, in the transaction of
- * the order; a *relay* reads the table, and sends each event until the consumer has answered. After Richardson, *Microservices Patterns* (2018), chapter 3: this relay is his *polling
- * publisher*.
+ * A service that commits an order and publishes an event has a *dual write* problem: no transaction spans the database
+ * and the message, so a crash between the two leaves one without the other. The service therefore writes the event to
+ * an *outbox* table in the order's transaction. A *relay* polls the table, and sends each event until the consumer
+ * acknowledges it. Follows the *polling publisher* of Richardson, *Microservices Patterns* (2018), chapter 3.
  *
- * An event may thus come more than once. The consumer is a {@link keyedService}: the number of the event is its idempotency key.
+ * Delivery is at least once. The consumer is a {@link keyedService} that uses the event's id as its idempotency key.
  *
- * **It promises** that an event is published if and only if its order is committed, and that its effect happens once, whatever is lost, late or repeated, and
- * whichever process crashes.
+ * **Guarantees.** An event is published if and only if its order commits, and takes effect once, despite crashes and
+ * lost, delayed or duplicated messages.
  *
- * | what is missing | what happens | shown by |
+ * | rule | what happens without it | shown by |
  * |---|---|---|
- * | the outbox: first the order, then the event | a crash comes between the two, and nobody hears of the order | `sabotage-order-then-event` |
- * | the outbox: first the event, then the order | others act on an order that was never committed | `sabotage-event-then-order` |
- * | the relay marks what the consumer has answered | an event is marked, and the message is lost | `sabotage-marked-too-early` |
- * | it asks for what is not marked, and not for what is above the last number | a transaction commits later than one with a higher number, and its event is never sent | `sabotage-above-the-last` |
- * | the consumer looks for the number | an event comes twice, and has its effect twice | `sabotage-not-idempotent` |
- * | it writes the number in the transaction of the effect | the same after a crash | `sabotage-mark-apart` |
+ * | an outbox, instead of committing and then publishing | a crash in between loses the event | `sabotage-order-then-event` |
+ * | an outbox, instead of publishing and then committing | consumers act on an order that never commits | `sabotage-event-then-order` |
+ * | the relay marks an event only when it is acknowledged | the event is marked, and the message is lost | `sabotage-marked-too-early` |
+ * | it polls for unmarked events, not for ids above the last one | a transaction commits after one with a higher id, and its event is never sent | `sabotage-above-the-last` |
+ * | the consumer deduplicates by id | a redelivered event takes effect twice | `sabotage-not-idempotent` |
+ * | it stores the id in the same transaction as the effect | an event takes effect twice after a crash | `sabotage-mark-apart` |
  *
- * **In the end** the event of each committed order has had its effect, if the relay goes on, messages that are sent again and again arrive at some time, and neither the
- * service nor the consumer stops for good.
+ * **Liveness.** The event of every committed order eventually takes effect, if the relay keeps polling, retransmitted
+ * messages eventually arrive, and neither the service nor the consumer stops permanently.
  *
- * **It assumes** that the numbers of events are given once, as by a sequence: one that was rolled back is left out.
+ * **Assumes** that event ids are never reused, as with a database sequence, which skips the ids of rolled-back
+ * transactions.
  *
- * **It costs** 2 messages for each event if nothing fails, and a forced write for its mark. An event waits until the relay looks.
+ * **Costs**, without failures: 2 messages per event, and a forced write to mark it. An event waits for the next poll.
  *
- * **It does not offer** an order of the events: they are sent as they are committed, and may overtake each other on their way.
+ * **Not guaranteed.** Events are sent in commit order, but may arrive in any order.
  *
  * @module
  */
@@ -46,15 +47,15 @@ import { KeyedMessage, keyedService } from "./idempotency-key.ts"
 
 const service = machine({
   durable: {
-    /** The orders that are committed, the first one first. */
+    /** The committed orders, in commit order. */
     committed: Schema.Array(Schema.Json),
-    /** Their events, each with its number, and whether the consumer has answered. */
+    /** Their events, each with its id and whether the consumer has acknowledged it. */
     outbox: Schema.Array(Schema.Struct({ id: Schema.Int, event: Schema.Json, isSent: Schema.Boolean })),
-    /** The last number that was given. A database takes none back. */
+    /** The latest id assigned. Like a database sequence, it is not rolled back. */
     lastId: Schema.Int,
   },
   volatile: {
-    /** The transactions that have begun, with their numbers. A crash rolls them back. */
+    /** The open transactions with their ids. A crash rolls them back. */
     open: Schema.Array(Schema.Struct({ id: Schema.Int, order: Schema.Json })),
   },
   messages: KeyedMessage,
@@ -62,15 +63,16 @@ const service = machine({
 })
 
 /**
- * A service with an outbox. Its environment begins the transaction of an order (input `begin`), and commits it (`commit`); transactions that are open at the same
- * time may commit in any order. Its relay looks into the outbox whenever the timer `relay` fires.
+ * A service with an outbox. The input `begin` starts an order's transaction, and `commit` commits it. Concurrent
+ * transactions may commit in any order. The relay polls the outbox whenever the timer `relay` fires.
  *
- * It can be the outbox of another process: as a role of a {@link touchstone!composedProcess | composedProcess}, both inputs may have wires from what that process replies. Then its event
- * is written in the step in which it does what the event tells of.
+ * As a role in a {@link touchstone!composedProcess | composedProcess}, it can be the outbox of another role: wire both
+ * inputs to that role's replies, and the event is written in the same step as the change that it describes.
  *
- * @param definition - `self`: its name, with which the keys of its events begin; the `consumer`; the `orders` that it may be given, each once; `eventOf`: what the
- *   consumer is asked for an order, the order itself unless given; `period`: after how many ticks the relay looks again, 1 unless given.
- * @throws InvalidDefinition when the period is not a whole number of ticks, at least 1.
+ * @param definition - its name `self`, which prefixes the keys of its events; the `consumer`; the `orders`, each of
+ *   which can be placed once; `eventOf`, which maps an order to its event (default: the order itself); and the polling
+ *   `period` in ticks (default: 1).
+ * @throws InvalidDefinition when the period is not a positive integer.
  *
  * @example
  * ```ts
@@ -83,6 +85,8 @@ const service = machine({
  * const reaction = react("shop", shop, begun, commit, { now: 0 })
  * reaction._tag === "Next" && reaction.state.outbox // => [{ id: 1, event: { ship: "tea" }, isSent: false }]
  * ```
+ *
+ * @category Transactional outbox
  */
 export const outboxService = (
   { consumer, eventOf = (order) => order, orders, period = 1, self }: {
@@ -139,10 +143,10 @@ export const outboxService = (
 }
 
 /**
- * A `service` with an outbox, and a `consumer` of its events.
+ * A system of a `service` with an outbox, and a `consumer` of its events.
  *
- * @param definition - the `orders`; `eventOf`: what the consumer is asked for an order; the `object` that this changes; the `network`, the `clock` and the `faults`, of
- *   which the last two are none unless given.
+ * @param definition - the `orders`; `eventOf`, which maps an order to its event; the consumer's `object`, to which
+ *   events are applied; the `network`; and optionally a `clock` and `faults`.
  *
  * @example
  * ```ts
@@ -158,6 +162,8 @@ export const outboxService = (
  * })
  * definition.processes.map(({ name }) => name) // => ["service", "consumer"]
  * ```
+ *
+ * @category Transactional outbox
  */
 export const transactionalOutbox = <N extends AnyNetwork>({ clock, eventOf, faults = {}, network, object, orders }: {
   readonly orders: ReadonlyArray<Schema.Json>
@@ -171,7 +177,7 @@ export const transactionalOutbox = <N extends AnyNetwork>({ clock, eventOf, faul
     name: "transactional outbox",
     processes: [
       named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
-      named("consumer", keyedService({ object, atOnce: true })),
+      named("consumer", keyedService({ object, atOnce: true, keyScope: "global" })),
     ],
     network,
     ...(clock !== undefined && { clock }),

@@ -1,5 +1,5 @@
 /**
- * The ABD register: one writer or several, with a minority of replicas down or all of them crashing; and ways to break it.
+ * The ABD register suite: one or several writers, a stopped minority, crashes of any process, and seeded bugs.
  *
  * @module
  */
@@ -7,16 +7,26 @@ import { Schema } from "effect"
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import { abdAnswers, abdProperties } from "../../../spec/replication/index.ts"
 import { flexible, majority, type QuorumSystem, quorumSystem } from "../../../src/consensus/index.ts"
-import { type Faults, fifo, names, type Network, range, type RegisterOperation, unordered } from "../../../src/index.ts"
+import {
+  type ClientHistory,
+  type Faults,
+  fifo,
+  names,
+  type Network,
+  range,
+  type RegisterOperation,
+  unordered,
+} from "../../../src/index.ts"
 import { abdClient, abdRegister } from "../../../src/replication/index.ts"
 import { untyped } from "../../../src/system/machine.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import type { Change } from "../sabotage.ts"
 import { abdRegisterPage } from "./abd-register/page.ts"
+import { completes, everyCrash, everyPair, serviceFeatures } from "./workload.ts"
 
 /** For processes whose types the compiler does not know. */
 const { next, reply } = untyped
@@ -24,12 +34,14 @@ const { next, reply } = untyped
 const constants = {
   replicas: atLeast(1, "replicas"),
   writers: atLeast(1, "clients that write"),
-  writes: atLeast(1, "writes of each writer"),
+  writes: atLeast(1, "writes per writer"),
   readers: atLeast(0, "clients that read"),
-  reads: atLeast(1, "reads of each reader"),
+  reads: atLeast(1, "reads per reader"),
   crashes: atLeast(0, "crashes, each followed by a recovery"),
-  crashing: Schema.Literals(["replicas", "writers", "readers", "all"]).annotate({ description: "who may crash" }),
-  stops: atLeast(0, "replicas that stop"),
+  crashing: Schema.Literals(["replicas", "writers", "readers", "all"]).annotate({
+    description: "the processes that may crash",
+  }),
+  stops: atLeast(0, "replicas that stop permanently"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -37,6 +49,8 @@ type Constants = ConstantsOf<typeof constants>
 /** What may go wrong. */
 interface Circumstances extends Timing {
   readonly network?: Network
+  /** Replaces the faults that the constants give. */
+  readonly faults?: Faults
   /** Which replicas are enough: more than half, unless given. */
   readonly quorums?: (replicas: ReadonlyArray<string>) => QuorumSystem
 }
@@ -72,7 +86,7 @@ const registerOf = (constants: Constants, circumstances: Circumstances) =>
   abdRegister({
     ...definitionOf(constants, circumstances),
     network: circumstances.network ?? unordered(),
-    faults: faultsOf(constants),
+    faults: circumstances.faults ?? faultsOf(constants),
     recording: askedAndReplied,
   })
 
@@ -131,10 +145,20 @@ export const abdRegisterSuite: Suite = suite({
   name: "replication/abd-register",
   page: abdRegisterPage,
   aliases: ["abd-register"],
-  description: "A register that replicas keep without consensus, of one writer or several",
+  description: "A linearizable register on quorums, without consensus, for one or several writers",
   source:
     "Attiya, Bar-Noy and Dolev, Sharing memory robustly in message-passing systems (1995); Lynch and Shvartsman (1997)",
   constants,
+  pairwise: {
+    features: {
+      reads: serviceFeatures.reads,
+      serverRestart: serviceFeatures.serverRestart,
+      clientRestart: ({ history }) =>
+        Object.values<ClientHistory>(history).some(({ abandoned }) => abandoned !== undefined),
+      severalWriters: ({ state }) => state.c1.written > 0 && state.c2.written > 0,
+    },
+    progress: completes,
+  },
   configurations: [
     holds("one-writer", base, claiming({}, safe, answered), 18040, 81812, 21),
     // What was sent may arrive again for ever, or never.
@@ -146,6 +170,25 @@ export const abdRegisterSuite: Suite = suite({
     { ...holds("two-readers-3", { ...base, readers: 2 }, claiming(inOrder, safe), 5843078, 37241911, 34), long: true },
     // One of three replicas stops: everybody is answered.
     holds("minority-stops", { ...base, stops: 1 }, claiming({}, safe, answered), 74443, 406631, 21),
+    fuzzed(
+      "all-faults-5",
+      { ...base, replicas: 5, writers: 2, reads: 2 },
+      claiming(
+        { network: unordered({ duplication: 2 }), faults: everyCrash(names("r", 5), names("c", 3)) },
+        safe,
+        answered,
+      ),
+      { walks: 35, depth: 300 },
+      ...everyPair(
+        "reads",
+        "serverRestart",
+        "clientRestart",
+        "severalWriters",
+        "duplication",
+        "crashStop",
+        "crashRecovery",
+      ),
+    ),
     // Two of them: nobody is told anything wrong, but who asks waits for ever.
     violating("majority-stops", { ...base, readers: 0, stops: 2 }, "answered", 5, {}),
     // A replica crashes, and comes back with its disk.

@@ -1,13 +1,15 @@
 /**
- * Chain replication: any server of the chain stops, or restarts and comes back as its tail; reads at the tail and anywhere; and ways to break it.
+ * The chain replication suite: crashes at any position, joins, reads at the tail and at other servers, and seeded bugs.
  *
  * @module
  */
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import {
   chainAcknowledges,
+  clientsFinish,
   nobodyWaits,
   replicatedService,
+  servesAsMember,
   serviceAnswers,
   updatePropagation,
   viewsChange,
@@ -18,20 +20,39 @@ import {
   type DetectorKind,
   type Faults,
   fifo,
+  ignore,
   names,
   type Network,
-  range,
-  register,
+  system,
   unordered,
 } from "../../../src/index.ts"
 import { chainReplication } from "../../../src/replication/index.ts"
 import { untyped } from "../../../src/system/machine.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
-import { saying, without } from "../sabotage.ts"
+import { type Change, saying, without } from "../sabotage.ts"
 import { chainReplicationPage } from "./chain-replication/page.ts"
+import {
+  busy,
+  clientCrash,
+  completes,
+  dropsJoin,
+  everyCrash,
+  everyPair,
+  executesAgain,
+  hasJoined,
+  leaderFailsAfterJoin,
+  objectOf,
+  requestsOf,
+  restricted,
+  retries,
+  reusesNumbers,
+  serviceFeatures,
+  type Workload,
+  workloadOf,
+} from "./workload.ts"
 
 /** For processes whose types the compiler does not know. */
 const { next, send } = untyped
@@ -41,61 +62,69 @@ const constants = {
   writers: atLeast(0, "clients that write"),
   readers: atLeast(
     0,
-    "clients that read, the first one at the tail, the second one at the server before it, and so on",
+    "clients that read: the first at the tail, the second at its predecessor, and so on",
   ),
-  failures: atLeast(0, "servers that fail, or are taken for failed, one after the other or at once"),
+  failures: atLeast(0, "server failures or wrong suspicions, sequential or concurrent"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
 /** What goes wrong, who finds out, and how clients read. */
-interface Circumstances extends Timing {
+interface Circumstances extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly network?: Network
   readonly reads?: "anywhere" | "asUpdates"
   /** Who is in the chain at first; all unless given. */
   readonly members?: ReadonlyArray<string>
+  /** The position at which all readers read, instead of one each. */
+  readonly readsAt?: number
+  /** Whether a ghost records the clients' retries. */
+  readonly recordsRetries?: boolean
 }
 
-const object = register("v0")
-
-const chains = (
-  { readers, servers, writers }: Constants,
-  { detector = "perfect", faults = {}, members, network = fifo(), reads }: Circumstances,
-) =>
-  chainReplication({
-    object,
+const chains = (constants: Constants, circumstances: Circumstances) => {
+  const { servers, writers } = constants
+  const { detector = "perfect", faults = {}, maxSessions, members, network = fifo(), reads, readsAt, recordsRetries } =
+    circumstances
+  const { definition } = chainReplication({
+    object: objectOf(circumstances),
     servers: names("s", servers),
-    clients: [
-      ...range(1, writers).map((writer) => ({ operations: [{ _tag: "Write", value: `v${writer}` }], requests: 1 })),
-      ...range(1, readers).map((reader) => ({
-        operations: [{ _tag: "Read" }],
-        requests: 1,
-        readsAt: Math.max(0, servers - reader),
-      })),
-    ],
+    clients: workloadOf(constants, circumstances).map((client, index) =>
+      index < writers ? client : { ...client, readsAt: readsAt ?? Math.max(0, servers - 1 - (index - writers)) }
+    ),
     ...members !== undefined && { members },
     ...reads !== undefined && { reads },
+    maxSessions,
     network,
     detector,
     faults,
     recording: askedAndReplied,
   })
+  return system({ ...definition, ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } } })
+}
 
 type Claims = Claim<ReturnType<typeof chains>, Constants, Circumstances>
 
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
-const safe: Claims = (system, constants) => ({
-  ...replicatedService(system, { object, requests: constants.writers + constants.readers }),
-  updatePropagation: updatePropagation(system, { object, servers: names("s", constants.servers) }),
+const safe: Claims = (system, constants, circumstances) => ({
+  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
+  updatePropagation: updatePropagation(system, {
+    object: objectOf(circumstances),
+    servers: names("s", constants.servers),
+  }),
   nobodyWaits: nobodyWaits(system, clientsOf(constants)),
 })
 
 const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 
 const acknowledges: Claims = (system, { servers }) => chainAcknowledges(system, names("s", servers))
+
+/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
+const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
+
+const members: Claims = (system, { servers }) => ({ servesAsMember: servesAsMember(system, names("s", servers)) })
 
 /** A server that fails costs one view without it, and one to join again. */
 const views: Claims = (system, { failures }) => viewsChange(system, { changes: 2 * failures, views: "views" })
@@ -119,9 +148,69 @@ const slow = (network: Network = fifo()) => ({ failures }: Constants): Circumsta
 })
 const inAnyOrder: Circumstances = { network: unordered() }
 
+const counts = (constants: Constants): Circumstances => ({ ...stops(constants), counts: true })
+const clientRestarts: Circumstances = { counts: true, faults: clientCrash }
+const afterJoin: Circumstances = { ...leaderFailsAfterJoin, members: ["s1"] }
+/** s2 restarts while it joins. */
+const joinerRestarts: Circumstances = { members: ["s1"], faults: { crashRecovery: { total: 1, of: ["s2"] } } }
+
+/** Keeps the state space small: the view service's announcements arrive before anything else happens, in a fixed order. */
+const announcedPromptly = (assumption: string, allows: Parameters<typeof restricted>[1]) =>
+  restricted(`new views are announced instantly; ${assumption}`, (action, s, args) => {
+    const uninformed = Object.keys(s.status).toSorted()
+      .find((to) => to !== "views" && s.status[to] === "up" && s.channels[`views → ${to}`].length > 0)
+    if (uninformed === undefined) return allows(action, s, args)
+    return action === "deliver" && args.channel.from === "views" && args.channel.to === uninformed
+  })
+
+/** s2, s3 and s4 join. s2 restarts when s3 is behind it, so it can receive a newer state than s3 keeps. */
+const middleJoinerRestarts: Circumstances = {
+  ...joinerRestarts,
+  timers: announcedPromptly(
+    "servers join in order; the write and an instant restart come between the joins of s3 and s4",
+    (action, s, args) => {
+      const { number } = s.state.views.view
+      if (s.status.s2 !== "up") return action === "restart"
+      if (action !== "deliver") return number === 3 && (action === "c1.ask" || action === "crash")
+      return args.channel.to !== "views" || args.channel.from === `s${number + 1}`
+    },
+  ),
+}
+
+/** The head queries a joining tail, and becomes its predecessor when s2 stops. */
+const middleStopsDuringJoin: Circumstances = {
+  members: ["s1", "s2"],
+  readsAt: 0,
+  faults: { crashStop: { total: 1, of: ["s2"] } },
+  timers: announcedPromptly(
+    "clients start, and s2 stops, after s3 has joined",
+    (action, s) => action === "deliver" || s.state.views.view.number > 1,
+  ),
+}
+
+const everything = (reads: "anywhere" | "asUpdates") => (constants: Constants): Circumstances => ({
+  ...busy,
+  recordsRetries: true,
+  reads,
+  members: names("s", constants.servers - (reads === "anywhere" ? 2 : 1)),
+  faults: everyCrash(names("s", constants.servers), clientsOf(constants)),
+  ...reads === "anywhere"
+    ? { readsAt: 1 }
+    : { network: unordered(), detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } },
+})
+const shared = { ...serviceFeatures, join: hasJoined }
+const bothModes = [...Object.keys(shared), "crashStop", "crashRecovery"]
+
+/** Seeded bug: a restarted server takes the place of its previous incarnation. */
+const sameIncarnation: Change = {
+  restart: (_, state) => next({ ...state, sessions: null }, send("views", { _tag: "Join", view: state.view.number })),
+}
+
 const base = { servers: 3, writers: 1, readers: 1, failures: 1 }
 const pair = { ...base, servers: 2 }
 const writes = { ...base, readers: 0 }
+const pairWrites = { ...writes, servers: 2 }
+const five = { ...base, servers: 5, writers: 2 }
 /** Nobody asks for anything: this is about views alone, so there may be more failures. */
 const idle = { ...pair, writers: 0, readers: 0 }
 
@@ -131,10 +220,16 @@ export const chainReplicationSuite: Suite = suite({
   page: chainReplicationPage,
   aliases: ["chain-replication"],
   description:
-    "A register that a chain of servers keeps: the head takes updates, the tail answers them, and reads are answered anywhere",
+    "A register or counter replicated along a chain: the head receives updates, the tail acknowledges them, and any server serves reads",
   source:
     "van Renesse and Schneider, Chain replication for supporting high throughput and availability (2004); Terrace and Freedman, Object storage on CRAQ (2009)",
   constants,
+  pairwise: {
+    // Only the configurations with `reads: "anywhere"` have a witness for `localReads`.
+    features: { ...shared, localReads: shared.reads },
+    progress: completes,
+    excluded: { "localReads + wrongSuspicions": { violated: "only-slow" } },
+  },
   configurations: [
     holds("in-any-order", { ...base, writers: 2 }, claiming(inAnyOrder, safe, answers, acknowledges), 2941, 7233, 17),
     holds("reads-anywhere", { ...base, readers: 3 }, claiming({}, safe, answers), 23400, 56443, 19),
@@ -149,13 +244,13 @@ export const chainReplicationSuite: Suite = suite({
       970,
       15,
     ),
-    holds("idle-and-restarts", { ...idle, failures: 2 }, claiming(restarts, safe, views), 1499, 3593, 23),
+    holds("idle-and-restarts", { ...idle, failures: 2 }, claiming(restarts, safe, views), 2191, 5315, 27),
     holds(
       "idle-and-slow",
       { ...idle, failures: 2 },
       claiming(slow(unordered()), safe, acknowledges, views),
-      1867,
-      7067,
+      1979,
+      7379,
       18,
     ),
     holds("restarts-3", writes, claiming(restarts, safe, answers), 137671, 623865, 38),
@@ -179,6 +274,74 @@ export const chainReplicationSuite: Suite = suite({
       100779,
       24,
     ),
+    holds("counter-stops", pairWrites, claiming(counts, safe, answers), 162, 347, 12),
+    covering(
+      holds("client-restarts", pairWrites, claiming(clientRestarts, safe, finish), 69, 108, 13),
+      "clientRestart + crashRecovery",
+    ),
+    covering(
+      holds("head-fails-after-join", pairWrites, claiming(afterJoin, safe, answers), 90686, 478846, 45),
+      "join + crashStop",
+      "join + crashRecovery",
+    ),
+    covering(
+      holds("joiner-restarts", pairWrites, claiming(joinerRestarts, safe, answers, members), 55159, 229154, 37),
+      "join + crashRecovery",
+    ),
+    covering(
+      holds(
+        "middle-joiner-restarts",
+        { ...writes, servers: 4 },
+        omitting(claiming(middleJoinerRestarts, safe, acknowledges), "forgetsSent", "nobodyWaits"),
+        21482,
+        75964,
+        49,
+      ),
+      "join + crashRecovery",
+    ),
+    covering(
+      holds("middle-stops-during-join", base, claiming(middleStopsDuringJoin, safe), 70669, 320748, 37),
+      "localReads + join + crashStop",
+    ),
+    fuzzed(
+      "all-crashes-5",
+      five,
+      omitting(claiming(everything("anywhere"), safe, finish, acknowledges, members), "mayAnswerAll"),
+      { walks: 25, depth: 400 },
+      ...bothModes.map((name) => `localReads + ${name}`),
+    ),
+    fuzzed(
+      "all-faults-5",
+      five,
+      omitting(claiming(everything("asUpdates"), safe, finish, acknowledges), "mayAnswerAll"),
+      { walks: 40, depth: 400 },
+      ...everyPair(...bothModes, "wrongSuspicions"),
+    ),
+    broken(
+      "sabotage-no-deduplication",
+      pairWrites,
+      "linearizable",
+      10,
+      "s",
+      executesAgain("Request", "Update"),
+      counts,
+    ),
+    broken("sabotage-numbers-reused", pairWrites, "linearizable", 10, "c", reusesNumbers, clientRestarts),
+    broken("sabotage-join-dropped", pairWrites, "nobodyWaits", 11, "views", dropsJoin, afterJoin),
+    broken("sabotage-same-incarnation", pair, "linearizable", 14, "s", sameIncarnation, joinerRestarts),
+    broken(
+      "sabotage-history-acknowledged",
+      { ...writes, servers: 4 },
+      "updatePropagation",
+      30,
+      "s",
+      sameIncarnation,
+      middleJoinerRestarts,
+    ),
+    // A joining server defers the messages of a view that it has missed, and its History waits behind one.
+    broken("sabotage-missed-view-deferred", base, "nobodyWaits", 20, "s3", {
+      receive: { NewView: (usual, state) => state.sessions === null ? ignore : usual() },
+    }, middleStopsDuringJoin),
     // What a server in the middle had, and had not passed on, is said again by nobody.
     broken("sabotage-nothing-sent-again", writes, "nobodyWaits", 9, "s", {
       receive: { NewView: (usual) => without(usual(), ({ message }) => message?._tag === "Update") },
@@ -251,8 +414,16 @@ export const chainReplicationSuite: Suite = suite({
     }, stops),
   ],
   unreachable: {
-    "s1 receives VersionQuery": "servers ask the tail, and the first one is it only when it is alone",
-    "s3 receives Version": "where clients read from servers that ask, the third one is the tail, and asks nobody",
-    "c4 receives NewView": "four clients are there only where nobody fails",
+    "s1 receives VersionQuery": "only the tail is queried, and s1 is the tail only when it is alone",
+    "s3 receives Version": "s3 is the tail wherever it serves reads, so it sends no query",
+    "c4 receives NewView": "the only configuration with four clients has no failures",
+    "s3 receives StateQuery": "the head fails during a join only with two servers, or in a fuzzed configuration",
+    ...Object.fromEntries(
+      [
+        "views: timer s4",
+        ...["Request", "Acknowledge", "VersionQuery", "Version", "StateQuery"].map((tag) => `s4 receives ${tag}`),
+      ]
+        .map((name) => [name, "s4 is always the tail, never fails, and serves reads only in fuzzed configurations"]),
+    ),
   },
 })

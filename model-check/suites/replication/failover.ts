@@ -1,12 +1,14 @@
 /**
- * Failover: a server stops, restarts, joins or is only slow, and the operator moves the lead; and the ways in which products have lost data or stood still by it, each
- * with the safeguard that was missing.
+ * The failover suite: crashes, joins, wrong suspicions and switchovers; and bugs reported against products, each paired
+ * with the safeguard that prevents it.
  *
  * @module
  */
+import { Schema } from "effect"
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import {
   backupsAreCopies,
+  clientsFinish,
   failoverProperties,
   leadMoves,
   leadsUndisturbed,
@@ -19,7 +21,17 @@ import {
   viewsChange,
   watchesItsOwn,
 } from "../../../spec/replication/index.ts"
-import { type Detector, type DetectorKind, type Faults, fifo, names, range, register } from "../../../src/index.ts"
+import {
+  type Detector,
+  type DetectorKind,
+  type Faults,
+  fifo,
+  ghost,
+  type GhostStep,
+  names,
+  system,
+} from "../../../src/index.ts"
+import type { AnyState } from "../../../src/model/action.ts"
 import {
   failover,
   failoverByHeartbeats,
@@ -28,24 +40,44 @@ import {
   type Safeguards,
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { without } from "../sabotage.ts"
 import { failoverPage } from "./failover/page.ts"
+import {
+  busy,
+  clientCrash,
+  completes,
+  dropsJoin,
+  everyCrash,
+  everyPair,
+  executesAgain,
+  hasJoined,
+  leaderFailsAfterJoin,
+  objectOf,
+  requestsOf,
+  restricted,
+  retries,
+  reusesNumbers,
+  serviceFeatures,
+  type Workload,
+  workloadOf,
+} from "./workload.ts"
 
 const constants = {
-  servers: atLeast(1, "servers that have the state at first"),
-  spares: atLeast(0, "servers that join them"),
+  servers: atLeast(1, "servers that hold the initial state"),
+  spares: atLeast(0, "servers that join later"),
   writers: atLeast(0, "clients that write"),
   readers: atLeast(0, "clients that read"),
-  failures: atLeast(0, "servers that fail, or are taken for failed, one after the other or at once"),
-  promotions: atLeast(0, "how often the operator asks for another primary"),
+  failures: atLeast(0, "server failures or wrong suspicions, sequential or concurrent"),
+  promotions: atLeast(0, "switchovers that the operator requests"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
 /** What goes wrong, who finds out, and which safeguards are missing. */
-interface Circumstances extends Timing {
+interface Circumstances extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly without?: ReadonlyArray<keyof Safeguards>
@@ -53,37 +85,45 @@ interface Circumstances extends Timing {
   readonly clock?: HeartbeatClock
   /** By how many ticks the time-out for these is too short. */
   readonly missing?: number
+  /** Whether ghosts record retries and handovers. */
+  readonly recordsRetries?: boolean
 }
 
-const object = register("v0")
 const delay = { min: 0, max: 1 }
 const period = 2
 
 const serversOf = ({ servers, spares }: Constants) => names("s", servers + spares)
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
-const services = (
-  constants: Constants,
-  { clock, detector = "perfect", faults = {}, missing = 0, without = [] }: Circumstances,
-) => {
+/** A ghost that records whether a server has accepted a handover. */
+const takeOvers = (servers: ReadonlyArray<string>) =>
+  ghost({
+    of: servers,
+    schema: Schema.Boolean,
+    initial: false,
+    next: (has, { event }: GhostStep<unknown>) =>
+      has || (event._tag === "Message" && event.message._tag === "TakeOver"),
+  })
+
+const services = (constants: Constants, circumstances: Circumstances) => {
+  const { clock, detector = "perfect", faults = {}, maxSessions, missing = 0, recordsRetries, without = [] } =
+    circumstances
   const service = {
-    object,
+    object: objectOf(circumstances),
     servers: serversOf(constants),
     members: names("s", constants.servers),
-    clients: [
-      ...range(1, constants.writers).map((writer) => ({
-        operations: [{ _tag: "Write", value: `v${writer}` }],
-        requests: 1,
-      })),
-      ...range(1, constants.readers).map(() => ({ operations: [{ _tag: "Read" }], requests: 1 })),
-    ],
+    clients: workloadOf(constants, circumstances),
+    maxSessions,
     ...constants.promotions > 0 && { promotions: constants.promotions },
     safeguards: Object.fromEntries(without.map((safeguard) => [safeguard, false])),
     faults,
     recording: askedAndReplied,
   }
-  if (clock === undefined) return failover({ ...service, network: fifo(), detector })
-  return failoverByHeartbeats({
+  const ghosts = {
+    ...recordsRetries && { retried: retries(clientsOf(constants)), tookOver: takeOvers(serversOf(constants)) },
+  }
+  if (clock === undefined) return system({ ...failover({ ...service, network: fifo(), detector }).definition, ghosts })
+  const { definition } = failoverByHeartbeats({
     ...service,
     clock,
     network: fifo({ delay }),
@@ -91,13 +131,14 @@ const services = (
     timeout: leastTimeout(period, clock, delay) - missing,
     mayBeWrong: missing > 0,
   })
+  return system({ ...definition, ghosts })
 }
 
 type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
 
 /** Also where the primary answers before its replicas have the request. */
-const safe: Claims = (system, constants) => ({
-  ...replicatedService(system, { object, requests: constants.writers + constants.readers }),
+const safe: Claims = (system, constants, circumstances) => ({
+  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
   ...primaryBackupProperties(system, serversOf(constants), "manager"),
   ...failoverProperties(system, serversOf(constants)),
   nobodyWaits: nobodyWaits(system, clientsOf(constants)),
@@ -108,6 +149,9 @@ const copied: Claims = (system, constants, { faults = {} }) => ({
 })
 const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 const undisturbed: Claims = (system, constants) => ({ undisturbed: leadsUndisturbed(system, serversOf(constants)) })
+
+/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
+const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** A spare and a promotion cost one view each; a server that fails one without it, and one to join again. */
 const orderly: Claims = (system, constants) => ({
@@ -121,7 +165,7 @@ const orderly: Claims = (system, constants) => ({
 /** Where nobody joins or comes back. */
 const moved: Claims = (system, { failures, promotions }) => ({ leadMoves: leadMoves(system, failures + promotions) })
 
-const { claiming, violating } = claims(services, [safe, copied, answers, undisturbed], {})
+const { broken, claiming, violating } = claims(services, [safe, copied, answers, undisturbed], {})
 
 type Missing = ReadonlyArray<keyof Safeguards>
 
@@ -141,10 +185,42 @@ const restarts = (constants: Constants): Circumstances => ({
 })
 const beating = (constants: Constants): Circumstances => ({ ...stops()(constants), clock: {} })
 
+const counts = (constants: Constants): Circumstances => ({ ...stops()(constants), counts: true })
+const clientRestarts: Circumstances = { counts: true, faults: clientCrash }
+/** s1 restarts before s2 suspects it, so only the manager can replace it. */
+const restartsUnnoticed: Circumstances = {
+  faults: { crashRecovery: leaderFailsAfterJoin.faults.crashRecovery },
+  timers: (model) =>
+    restricted("s1 restarts before it is suspected", (action) => !action.startsWith("timeout"))(
+      leaderFailsAfterJoin.timers(model),
+    ),
+}
+/** The primary restarts, and the replica that is next in line stops. */
+const restartsAndStops: Circumstances = {
+  faults: { crashRecovery: { total: 1, of: ["s1"] }, crashStop: { total: 1, of: ["s2"] } },
+}
+const everyCrashOf = (constants: Constants): Circumstances => ({
+  ...busy,
+  recordsRetries: true,
+  faults: everyCrash(serversOf(constants), clientsOf(constants)),
+})
+const everything = (constants: Constants): Circumstances => ({ ...everyCrashOf(constants), ...slow()(constants) })
+const everythingTimed = (constants: Constants): Circumstances => ({ ...everyCrashOf(constants), clock: {} })
+
+const shared = {
+  ...serviceFeatures,
+  join: hasJoined,
+  promotion: ({ tookOver }: AnyState) => Object.values(tookOver).includes(true),
+}
+const bothDetectors = [...Object.keys(shared), "crashStop", "crashRecovery"]
+
 const base = { servers: 2, spares: 0, writers: 1, readers: 0, failures: 1, promotions: 0 }
 const reads = { ...base, readers: 1 }
 const twice = { ...base, failures: 2 }
 const joins = { ...base, spares: 1 }
+const idleThree = { ...twice, servers: 3, writers: 0 }
+const alone = { ...joins, servers: 1 }
+const five = { ...joins, servers: 4, writers: 2, readers: 1, promotions: 1 }
 /** Nobody fails, and the operator moves the lead. */
 const moves = { ...base, failures: 0, promotions: 1 }
 const movesToSpare = { ...moves, spares: 1 }
@@ -155,9 +231,17 @@ const idle = { ...moves, failures: 1, writers: 0 }
 export const failoverSuite: Suite = suite({
   name: "replication/failover",
   aliases: ["failover"],
-  description: "A service whose servers watch each other, and one of which takes over when the primary is not heard of",
+  description:
+    "Primary-backup replication in which the servers monitor each other, and a replica replaces a suspected primary",
   source: "Lin, Yang, Zhang and Zhou, PacificA: Replication in Log-Based Distributed Storage Systems (2008)",
   constants,
+  pairwise: {
+    features: { ...shared, heartbeats: ({ timers }) => timers.where({ _tag: "Timer", timer: "beat" }).length > 0 },
+    progress: completes,
+    excluded: {
+      "heartbeats + wrongSuspicions": "Heartbeats replace the abstract failure detector, which has this budget.",
+    },
+  },
   configurations: [
     holds("stops", reads, claiming(stops(), safe, copied, answers), 3576, 10292, 19),
     holds("restarts", base, claiming(restarts, safe, copied, answers, orderly), 1786, 4659, 22),
@@ -166,18 +250,18 @@ export const failoverSuite: Suite = suite({
       "two-replicas-stop",
       { ...base, servers: 3 },
       claiming(stops(), safe, copied, answers, orderly, moved),
-      1994,
-      5952,
+      2894,
+      9688,
       18,
     ),
-    holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers), 18684, 62489, 26),
+    holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers), 22838, 79583, 26),
     holds(
       "two-replicas-slow",
       { ...base, servers: 3 },
       claiming(slow(), safe, copied, answers, orderly),
-      12392,
-      42524,
-      25,
+      20592,
+      79620,
+      26,
     ),
     holds(
       "moved-twice",
@@ -196,10 +280,39 @@ export const failoverSuite: Suite = suite({
       25,
     ),
     holds("moved-and-slow", { ...moves, failures: 1 }, claiming(slow(), safe, copied, answers), 12515, 39983, 29),
-    holds("moved-to-joining", movesToSpare, claiming({}, safe, copied, answers, orderly), 11281, 38270, 28),
+    holds("moved-to-joining", movesToSpare, claiming({}, safe, copied, answers, orderly), 18222, 67965, 29),
 
-    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, orderly), 1281),
+    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, orderly), 1165),
     holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, claiming(slow(), safe, copied, orderly), 456),
+
+    holds("counter-stops", base, claiming(counts, safe, copied, answers), 123, 221, 12),
+    covering(
+      holds("client-restarts", base, claiming(clientRestarts, safe, finish), 52, 70, 13),
+      "clientRestart + crashRecovery",
+    ),
+    covering(
+      holds("primary-restarts-after-join", alone, claiming(restartsUnnoticed, safe, copied, answers), 847, 2145, 20),
+      "join + crashRecovery",
+    ),
+    fuzzed("all-faults-5", five, omitting(claiming(everything, safe, copied, finish), "mayAnswerAll"), {
+      walks: 70,
+      depth: 400,
+    }, ...everyPair("wrongSuspicions", ...bothDetectors.toSorted())),
+    fuzzed(
+      "heartbeats-all-crashes",
+      { ...five, servers: 3 },
+      omitting(claiming(everythingTimed, safe, copied, finish), "mayAnswerAll"),
+      { walks: 25, depth: 400 },
+      ...bothDetectors.map((name) => `heartbeats + ${name}`),
+    ),
+    holds("successor-is-dead", idleThree, claiming(restartsAndStops, safe, copied), 10789, 37224, 30),
+    // Only the new primary learns of a view. If it is dead, its replicas keep watching the old one.
+    broken("sabotage-replicas-not-told", idleThree, "regainsCopies", 4, "manager", {
+      receive: { Join: (usual) => without(usual(), ({ message, to }) => message.view.members?.indexOf(to) > 0) },
+    }, restartsAndStops),
+    broken("sabotage-no-deduplication", base, "linearizable", 10, "s", executesAgain("Request", "Copy"), counts),
+    broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, clientRestarts),
+    broken("sabotage-join-dropped", alone, "nobodyWaits", 9, "manager", dropsJoin, restartsUnnoticed),
 
     // The operator moves the lead, and the primary has answered for what it had alone: redis/redis#6062.
     violating("moved-behind-its-back", moves, "keepsAcknowledged", 6, { without: ["waitsForCopies", "handsOver"] }),
@@ -229,14 +342,14 @@ export const failoverSuite: Suite = suite({
       "moved-when-complete",
       movesToSpare,
       claiming({ without: ["handsOver"] }, safe, copied, answers),
-      16091,
-      59419,
-      25,
+      31174,
+      129234,
+      26,
     ),
 
     // A replica has not heard of the last view, is refused, and is not told why: valkey-io/valkey#2169.
     violating("never-elected", joins, "nobodyWaits", 6, stops(["tellsRefused"])),
-    holds("elected-when-told", joins, claiming(stops(), safe, copied, answers), 44174, 173774, 30),
+    holds("elected-when-told", joins, claiming(stops(), safe, copied, answers), 63831, 271782, 31),
 
     // A replica that leads the next view still confirms what the old primary copies to it.
     violating("not-fenced", base, "keepsAcknowledged", 8, slow(["fences"])),
@@ -245,6 +358,13 @@ export const failoverSuite: Suite = suite({
     // A heartbeat comes just too late.
     violating("heartbeats-too-rare", base, "undisturbed", 9, { clock: {}, missing: 1 }),
   ],
-  unreachable: { "s3 receives HandOver": "the lead moves once, to the third server and not from it" },
+  unreachable: {
+    "s3 receives HandOver": "with three servers there is one promotion, so s3 never hands over",
+    ...Object.fromEntries(
+      ["s1", "s3"].map((
+        server,
+      ) => [`${server} receives StateQuery`, "the primary restarts during a join only while s2 joins s1"]),
+    ),
+  },
   page: failoverPage,
 })

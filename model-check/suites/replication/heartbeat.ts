@@ -1,5 +1,5 @@
 /**
- * Heartbeats: a time-out that is long enough, and one that is a tick too short.
+ * The heartbeat suite: the minimum safe timeout, and one that is a tick shorter.
  *
  * @module
  */
@@ -7,15 +7,15 @@ import { accurate, detects } from "../../../spec/replication/index.ts"
 import { type Faults, names, unordered } from "../../../src/index.ts"
 import { type HeartbeatClock, heartbeats, leastTimeout } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { tryingOnce, without } from "../sabotage.ts"
 import { heartbeatPage } from "./heartbeat/page.ts"
 
 const constants = {
-  servers: atLeast(1, "servers that are watched"),
-  period: atLeast(1, "ticks from one heartbeat to the next"),
+  servers: atLeast(1, "monitored servers"),
+  period: atLeast(1, "ticks between heartbeats"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -61,9 +61,10 @@ const base = { servers: 1, period: 2 }
 export const heartbeatSuite: Suite = suite({
   name: "replication/heartbeat",
   page: heartbeatPage,
-  description: "Servers that are suspected when nothing is heard of them",
+  description: "A failure detector that suspects a server when its heartbeats time out",
   source: "Chandra and Toueg, Unreliable failure detectors for reliable distributed systems (1996)",
   constants,
+  pairwise: { progress: (before, after) => before.suspected.watcher.length !== after.suspected.watcher.length },
   configurations: [
     holds(
       "stops",
@@ -89,6 +90,20 @@ export const heartbeatSuite: Suite = suite({
       15,
       26,
       7,
+    ),
+    fuzzed(
+      "all-faults-5",
+      { ...base, servers: 4 },
+      claiming({
+        clock: { late: 1 },
+        faults: {
+          crashStop: { total: 1, of: ["s1"] },
+          crashRecovery: { total: 1, of: ["s2"] },
+          pause: { total: 1, of: ["s3", "watcher"] },
+        },
+      }, inTheEnd),
+      { walks: 40, depth: 200 },
+      "crashStop + crashRecovery + pause",
     ),
     violating("too-short", base, "accurate", 6, { missing: 1 }),
     violating("too-short-drifting", base, "accurate", 7, { clock: drifting, missing: 1 }),

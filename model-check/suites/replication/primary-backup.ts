@@ -1,11 +1,12 @@
 /**
- * Primary-backup replication: the primary stops, is only slow, or restarts without its state; and ways to break that.
+ * The primary-backup suite: crashes, wrong suspicions, joins, client restarts and session expiry, and seeded bugs.
  *
  * @module
  */
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import {
   backupsAreCopies,
+  clientsFinish,
   mayTakeOver,
   nobodyWaits,
   primaryBackupProperties,
@@ -20,21 +21,40 @@ import {
   type DetectorKind,
   type Faults,
   fifo,
+  ignore,
   names,
   type Network,
-  range,
-  register,
+  system,
   unordered,
 } from "../../../src/index.ts"
 import { primaryBackup } from "../../../src/replication/index.ts"
 import { untyped } from "../../../src/system/machine.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, changed, type Instead, saying, without } from "../sabotage.ts"
 import { primaryBackupPage } from "./primary-backup/page.ts"
+import {
+  busy,
+  clientCrash,
+  completes,
+  dropsJoin,
+  everyCrash,
+  everyPair,
+  executesAgain,
+  forgetsExpiry,
+  hasJoined,
+  leaderFailsAfterJoin,
+  objectOf,
+  requestsOf,
+  retries,
+  reusesNumbers,
+  serviceFeatures,
+  type Workload,
+  workloadOf,
+} from "./workload.ts"
 
 /** For processes whose types the compiler does not know. */
 const { next, send } = untyped
@@ -43,47 +63,48 @@ const constants = {
   servers: atLeast(1, "servers"),
   writers: atLeast(0, "clients that write"),
   readers: atLeast(0, "clients that read"),
-  reads: atLeast(1, "reads of each reader"),
-  failures: atLeast(0, "servers that fail, or are taken for failed, one after the other or at once"),
+  reads: atLeast(1, "reads per reader"),
+  failures: atLeast(0, "server failures or wrong suspicions, sequential or concurrent"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
 /** What goes wrong, and who finds out. */
-interface Circumstances extends Timing {
+interface Circumstances extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly network?: Network
+  /** The servers of the first view. Defaults to all. */
+  readonly members?: ReadonlyArray<string>
+  /** Whether a ghost records the clients' retries. */
+  readonly recordsRetries?: boolean
 }
 
-const object = register("v0")
-
-const services = (
-  { readers, reads, servers, writers }: Constants,
-  { detector = "perfect", faults = {}, network = fifo() }: Circumstances,
-) =>
-  primaryBackup({
-    object,
-    servers: names("s", servers),
-    clients: [
-      ...range(1, writers).map((writer) => ({ operations: [{ _tag: "Write", value: `v${writer}` }], requests: 1 })),
-      ...range(1, readers).map(() => ({ operations: [{ _tag: "Read" }], requests: reads })),
-    ],
+const services = (constants: Constants, circumstances: Circumstances) => {
+  const { detector = "perfect", faults = {}, maxSessions, members, network = fifo(), recordsRetries } = circumstances
+  const { definition } = primaryBackup({
+    object: objectOf(circumstances),
+    servers: names("s", constants.servers),
+    ...members && { members },
+    clients: workloadOf(constants, circumstances),
+    maxSessions,
     network,
     detector,
     faults,
     recording: askedAndReplied,
   })
+  return system({ ...definition, ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } } })
+}
 
 type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
 
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
-const safe: Claims = (system, constants, { faults = {} }) => ({
-  ...replicatedService(system, { object, requests: constants.writers + constants.readers * constants.reads }),
+const safe: Claims = (system, constants, circumstances) => ({
+  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
   ...primaryBackupProperties(system, names("s", constants.servers)),
   mayTakeOver: mayTakeOver(system, names("s", constants.servers), {
-    restarts: "crashRecovery" in faults,
+    restarts: circumstances.faults?.crashRecovery !== undefined,
     views: "views",
   }),
   nobodyWaits: nobodyWaits(system, clientsOf(constants)),
@@ -91,6 +112,9 @@ const safe: Claims = (system, constants, { faults = {} }) => ({
 })
 
 const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
+
+/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
+const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** A server that fails costs one view without it, and one to join again. */
 const copies: Claims = (system, { failures, servers }) => ({
@@ -115,9 +139,26 @@ const restarts = ({ servers }: Constants): Circumstances => ({
   faults: { crashRecovery: { total: 1, of: names("s", servers) } },
 })
 
+/** A client restarts, and the primary stops. */
+const clientRestarts: Circumstances = { counts: true, faults: { ...clientCrash, crashStop: { total: 1, of: ["s1"] } } }
+/** Two clients share one session, and a message is duplicated. */
+const expires: Circumstances = { counts: true, maxSessions: 1, network: unordered({ duplication: 1 }) }
+const counts = (constants: Constants): Circumstances => ({ ...stops()(constants), counts: true })
+const afterJoin: Circumstances = { ...leaderFailsAfterJoin, members: ["s1"] }
+const everything = (constants: Constants): Circumstances => ({
+  ...busy,
+  recordsRetries: true,
+  members: names("s", constants.servers - 1),
+  network: unordered({ duplication: 2 }),
+  detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 },
+  faults: everyCrash(names("s", constants.servers), clientsOf(constants)),
+})
+const features = { ...serviceFeatures, join: hasJoined }
+
 const base = { servers: 2, writers: 1, readers: 1, reads: 1, failures: 1 }
 const twice = { ...base, reads: 2 }
 const writes = { ...base, readers: 0 }
+const expiring = { ...writes, servers: 1, writers: 2, failures: 0 }
 /** Nobody asks for anything: this is about views alone, so there may be more failures. */
 const idle = { ...writes, writers: 0, failures: 2 }
 
@@ -158,10 +199,15 @@ export const primaryBackupSuite: Suite = suite({
   name: "replication/primary-backup",
   page: primaryBackupPage,
   aliases: ["primary-backup"],
-  description: "A register that a primary and its backups keep, with a view service that says who is the primary",
+  description:
+    "A register or counter replicated by a primary and its backups, with a view service that appoints the primary",
   source:
     "Alsberg and Day, A principle for resilient sharing of distributed resources (1976); Budhiraja, Marzullo, Schneider and Toueg, The primary-backup approach (1993)",
   constants,
+  unreachable: {
+    "s3 receives StateQuery": "a leader fails during a join only with two servers, or in a fuzzed configuration",
+  },
+  pairwise: { features, progress: completes },
   configurations: [
     holds("stops", twice, claiming(stops(), safe, answers), 14425, 44101, 23),
     holds("stops-unordered", twice, claiming(stops(unordered()), safe, answers), 18357, 60883, 23),
@@ -175,7 +221,7 @@ export const primaryBackupSuite: Suite = suite({
       22,
     ),
     holds("only-slow", base, claiming(slow(), safe, answers), 94666, 367799, 27),
-    holds("only-slow-twice", { ...writes, failures: 2 }, claiming(slow(), safe, answers), 25682, 93233, 28),
+    holds("only-slow-twice", { ...writes, failures: 2 }, claiming(slow(), safe, answers), 27309, 98303, 28),
     { ...holds("only-slow-unordered", base, claiming(slow(unordered()), safe, answers)), long: true },
     holds("restarts", writes, claiming(restarts, safe, answers, copies), 1372, 3485, 21),
     { ...holds("restarts-read", base, claiming(restarts, safe, answers)), long: true },
@@ -198,7 +244,41 @@ export const primaryBackupSuite: Suite = suite({
       20,
     ),
     holds("idle-and-slow", { ...idle, servers: 3 }, claiming(slow(), safe, copies), 6822),
-    holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe, copies), 385),
+    holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe, copies), 433),
+    holds("counter-stops", writes, claiming(counts, safe, answers), 108, 196, 11),
+    covering(
+      holds("client-restarts", writes, claiming(clientRestarts, safe, finish), 573, 1250, 18),
+      "clientRestart + crashStop",
+    ),
+    covering(holds("sessions-expire", expiring, claiming(expires, safe, finish), 351, 721, 13), "expiry + duplication"),
+    covering(
+      holds("primary-fails-after-join", writes, claiming(afterJoin, safe, answers), 13745, 55423, 32),
+      "join + crashStop",
+      "join + crashRecovery",
+    ),
+    fuzzed(
+      "all-faults-5",
+      { ...twice, servers: 5, writers: 2 },
+      omitting(claiming(everything, safe, finish), "mayAnswerAll"),
+      { walks: 40, depth: 400 },
+      ...everyPair(...Object.keys(features), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
+    ),
+    broken("sabotage-no-deduplication", writes, "linearizable", 9, "s", executesAgain("Request", "Copy"), counts),
+    broken("sabotage-numbers-reused", writes, "linearizable", 10, "c", reusesNumbers, clientRestarts),
+    claims(services, [finish], {}).broken("sabotage-view-forgotten", writes, "nobodyWaits", 7, "c", {
+      forgets: ["view"],
+    }, clientRestarts),
+    broken("sabotage-expired-executed-again", expiring, "linearizable", 10, "s", forgetsExpiry, expires),
+    broken("sabotage-join-dropped", writes, "nobodyWaits", 9, "views", dropsJoin, afterJoin),
+    broken(
+      "sabotage-complete-lost",
+      writes,
+      "nobodyWaits",
+      8,
+      "s",
+      { receive: { StateQuery: () => ignore } },
+      afterJoin,
+    ),
     broken("sabotage-answers-early-stopped", base, "linearizable", 10, "s", answersEarly, stops()),
     broken("sabotage-answers-early-slow", base, "linearizable", 9, "s", answersEarly, slow()),
     broken("sabotage-reads-alone-stopped", twice, "linearizable", 11, "s", readsAlone, stops()),

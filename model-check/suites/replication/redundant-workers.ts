@@ -1,5 +1,6 @@
 /**
- * Redundant workers: a task is done once if its key names the task, whatever goes wrong; and twice with any other key.
+ * The redundant workers suite: a task takes effect once under any faults if its key identifies the task, and twice with
+ * any other key.
  *
  * @module
  */
@@ -8,7 +9,7 @@ import { doneInTheEnd, doneOnce, supervised } from "../../../spec/replication/in
 import { type Budget, ignore, names, unordered, view } from "../../../src/index.ts"
 import { type KeyOf, redundantWorkers } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { redundantWorkersPage } from "./redundant-workers/page.ts"
@@ -16,10 +17,10 @@ import { redundantWorkersPage } from "./redundant-workers/page.ts"
 const constants = {
   workers: atLeast(1, "workers"),
   keyOf: Schema.Literals(["task", "worker", "attempt", "nothing"]).annotate({
-    description: "what the idempotency key of a request names",
+    description: "what the idempotency key of a request identifies",
   }),
-  attempts: atLeast(1, "how often each worker may be started"),
-  crashes: atLeast(0, "crashes of anybody, each followed by a recovery"),
+  attempts: atLeast(1, "attempts per worker"),
+  crashes: atLeast(0, "crashes of any process, each followed by a restart"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -67,9 +68,14 @@ export const redundantWorkersSuite: Suite = suite({
   name: "replication/redundant-workers",
   page: redundantWorkersPage,
   aliases: ["redundant-workers"],
-  description: "Workers that do the same task, so that it is done although some fail, and done once",
-  source: "the documentation of Kubernetes on Jobs: Handling Pod and container failures",
+  description: "Redundant workers that run one task despite failures, with a single effect",
+  source: "the Kubernetes documentation on Jobs: Handling Pod and container failures",
   constants,
+  pairwise: {
+    features: { retry: ({ state }) => state.w1.attempts > 1 },
+    progress: (before, after) =>
+      Object.keys(after.isDone).some((worker) => after.isDone[worker] && !before.isDone[worker]),
+  },
   configurations: [
     holds("same-key", base, claiming({}, once, startsAgain, inTheEnd), 9, 13, 5),
     holds(
@@ -83,6 +89,13 @@ export const redundantWorkersSuite: Suite = suite({
     holds("one-crash", { ...base, attempts: 2, crashes: 1 }, claiming({ loss: 1 }, once, startsAgain), 1193, 4811, 11),
     // Whatever is lost, and however often, each worker goes on until it knows.
     holds("lossy", base, claiming(lossy, once, inTheEnd), 149, 767, 9),
+    fuzzed(
+      "all-faults-5",
+      { ...base, workers: 4, attempts: 3, crashes: 2 },
+      claiming({ loss: 2, duplication: 2 }, once, startsAgain),
+      { walks: 100, depth: 100 },
+      "retry + loss + duplication + crashRecovery",
+    ),
     // Two workers do the same, and nothing else happens.
     violating("no-key", { ...base, keyOf: "nothing" }, "once", 2, {}),
     violating("key-of-worker", { ...base, keyOf: "worker" }, "once", 2, {}),

@@ -1,14 +1,16 @@
 /**
- * Viewstamped Replication: primaries that stop, crash, or are only slow; the mistake in its recovery, with two repairs; and ways to break it.
+ * The Viewstamped Replication suite: failed and wrongly suspected primaries, the bug in the published recovery with two
+ * fixes, and seeded bugs.
  *
- * Where views change, whatever was sent may arrive late, again, or never, as on a network that loses messages and whose users repeat them. What must happen in the
- * end is shown where each message arrives once.
+ * Safety across view changes is checked on a network that delays, duplicates and loses messages. Liveness is checked on
+ * one that delivers each message once.
  *
  * @module
  */
-import { andThen, ignore } from "../../../src/index.ts"
+import { andThen, defer, ignore } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { omitting } from "../claims.ts"
 import { changed, type Instead, next, without } from "../sabotage.ts"
 import { viewstampedReplicationPage } from "./viewstamped-replication/page.ts"
 import {
@@ -19,13 +21,19 @@ import {
   broken,
   byHeartbeats,
   claiming,
+  clientRestarts,
   constants,
   crashing,
+  everything,
+  finish,
   knows,
+  lastRestarts,
   learns,
   lemmas,
   noticed,
+  overlapping,
   repeated,
+  responsesLost,
   safe,
   secondBegins,
   silent,
@@ -33,11 +41,15 @@ import {
   violating,
   watched,
 } from "./viewstamped-replication/service.ts"
+import { completes, everyPair, reusesNumbers, serviceFeatures } from "./workload.ts"
 
 const slow = { ...base, suspicions: 1 }
 const twoCrashes = { ...slow, crashes: 2 }
 /** The same, and nobody asks for anything. */
 const idleCrashes = { ...twoCrashes, writers: 0 }
+
+const threeRestart = { ...base, replicas: 5, writers: 0, crashes: 3, recovery: "viewOnDisk" } as const
+const recovering = { ...slow, writers: 0, crashes: 1, recovery: "viewOnDisk" } as const
 
 /** So many other replicas as make a majority with this one. */
 const fOthers = (self: string, all: ReadonlyArray<string>): ReadonlyArray<string> => {
@@ -83,9 +95,7 @@ const later = ["r1", "r2", "r3", "r4", "r5"].flatMap((replica) => [
   ...replica > "r3"
     ? [
       `${replica}: timer commit`,
-      ...["Request", "PrepareOk", "DoViewChange", "Recovery", "RecoveryResponse"].map((message) =>
-        `${replica} receives ${message}`
-      ),
+      ...["Request", "PrepareOk", "DoViewChange"].map((message) => `${replica} receives ${message}`),
     ]
     : [],
 ])
@@ -95,14 +105,18 @@ export const viewstampedReplicationSuite: Suite = suite({
   name: "replication/viewstamped-replication",
   aliases: ["viewstamped-replication"],
   description:
-    "A register that replicas keep by Viewstamped Replication, whose recovery without a disk is broken as published",
+    "A register or counter replicated by Viewstamped Replication, whose diskless recovery is unsafe as published",
   source:
     "Liskov and Cowling, Viewstamped Replication Revisited (2012); Michael, Ports, Sharma and Szekeres, Recovering Shared Objects Without Stable Storage (2017)",
   constants,
   page: viewstampedReplicationPage,
-  unreachable: Object.fromEntries(
-    later.map((name) => [name, "five replicas, of which none crashes, are explored until the second one leads"]),
-  ),
+  unreachable: Object.fromEntries([
+    ...later.map((name) => [name, "five replicas are explored exhaustively only up to the second view"]),
+    ...["r1", "r2"].map((
+      name,
+    ) => [`${name} receives Recovered`, "of five replicas, it restarts only in fuzzed configurations"]),
+  ]),
+  pairwise: { features: serviceFeatures, progress: completes },
   configurations: [
     holds("undisturbed", { ...base, readers: 1 }, claiming({}, safe, answers, learns), 6482, 26301, 20),
     holds("stops", { ...base, stops: 1 }, claiming(watched({}), safe, lemmas, answers, learns), 2470, 12004, 20),
@@ -162,7 +176,7 @@ export const viewstampedReplicationSuite: Suite = suite({
       20,
     ),
     holds("five-slow", { ...slow, replicas: 5, writers: 0 }, claiming(repeated, safe), 662669, 5600987, 18),
-    holds("one-crash", { ...slow, crashes: 1 }, claiming(backupsCrash, safe), 84877, 451306, 27),
+    holds("one-crash", { ...slow, crashes: 1 }, claiming(backupsCrash, safe), 85441, 450344, 27),
     {
       ...holds("one-crash-of-any", { ...slow, crashes: 1 }, claiming(crashing, safe), 596704, 3151607, 34),
       long: true,
@@ -172,8 +186,8 @@ export const viewstampedReplicationSuite: Suite = suite({
       "two-crashes-view-on-disk",
       { ...twoCrashes, recovery: "viewOnDisk" },
       claiming(backupsCrash, safe),
-      527516,
-      2811893,
+      529948,
+      2803957,
       34,
     ),
     {
@@ -192,20 +206,55 @@ export const viewstampedReplicationSuite: Suite = suite({
       "views-on-disk",
       { ...idleCrashes, recovery: "viewOnDisk" },
       claiming(watched(crashing), safe, lemmas, supersedes),
-      15657,
-      52843,
+      15773,
+      53117,
       34,
     ),
     holds(
       "crashes-known",
       { ...idleCrashes, recovery: "crashVectors" },
       claiming(watched(crashing), safe, lemmas, supersedes),
-      22325,
-      80086,
+      22475,
+      80374,
       35,
     ),
     holds("by-heartbeats", base, byHeartbeats(0), 766, 1968, 18),
-    holds("by-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0), 181, 362, 27),
+    holds("by-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0), 139, 285, 17),
+    covering(
+      holds("client-restarts", base, claiming(clientRestarts, safe, finish), 530, 1295, 17),
+      "clientRestart + crashRecovery",
+    ),
+    holds("restarts-in-view-change", recovering, claiming(watched(lastRestarts), safe, lemmas, knows), 7062, 27116, 17),
+    fuzzed(
+      "all-faults-5",
+      { ...slow, replicas: 5, writers: 2, readers: 1, recovery: "viewOnDisk" },
+      omitting(claiming(everything, safe, finish, knows), "mayAnswerAll"),
+      { walks: 40, depth: 500 },
+      ...everyPair(...Object.keys(serviceFeatures), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
+    ),
+    fuzzed(
+      "overlapping-recoveries-5",
+      { ...slow, replicas: 5, crashes: 4, recovery: "crashVectors" },
+      claiming(noticed, safe, answers, knows),
+      { walks: 25, depth: 400 },
+      "crashRecovery + wrongSuspicions",
+    ),
+    broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, clientRestarts),
+    holds("recoveries-overlap", { ...threeRestart, crashes: 2 }, claiming(overlapping, safe, knows), 47112, 266399, 29),
+    holds("responses-lost", threeRestart, claiming(responsesLost, safe, knows), 1654, 1951, 45),
+    // A recovering replica does not ask again when the view changes.
+    broken("sabotage-recovery-asks-once", recovering, "viewsBegin", 11, "r", {
+      receive: { StartView: (usual, state) => state.status._tag === "Recovering" ? defer : usual() },
+    }, lastRestarts),
+    broken(
+      "sabotage-lost-response",
+      threeRestart,
+      "viewsBegin",
+      34,
+      "r",
+      { receive: { Recovered: () => ignore } },
+      responsesLost,
+    ),
     violated("too-short", { ...base, writers: 0 }, byHeartbeats(1), "nobodySuspected", 5),
     broken("sabotage-no-round", { ...slow, crashes: 1 }, "keepsAcknowledged", 12, "r", withoutRound, crashing),
     broken("sabotage-one-answer", { ...slow, crashes: 1 }, "keepsAcknowledged", 12, "r", oneAnswer, crashing),

@@ -1,17 +1,18 @@
 /**
- * Sagas without an orchestrator: an order is done or undone whatever crashes, and ways to break that.
+ * The choreographed saga suite: an order completes or is compensated despite crashes, and seeded bugs.
  *
  * @module
  */
 import { sagaEnds, sagaProperties } from "../../../spec/service/index.ts"
 import { type Faults, ignore, type Network, unordered } from "../../../src/index.ts"
 import { choreographedSaga } from "../../../src/service/index.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { next } from "../sabotage.ts"
 import { choreographedSagaPage } from "./choreographed-saga/page.ts"
 import {
   accepted,
+  hasCompensated,
   type OrderConstants,
   orderConstants,
   ordersOf,
@@ -19,6 +20,7 @@ import {
   type Peculiarity,
   refused,
   refusedSoon,
+  sagaEnded,
   shopOf,
 } from "./order.ts"
 
@@ -53,11 +55,19 @@ export const choreographedSagaSuite: Suite = suite({
   description: "An order across services that react to each other's events, without an orchestrator",
   source: "Richardson, Microservices Patterns (2018), chapter 4",
   constants: orderConstants,
+  pairwise: { features: { compensation: hasCompensated }, progress: sagaEnded },
   configurations: [
     holds("all-done", accepted, claiming({ network: unordered() }, safety, ends), 4, 4, 4),
     holds("crashes", refused, claiming(crashes, safety, ends), 29, 62, 7),
     holds("crashes-accepted", accepted, claiming({ ...crashes, hasPivot: true }, safety, ends), 19, 40, 5),
     holds("two-orders", { ...refused, orders: 2 }, claiming(crashes, safety), 134, 355, 10),
+    fuzzed(
+      "all-faults",
+      { ...refused, orders: 5 },
+      claiming({ network: unordered({ duplication: 2 }), faults: { crashRecovery: 2 } }, safety, ends),
+      { walks: 60, depth: 150 },
+      "compensation + duplication + crashRecovery",
+    ),
     // Whenever one of two services is up, the other is down.
     violating("never-up-together", refusedSoon, "ends", 6, { faults: { crashRecovery: "unbounded" } }),
     // A service does not publish again what may have been lost in a crash.
@@ -78,7 +88,7 @@ export const choreographedSagaSuite: Suite = suite({
     broken("sabotage-nobody-listens", refusedSoon, "ends", 2, "payment", { receive: { StepUndone: () => ignore } }),
   ],
   unreachable: {
-    "payment receives StepDone": "no step comes before the payment",
-    "shipping receives StepUndone": "no step comes after the shipping",
+    "payment receives StepDone": "payment is the first step",
+    "shipping receives StepUndone": "shipping is the last step",
   },
 })

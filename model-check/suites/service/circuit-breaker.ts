@@ -1,8 +1,9 @@
 /**
- * A circuit breaker: it closes in the end if somebody calls, and each rule that it could leave out is for something.
+ * The circuit breaker suite: it eventually closes if calls keep coming, and a seeded bug for each of its rules.
  *
  * @module
  */
+import { Schema } from "effect"
 import {
   breakerProperties,
   breakerWaits,
@@ -21,23 +22,34 @@ import {
   type Clock,
   connections,
   type Faults,
+  ghost,
+  type GhostStep,
+  named,
   names,
+  system,
   unordered,
   view,
 } from "../../../src/index.ts"
-import { type BreakerState, callsThroughBreaker } from "../../../src/service/index.ts"
+import type { AnyState } from "../../../src/model/action.ts"
+import {
+  type BreakerState,
+  caller,
+  callsThroughBreaker,
+  circuitBreaker,
+  fallibleService,
+} from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
-import { next, send, without } from "../sabotage.ts"
+import { type Change, changed, next, send, without } from "../sabotage.ts"
 import { circuitBreakerPage } from "./circuit-breaker/page.ts"
 
 const constants = {
   callers: atLeast(1, "callers"),
-  calls: atLeast(1, "calls of each"),
-  failures: atLeast(1, "failures in a row after which the breaker opens"),
-  outages: atLeast(0, "how often something is wrong with the service"),
+  calls: atLeast(1, "calls per caller"),
+  failures: atLeast(1, "consecutive failures that open the breaker"),
+  outages: atLeast(0, "outages of the service"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -86,14 +98,56 @@ const forEver: Circumstances = {
   timers: (model) => view(model, { difference: ["id"] }),
 }
 
+/** A caller restarts with a call in flight. The service echoes each request, so a ghost can spot a stale answer. */
+const callerRestarts = (bug: Change = {}) => ({ failures }: Constants) => {
+  const latest = ghost({
+    of: ["c1"],
+    schema: Schema.Struct({ request: Schema.Unknown, answer: Schema.Unknown }),
+    initial: { request: null, answer: null },
+    next: (call, { event, reaction: { commands } }: GhostStep<unknown>) => {
+      if (event._tag === "Input") return { request: event.args["request"], answer: null }
+      const isAnswer = event._tag === "Message" && "result" in event.message && commands.length > 0
+      return isAnswer ? { ...call, answer: Object(event.message).result } : call
+    },
+  })
+  const { always, model, reachable } = system({
+    name: "a caller that restarts",
+    processes: [
+      named("breaker", circuitBreaker({ callers: ["c1"], service: "service", failures })),
+      named("service", fallibleService({ outages: 0, answer: (request) => request })),
+      named("c1", changed(caller({ self: "c1", to: "breaker", calls: 1, requests: ["a", "b"] }), bug)),
+    ],
+    network: unordered(),
+    faults: { crashRecovery: { total: 1, of: ["c1"] } },
+    ghosts: { latest },
+  })
+  return model({
+    ownAnswer: always(({ latest: { c1 } }) => c1.answer === null || c1.answer === c1.request),
+    answeredAfterRestart: reachable(({ latest, state }) =>
+      state.c1.restarts === 1 && state.c1.id % 2 === 1 && latest.c1.answer !== null
+    ),
+  })
+}
+
+/** For pairwise coverage: a caller receives the outcome of its call. */
+export const callEnded = (before: AnyState, after: AnyState): boolean =>
+  Object.keys(after.waits).some((name) => before.waits[name] && !after.waits[name])
+
 /** The suite `service/circuit-breaker`. */
 export const circuitBreakerSuite: Suite = suite({
   name: "service/circuit-breaker",
   page: circuitBreakerPage,
   aliases: ["circuit-breaker"],
-  description: "A breaker that refuses calls while a service is down, and finds out when it is back",
+  description: "A circuit breaker that rejects calls while a service is down, and probes for its recovery",
   source: "Nygard, Release It! (2nd edition, 2018), chapter 5, Circuit Breaker",
   constants,
+  pairwise: {
+    features: {
+      probe: ({ circuit }) => circuit.breaker === "half-open",
+      outage: ({ state }) => state.service.outages > 0,
+    },
+    progress: callEnded,
+  },
   configurations: [
     holds(
       "somebody-calls",
@@ -112,6 +166,19 @@ export const circuitBreakerSuite: Suite = suite({
       90313,
       28,
     ),
+    holds("caller-restarts", base, callerRestarts(), 1335, 3389, 16),
+    fuzzed(
+      "all-faults-5",
+      { callers: 3, calls: 4, failures: 2, outages: 2 },
+      claiming(
+        { network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, of: ["service"] } } },
+        always,
+        recovers,
+      ),
+      { walks: 100, depth: 200 },
+      "probe + outage + loss + crashRecovery",
+    ),
+    violated("sabotage-ids-reused", base, callerRestarts({ restart: (_, state) => next(state) }), "ownAnswer", 8),
     // Nothing is wrong any more, and nobody finds out.
     violating("nobody-calls", base, "closes", 7, {}),
     violating("only-slow", base, "opensForAReason", 3, {}),

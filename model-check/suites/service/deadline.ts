@@ -1,5 +1,5 @@
 /**
- * Deadlines: time-outs that shrink along a call, and some that do not.
+ * The deadline suite: timeouts that shrink along a call chain, and timeouts that do not.
  *
  * @module
  */
@@ -8,16 +8,16 @@ import { deadlineTimers, mayEnd, nobodyWorksInVain } from "../../../spec/service
 import { fifo, ignore, names } from "../../../src/index.ts"
 import { callsWithDeadline, leastAllowance } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { deadlinePage } from "./deadline/page.ts"
 
 const constants = {
   timeouts: Schema.Array(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))).annotate({
-    description: "how many ticks the caller waits, and how many each service gives the next one at most",
+    description: "the caller's timeout in ticks, then the most that each service gives the next",
   }),
-  horizon: atLeast(1, "ticks of the clock"),
+  horizon: atLeast(1, "the last tick of the clock"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -54,7 +54,7 @@ const { broken, claiming, violating } = claims(calls, [claimed], {})
 export const deadlineSuite: Suite = suite({
   name: "service/deadline",
   page: deadlinePage,
-  description: "Time-outs that shrink along a call, so that nobody works for a caller that is gone",
+  description: "Deadline propagation: timeouts shrink along a call chain, so no service outlives its caller",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing Cascading Failures",
   constants,
   configurations: [
@@ -62,12 +62,16 @@ export const deadlineSuite: Suite = suite({
     holds("three-services", { timeouts: [8, 4, 2], horizon: 9 }, claiming({}, claimed, alarms), 2292, 3852, 20),
     // The second service has one tick.
     holds("just-in-time", { timeouts: [5, 1], horizon: 6 }, claiming({}, claimed, alarms), 342, 546, 14),
+    fuzzed("chain-5", { timeouts: [12, 8, 6, 4], horizon: 13 }, omitting(claiming({}, claimed, alarms), "gone"), {
+      walks: 100,
+      depth: 80,
+    }),
     violating("same-timeout", { timeouts: [4, 4], horizon: 6 }, "notInVain", 7, { mayOutlive: true }),
     violating("way-not-counted", { timeouts: [4], horizon: 6 }, "notInVain", 7, { mayOutlive: true, missing: 1 }),
     broken("sabotage-never-stops", { timeouts: [4], horizon: 6 }, "notInVain", 8, "s", { timers: () => ignore }),
   ],
   unreachable: {
-    "s3 receives Answer": "the last service calls nobody",
-    "s3 receives Failed": "the last service calls nobody",
+    "s3 receives Answer": "the last service makes no calls",
+    "s3 receives Failed": "the last service makes no calls",
   },
 })

@@ -1,15 +1,21 @@
 /**
- * Idempotency keys: a request that is asked for again has its effect once, if its key is claimed first, written with the effect, compared, and kept for
- * long enough.
+ * The idempotency key suite: a retried request takes effect once if its key is claimed first, stored with the effect,
+ * compared, scoped, and retained long enough.
  *
  * @module
  */
-import { answeredInTheEnd, effectOnce, keyedTimers } from "../../../spec/service/index.ts"
+import { answeredInTheEnd, effectOnce, effectPerClient, keyedTimers } from "../../../spec/service/index.ts"
 import { appendLog } from "../../../src/history/objects/log.ts"
 import { andThen, type Budget, type Faults, names, type Ticks, unordered, view } from "../../../src/index.ts"
-import { type Attempts, idempotencyKey, type KeyClock, leastKeyLife } from "../../../src/service/index.ts"
+import {
+  type Attempts,
+  idempotencyKey,
+  type KeyClock,
+  type KeyScope,
+  leastKeyLife,
+} from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
@@ -17,8 +23,8 @@ import { idempotencyKeyPage } from "./idempotency-key/page.ts"
 
 const constants = {
   clients: atLeast(1, "clients, which all use the same key"),
-  attempts: atLeast(1, "how often each client asks"),
-  crashes: atLeast(0, "crashes of anybody, each followed by a recovery"),
+  attempts: atLeast(1, "attempts per client"),
+  crashes: atLeast(0, "crashes of any process, each followed by a restart"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -39,6 +45,8 @@ interface Circumstances extends Timing {
   /** Keys are forgotten, where time passes so; and so many ticks before they may be. */
   readonly forgotten?: Time & { readonly missing: number }
   readonly faults?: Faults
+  /** Defaults to `global`: the clients are instances of one application. */
+  readonly keyScope?: KeyScope
 }
 
 /** What the clients append to the log. */
@@ -46,12 +54,14 @@ const appends = ({ clients }: Constants, { reused = false }: Circumstances) =>
   names("c", clients).map((client) => ({ client, value: reused ? `order of ${client}` : "order" }))
 
 const keyed = (constants: Constants, circumstances: Circumstances) => {
-  const { attempts = constants.attempts, duplication = 0, faults, forgotten, loss = 0 } = circumstances
+  const { attempts = constants.attempts, duplication = 0, faults, forgotten, keyScope = "global", loss = 0 } =
+    circumstances
   const retries: Attempts = { attempts, backOff: { min: 1, max: 2 } }
   return idempotencyKey({
     object: appendLog(),
     requests: appends(constants, circumstances).map(({ value }) => ({ key: "k", request: { _tag: "Append", value } })),
     ...retries,
+    keyScope,
     network: unordered({ duplication, loss, ...forgotten && { delay: forgotten.delay } }),
     faults: faults ?? { crashRecovery: constants.crashes },
     ...forgotten && {
@@ -72,7 +82,9 @@ const inTheEnd = (system: Keyed, { clients }: Constants) => ({
   inTheEnd: answeredInTheEnd(system, names("c", clients)),
 })
 
-const { broken, claiming, violating } = claims(keyed, [once, inTheEnd], {})
+const own = (system: Keyed, { clients }: Constants) => effectPerClient(system, names("c", clients))
+
+const { broken, claiming, violating } = claims(keyed, [once, inTheEnd, own], {})
 
 const base = { clients: 2, attempts: 1, crashes: 0 }
 const alone = { ...base, clients: 1, attempts: 2 }
@@ -93,9 +105,21 @@ export const idempotencyKeySuite: Suite = suite({
   name: "service/idempotency-key",
   page: idempotencyKeyPage,
   aliases: ["idempotency-key"],
-  description: "Requests that are asked for again, and have their effect once",
-  source: "Jena and Dalal, The Idempotency-Key HTTP Header Field (draft of the IETF); Helland (2007, 2012)",
+  description: "Retried requests that take effect once because they carry an idempotency key",
+  source: "Jena and Dalal, The Idempotency-Key HTTP Header Field (IETF draft); Helland (2007, 2012)",
   constants,
+  pairwise: {
+    features: {
+      retry: ({ state }) => state.c1.attempts > 1,
+      // Two clients have used the key, and the service keeps a row for each.
+      clientScope: ({ state }) => state.service.done.length > 1,
+      expiry: ({ state }) => state.service.done.some(({ until }: { readonly until: number | null }) => until !== null),
+    },
+    progress: (before, after) =>
+      Object.keys(after.answer).some((client) =>
+        before.answer[client]?._tag !== "Completed" && after.answer[client]?._tag === "Completed"
+      ),
+  },
   configurations: [
     // Each client asks once, and must be told.
     holds("asked-twice", base, claiming({}, once, alarms), 23, 31, 6),
@@ -133,6 +157,36 @@ export const idempotencyKeySuite: Suite = suite({
       16358,
       12,
     ),
+    covering(
+      holds(
+        "keys-per-client",
+        { ...base, attempts: 2 },
+        claiming({ keyScope: "client", loss: 1 }, own, alarms),
+        786,
+        2401,
+        13,
+      ),
+      "retry + clientScope + loss",
+    ),
+    fuzzed(
+      "all-faults-5",
+      { clients: 4, attempts: 3, crashes: 1 },
+      claiming(
+        {
+          keyScope: "client",
+          loss: 2,
+          duplication: 2,
+          faults: { crashRecovery: { total: 1, of: ["service"] } },
+          forgotten: { clock: { horizon: 12 }, delay: exact.delay, missing: 0 },
+        },
+        own,
+        alarms,
+      ),
+      { walks: 100, depth: 150 },
+      "retry + clientScope + expiry + loss + duplication + crashRecovery",
+    ),
+    // Unrelated clients share one namespace of keys, as in release 0.3.0.
+    violating("sabotage-keys-not-scoped", base, "ownResult", 5, {}),
     violating("forgotten-too-soon", alone, "once", 8, { forgotten: { ...exact, missing: 1 } }),
     violating("forgotten-too-soon-drifting", alone, "once", 10, { loss: 1, forgotten: { ...drifting, missing: 1 } }),
     // It was down, and asks again when the key is forgotten.

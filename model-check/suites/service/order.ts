@@ -1,11 +1,12 @@
 /**
- * An order: the saga that is checked with an orchestrator and without.
+ * The order saga that the orchestrated and the choreographed suite share.
  *
  * @module
  */
 import { Schema } from "effect"
-import { type Sagas, withJournal } from "../../../spec/service/index.ts"
+import { type Journaled, type Sagas, withJournal } from "../../../spec/service/index.ts"
 import { defer, names } from "../../../src/index.ts"
+import type { AnyState } from "../../../src/model/action.ts"
 import type { SagaStep } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { atLeast } from "../constants.ts"
@@ -14,11 +15,11 @@ const SERVICES = ["payment", "stock", "shipping"]
 
 /** The constants of orders. */
 export const orderConstants = {
-  orders: atLeast(1, "customers who order at the same time"),
+  orders: atLeast(1, "concurrent orders"),
   steps: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: SERVICES.length })).annotate({
-    description: "steps of an order: the payment, an item of the stock, the shipping",
+    description: "steps per order: payment, stock and shipping",
   }),
-  refused: atLeast(0, "which step of the first order is refused; 0 if none is"),
+  refused: atLeast(0, "the step of the first order that is rejected, or 0 for none"),
 }
 
 /** The type of {@link orderConstants}. */
@@ -65,6 +66,13 @@ export const shopOf = (constants: OrderConstants, peculiarity: Peculiarity = {})
 /** How an order ends if nobody gives it up: only a refusal undoes it. */
 export const outcomeOf = ({ refused }: OrderConstants) => (order: string): "done" | "undone" =>
   order === "order1" && refused > 0 ? "undone" : "done"
+
+/** For pairwise coverage: a saga reports its outcome. */
+export const sagaEnded = (before: AnyState, after: AnyState): boolean => after.replies.size > before.replies.size
+
+/** For pairwise coverage: a service has compensated a step that it had executed. */
+export const hasCompensated = ({ kept }: AnyState): boolean =>
+  Object.values<Journaled<unknown>>(kept).some(({ journal }) => Object.values(journal).some(({ undone }) => undone > 0))
 
 /** An order of which all is done; one whose last step is refused; and the same with two steps. */
 export const accepted = { orders: 1, steps: 3, refused: 0 } as const

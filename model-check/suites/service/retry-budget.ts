@@ -1,5 +1,5 @@
 /**
- * Retries in a chain of services: they multiply, and with a budget they add up.
+ * The retry budget suite: retries multiply along a call chain, and with a budget they only add up.
  *
  * @module
  */
@@ -7,19 +7,20 @@ import { callsEnd, countingCalls, loadIsKnown, oneCallAtATime, retriesAddUp } fr
 import { type AnyNetwork, names, unordered } from "../../../src/index.ts"
 import { type BreakerThresholds, type RetrierState, type Retries, retriesInChain } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
+import { callEnded } from "./circuit-breaker.ts"
 import { retryBudgetPage } from "./retry-budget/page.ts"
 
 const constants = {
   callers: atLeast(1, "callers"),
-  calls: atLeast(1, "calls of each"),
-  services: atLeast(0, "services on the way to the last one, each of which tries again"),
-  attempts: atLeast(1, "how often each service tries"),
-  reserve: atLeast(0, "retries in the reserve of each budget; 0 if there is no budget"),
-  callsPerRetry: atLeast(1, "calls that pay for one more retry"),
+  calls: atLeast(1, "calls per caller"),
+  services: atLeast(0, "retrying services before the last one"),
+  attempts: atLeast(1, "attempts per service"),
+  reserve: atLeast(0, "retries in the reserve of each budget, or 0 for no budget"),
+  callsPerRetry: atLeast(1, "calls that earn one retry"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -65,10 +66,21 @@ const budgeted = { ...base, services: 3, attempts: 3, reserve: 1 }
 export const retryBudgetSuite: Suite = suite({
   name: "service/retry-budget",
   page: retryBudgetPage,
-  description:
-    "Services that try again in a chain: what one call becomes at the last one, without a budget and with one",
+  description: "Retry amplification along a call chain, with and without a retry budget",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 21, Handling Overload",
   constants,
+  pairwise: {
+    features: {
+      retry: ({ state }) =>
+        Object.values<RetrierState["underWay"][string]>(state.s1.underWay).some(({ attempt }) => attempt > 1),
+      budgetSpent: ({ state }, { callsPerRetry }) => state.s1.credit < callsPerRetry,
+      breakerOpen: ({ state }) => state.breaker.circuit !== "closed",
+    },
+    progress: callEnded,
+    excluded: {
+      duplication: "A retrier assumes that no message is duplicated: it would treat the copy as a new call.",
+    },
+  },
   configurations: [
     holds("budget", budgeted, claiming({}, load, addUp, ends), 85, 118, 27),
     holds(
@@ -101,6 +113,13 @@ export const retryBudgetSuite: Suite = suite({
     ),
     // 27 calls of one.
     holds("three-services", { ...budgeted, reserve: 0 }, claiming({}, load, ends), 366, 459, 110),
+    fuzzed(
+      "all-features-5",
+      { ...budgeted, callers: 2, calls: 2, services: 2 },
+      omitting(claiming({ breaker: { failures: 2 } }, load, ends), "reached"),
+      { walks: 100, depth: 150 },
+      "retry + budgetSpent + breakerOpen",
+    ),
     violating("multiplied", base, "addUp", 16, {}),
     broken("sabotage-retries-for-free", { ...base, attempts: 3, reserve: 1 }, "bounded", 16, "s", {
       receive: { Failed: (usual, state: RetrierState) => usual({ ...state, credit: 10 }) },

@@ -1,13 +1,14 @@
 /**
- * What sagas do to each other, each time beside a countermeasure by which it does not happen.
+ * The saga isolation suite: each anomaly beside a countermeasure that prevents it.
  *
  * @module
  */
 import { isolated, type Kept, sagaEnds, type Sagas, withJournal } from "../../../spec/service/index.ts"
-import { unordered } from "../../../src/index.ts"
+import { type Faults, type Network, unordered } from "../../../src/index.ts"
 import { rereadValue, saga, type SagaStep, semanticLock } from "../../../src/service/index.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
+import { hasCompensated, sagaEnded } from "./order.ts"
 import { sagaIsolationPage } from "./saga-isolation/page.ts"
 
 /** Sagas, and what their services keep at first. */
@@ -16,13 +17,19 @@ interface Scene extends Timing {
   readonly services: Kept
   /** Whether the orchestrators may give up. */
   readonly deadline?: boolean
+  readonly network?: Network
+  readonly faults?: Faults
 }
 
-const sceneOf = (_: {}, { deadline = false, sagas, services }: Scene) =>
+const sceneOf = (
+  _: {},
+  { deadline = false, faults = {}, network = unordered({ duplication: "unbounded" }), sagas, services }: Scene,
+) =>
   saga({
     ...withJournal({ sagas, services }),
     ...deadline && { deadline: 10 },
-    network: unordered({ duplication: "unbounded" }),
+    network,
+    faults,
   })
 
 type Claims = Claim<ReturnType<typeof sceneOf>, {}, Scene>
@@ -125,11 +132,29 @@ const crossed: Scene = {
 export const sagaIsolationSuite: Suite = suite({
   name: "service/saga-isolation",
   aliases: ["saga-isolation"],
-  description: "What sagas do to each other, and countermeasures",
+  description: "Dirty reads and lost updates between concurrent sagas, and their countermeasures",
   source: "Richardson, Microservices Patterns (2018), chapter 4",
   page: sagaIsolationPage,
   constants: {},
+  pairwise: { features: { compensation: hasCompensated }, progress: sagaEnded },
   configurations: [
+    fuzzed(
+      "all-faults-5",
+      {},
+      claiming(
+        {
+          ...crossed,
+          sagas: { ...crossed.sagas, order3: crossed.sagas["order1"]! },
+          deadline: true,
+          network: unordered({ loss: 2, duplication: 2 }),
+          faults: { crashRecovery: 2 },
+        },
+        isolation,
+        ends,
+      ),
+      { walks: 60, depth: 200 },
+      "compensation + loss + duplication + crashRecovery",
+    ),
     // A cancelled order puts the item back, and takes it away again when somebody else has it.
     violating("dirty-read", {}, "isolated", 10, dirtyRead),
     holds("semantic-lock", {}, claiming({ ...locked, deadline: true }, isolation, ends), 1403, 9311, 18),
@@ -144,5 +169,5 @@ export const sagaIsolationSuite: Suite = suite({
     violating("deadlock", {}, "ends", 6, crossed),
     holds("deadlock-ends", {}, claiming({ ...crossed, deadline: true }, isolation, ends), 59337, 576815, 27),
   ],
-  unreachable: { "shipping receives UndoStep": "it refuses to call the parcel back, so nothing is to be undone" },
+  unreachable: { "shipping receives UndoStep": "its only step is always rejected, so there is nothing to compensate" },
 })

@@ -1,5 +1,5 @@
 /**
- * A shop whose order is committed alone, and then done or undone by a saga.
+ * The suite of the shop that combines a transactional outbox with a saga.
  *
  * @module
  */
@@ -7,21 +7,23 @@ import { sagaShopEnds, sagaShopProperties } from "../../../spec/service/index.ts
 import { type Budget, type Faults, unordered } from "../../../src/index.ts"
 import { sagaShop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { sagaEnded } from "./order.ts"
 import { sagaShopPage } from "./saga-shop/page.ts"
 
 const constants = {
-  books: atLeast(0, "how many books there are"),
-  money: atLeast(0, "for how many books there is money"),
-  crashes: atLeast(0, "crashes of anybody, each followed by a recovery"),
+  books: atLeast(0, "books in stock"),
+  money: atLeast(0, "the balance of the card, in books"),
+  crashes: atLeast(0, "crashes of any process, each followed by a restart"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
 interface Circumstances extends Timing {
   readonly loss?: Budget
+  readonly duplication?: Budget
   readonly faults?: Faults
 }
 
@@ -29,14 +31,14 @@ const servicesOf = ({ books, money }: Constants) => ({ stock: books, payment: mo
 
 const takesOne = (left: number) => left > 0 ? left - 1 : undefined
 
-const shopOf = (constants: Constants, { faults, loss = 0 }: Circumstances) =>
+const shopOf = (constants: Constants, { duplication = "unbounded", faults, loss = 0 }: Circumstances) =>
   sagaShop({
     steps: [
       { name: "take", service: "stock", does: takesOne, undoes: (left: number) => left + 1 },
       { name: "charge", service: "payment", does: takesOne },
     ],
     services: servicesOf(constants),
-    network: unordered({ duplication: "unbounded", loss }),
+    network: unordered({ duplication, loss }),
     faults: faults ?? { crashRecovery: constants.crashes },
   })
 
@@ -54,13 +56,21 @@ export const sagaShopSuite: Suite = suite({
   name: "service/saga-shop",
   page: sagaShopPage,
   aliases: ["saga-shop"],
-  description: "An order that is committed alone, and then done or undone by a saga",
+  description: "An order that commits locally, and is then completed or compensated by a saga",
   source: "Richardson, Microservices Patterns (2018), chapters 3 and 4",
   constants,
+  pairwise: {
+    features: { compensation: ({ state }) => state.orders["saga.phase"] === "undoing" },
+    progress: sagaEnded,
+  },
   configurations: [
     holds("bought", base, claiming({}, safe, inTheEnd), 56, 316, 13),
     holds("no-money", { ...base, money: 0 }, claiming({}, safe, inTheEnd), 152, 1036, 16),
     holds("crashes", { ...base, money: 0, crashes: 1 }, claiming({}, safe, inTheEnd), 1611, 12237, 19),
+    fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, safe, inTheEnd), {
+      walks: 60,
+      depth: 150,
+    }, "compensation + loss + duplication + crashRecovery"),
     broken("sabotage-outbox-forgotten", { ...base, crashes: 1 }, "ends", 4, "outbox.service", { forgets: ["outbox"] }),
     broken("sabotage-saga-forgotten", { ...base, crashes: 1 }, "ends", 7, "orders", {
       forgets: ["saga.phase", "saga.at"],
@@ -70,7 +80,7 @@ export const sagaShopSuite: Suite = suite({
     }),
   ],
   unreachable: {
-    "InProgress is sent": "whoever hears of an event begins its saga at once",
+    "InProgress is sent": "the consumer starts the saga in the step in which the event arrives",
     "saga.payment receives UndoStep": "the payment is the last step",
     "orders: timer saga.deadline": "the saga has no deadline",
   },

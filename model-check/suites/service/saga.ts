@@ -1,5 +1,5 @@
 /**
- * Sagas: an order is done or undone whatever crashes or is lost, and ways to break that.
+ * The saga suite: an order completes or is compensated despite crashes and message loss, and seeded bugs.
  *
  * @module
  */
@@ -8,10 +8,11 @@ import { orchestratorsWait, sagaEnds, sagaProperties } from "../../../spec/servi
 import { lasts } from "../../../spec/timer-discipline.ts"
 import { type AnyNetwork, type Clock, type Faults, ignore, unordered } from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import {
   accepted,
+  hasCompensated,
   type OrderConstants,
   orderConstants,
   ordersOf,
@@ -19,6 +20,7 @@ import {
   type Peculiarity,
   refused,
   refusedSoon,
+  sagaEnded,
   shopOf,
 } from "./order.ts"
 import { sagaPage } from "./saga/page.ts"
@@ -69,9 +71,17 @@ export const sagaSuite: Suite = suite({
   name: "service/saga",
   aliases: ["saga"],
   page: sagaPage,
-  description: "An order across several services, done or undone without a common lock",
+  description: "An order across several services that completes or is compensated, without distributed locks",
   source: "Garcia-Molina and Salem, Sagas (1987); Richardson, Microservices Patterns (2018), chapter 4",
   constants: orderConstants,
+  pairwise: {
+    features: {
+      compensation: hasCompensated,
+      // No step of the second order is rejected, so only its deadline can abort it.
+      deadline: ({ state }) => state.order2.phase.startsWith("undo"),
+    },
+    progress: sagaEnded,
+  },
   configurations: [
     holds("all-done", accepted, claiming({ network: unordered(), timers: failStop }, safety, ends), 8, 8, 8),
     holds("refused", refused, claiming({}, safety, ends), 222, 1312, 17),
@@ -99,6 +109,17 @@ export const sagaSuite: Suite = suite({
     holds("two-orders", { ...refusedSoon, orders: 2 }, claiming({ deadline: true }, safety), 1638, 14272, 22),
     holds("last-item", { ...refused, orders: 2 }, claiming({ hasOneItem: true }, safety), 264, 2335, 22),
     holds("item-comes-back", { ...refused, orders: 2 }, claiming({ isPatient: true }, safety, ends), 6660, 63925, 27),
+    fuzzed(
+      "all-faults-5",
+      { ...refused, orders: 2 },
+      claiming(
+        { deadline: true, network: unordered({ loss: 2, duplication: 2 }), faults: { crashRecovery: 2 } },
+        safety,
+        ends,
+      ),
+      { walks: 300, depth: 150 },
+      "compensation + deadline + loss + duplication + crashRecovery",
+    ),
     // Nobody can undo the first step.
     violating("cannot-be-undone", refusedSoon, "ends", 5, { isStuck: true }),
     // The orchestrator has its log in memory only.

@@ -1,5 +1,5 @@
 /**
- * A shop of small services: it holds what it promises, and breaks a promise without any one of its ingredients.
+ * The shop suite: its guarantees hold, and removing any one component breaks one of them.
  *
  * @module
  */
@@ -8,6 +8,7 @@ import {
   AnyRequests,
   orderProperties,
   ordersAnswered,
+  ordersFinish,
   refusedIsGivenBack,
   shopProperties,
 } from "../../../spec/service/index.ts"
@@ -16,7 +17,7 @@ import { andThen, ignore, names, range, standsFor, unordered } from "../../../sr
 import { atomicService, primaryBackup } from "../../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, shown, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, shown, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { primaryBackupSuite } from "../replication/primary-backup.ts"
@@ -25,26 +26,26 @@ import { shopPage } from "./shop/page.ts"
 import { shopSabotage } from "./shop/sabotage.ts"
 
 const constants = {
-  orders: atLeast(1, "customers, each of whom orders a book"),
-  books: atLeast(0, "how many books there are"),
-  money: atLeast(0, "for how many books there is money on each card"),
+  orders: atLeast(1, "customers, each ordering one book"),
+  books: atLeast(0, "books in stock"),
+  money: atLeast(0, "the balance of each card, in books"),
   services: atLeast(1, "order services"),
-  attempts: atLeast(1, "how often each customer asks"),
+  attempts: atLeast(1, "attempts per customer"),
   stops: atLeast(0, "order services that stop"),
   balancer: Schema.Literals(["round robin", "rendezvous"]).annotate({
-    description: "how the balancer chooses a service",
+    description: "the load balancing algorithm",
   }),
   transactionOf: Schema.Literals(["order", "attempt"]).annotate({
-    description: "what the stores know a transaction by",
+    description: "what a transaction id identifies",
   }),
   goods: Schema.Literals(["version", "always"]).annotate({
-    description: "whether a service takes a book in the version that it has seen, or whatever has happened since",
+    description: "whether a book is reserved only at the version that was read, or unconditionally",
   }),
   commitment: Schema.Literals(["twoPhase", "onePhase"]).annotate({
-    description: "whether both stores vote before one of them commits",
+    description: "whether both stores vote before either commits",
   }),
-  inventory: atLeast(0, "servers that keep the inventory, one of which may stop; 0 for their specification"),
-  payment: atLeast(0, "the same of the payments"),
+  inventory: atLeast(0, "inventory servers, one of which may stop; 0 uses the atomic specification"),
+  payment: atLeast(0, "payment servers, one of which may stop; 0 uses the atomic specification"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -52,6 +53,10 @@ type Constants = ConstantsOf<typeof constants>
 /** Where any message may come again and again, customers ask until they are answered. */
 interface Circumstances extends Timing {
   readonly patience?: "endless"
+  /** Whether the balancer recovers abandoned orders. It repeats work as a customer's retry does, so most configurations omit it. */
+  readonly recovers?: boolean
+  /** Whether an order service also restarts, and two messages are duplicated. */
+  readonly isHarsh?: boolean
 }
 
 /** A replicated store, which the specification may stand for. */
@@ -74,7 +79,7 @@ const moneyOf = (constants: Constants): { readonly [card: string]: number } =>
 /** It does not matter how often a customer has asked. */
 const uncounted = afterEachStep((state) => next({ ...state, attempts: 1 }))
 
-const shopOf = (constants: Constants, { patience }: Circumstances) => {
+const shopOf = (constants: Constants, { isHarsh = false, patience, recovers = false }: Circumstances) => {
   const { attempts, balancer, commitment, goods, inventory, payment, services, stops, transactionOf } = constants
   const orders = ordersOf(constants)
   const made = shop({
@@ -89,11 +94,15 @@ const shopOf = (constants: Constants, { patience }: Circumstances) => {
     inventory: store(inventory),
     payment: store(payment),
     attempts: patience === "endless" ? "unbounded" : attempts,
-    network: unordered({ duplication: patience === "endless" ? "unbounded" : 0 }),
-    faults: { crashStop: { total: stops, of: names("o", services) } },
+    network: unordered({ duplication: patience === "endless" ? "unbounded" : isHarsh ? 2 : 0 }),
+    ...!recovers && { recoveries: 0 },
+    faults: {
+      crashStop: { total: stops, of: names("o", services) },
+      ...isHarsh && { crashRecovery: { total: 1, of: names("o", services) } },
+    },
   })
   return patience === "endless"
-    ? sabotaged(made, "asked again and again", (process, name) => name.startsWith("c") ? uncounted(process) : process)
+    ? sabotaged(made, "with unlimited retries", (process, name) => name.startsWith("c") ? uncounted(process) : process)
     : made
 }
 
@@ -112,7 +121,9 @@ const costs = (system: Shop, constants: Constants) =>
   })
 const inTheEnd = (system: Shop, constants: Constants) => ({ answered: ordersAnswered(system, ordersOf(constants)) })
 
-const { broken, claiming, violating } = claims(shopOf, [safe, inTheEnd], {})
+const finishes = (system: Shop, constants: Constants) => ordersFinish(system, ordersOf(constants))
+
+const { broken, claiming, violating } = claims(shopOf, [safe, inTheEnd, finishes], {})
 
 const patient: Circumstances = { patience: "endless" }
 
@@ -131,6 +142,8 @@ const base = {
   payment: 0,
 } as const
 
+const abandoned = { ...base, attempts: 1, stops: 1 }
+
 /** A store whose primary answers before its backup has the request. */
 const answersEarly: Change = {
   receive: {
@@ -147,9 +160,27 @@ export const shopSuite: Suite = suite({
   name: "service/shop",
   page: shopPage,
   aliases: ["shop", "microservices"],
-  description: "Orders, goods and payments in small services, of which any one may stop",
+  description: "Orders, inventory and payments as microservices that survive the failure of any one server",
   source: "Gray, Notes on Data Base Operating Systems (1978)",
   constants,
+  pairwise: {
+    features: {
+      retry: ({ state }) => state.c1.attempts > 1,
+      // More services have taken an order than its customer has sent requests for.
+      recovery: ({ state }, { orders, services }) =>
+        names("c", orders).some((client) => {
+          const key = `order of ${client}`
+          const hasTaken = (
+            service: string,
+          ) => (key in state[service]["orders.told"] || state[service]["orders.working"]?.key === key)
+          return names("o", services).filter(hasTaken).length > state[client].attempts
+        }),
+      storeFailover: ({ state }) =>
+        ["inventory", "payment"].some((store) => `${store}.views` in state && state[`${store}.views`].view.number > 1),
+    },
+    progress: (before, after, { orders }) =>
+      names("c", orders).some((client) => before.state[client].answer === null && after.state[client].answer !== null),
+  },
   configurations: [
     holds("one-order", base, claiming({}, safe, costs), 287, 535, 28),
     holds("last-book", { ...base, orders: 2 }, claiming({}, safe), 16145, 47305, 43),
@@ -171,7 +202,10 @@ export const shopSuite: Suite = suite({
       102461,
       34,
     ),
-    holds("payment-fails-over", { ...base, payment: 2 }, claiming({}, safe), 60662, 241338, 43),
+    covering(
+      holds("payment-fails-over", { ...base, payment: 2 }, claiming({}, safe), 60662, 241338, 43),
+      "storeFailover + crashStop",
+    ),
     // A transaction, and an item that is not there, may be called whatever they like.
     holds<Constants>(
       "any-requests",
@@ -186,6 +220,26 @@ export const shopSuite: Suite = suite({
       26677,
       9,
     ),
+    covering(
+      holds("customer-gives-up", abandoned, claiming({ recovers: true }, safe, finishes), 1357, 3285, 30),
+      "recovery + crashStop",
+    ),
+    fuzzed(
+      "all-faults-5",
+      { ...base, orders: 2, services: 5, stops: 1, inventory: 2, payment: 2 },
+      claiming({ recovers: true, isHarsh: true }, safe, finishes),
+      { walks: 40, depth: 500 },
+      "retry + recovery + storeFailover + duplication + crashRecovery",
+    ),
+    // The stores' budgets make that of `crashStop` unbounded above, so its witness needs stores that do not fail.
+    fuzzed(
+      "service-faults-5",
+      { ...base, orders: 2, services: 5, stops: 1 },
+      claiming({ recovers: true, isHarsh: true }, safe, finishes),
+      { walks: 25, depth: 300 },
+      "retry + recovery + duplication + crashStop + crashRecovery",
+    ),
+    violating("sabotage-no-recovery", abandoned, "neverBlocked", 6, {}),
     violating("key-of-attempt", { ...base, books: 2, money: 2, transactionOf: "attempt" }, "chargedOnce", 23, {}),
     violating("no-version", { ...base, orders: 2, attempts: 1, goods: "always" }, "neverNegative", 10, {}),
     // Where there is money, nobody notices.
@@ -214,15 +268,17 @@ export const shopSuite: Suite = suite({
     ),
   ],
   unreachable: {
-    "InProgress is sent": "who asks again too early gets the answer to the first attempt",
-    "KeyReused is sent": "each order has a key of its own",
+    "InProgress is sent": "an order service ignores a duplicate of the order that it is working on",
+    "KeyReused is sent": "each order has its own key",
     ...Object.fromEntries(
-      ["Join", "Complete", "State"].map((tag) => [`${tag} is sent`, "who stops does not come back"]),
+      ["Join", "Complete", "State", "StateQuery", "HasState"].map((
+        tag,
+      ) => [`${tag} is sent`, "no store server rejoins"]),
     ),
     ...Object.fromEntries(
       ["inventory", "payment"].flatMap((store) => [
         [`${store}.s1 receives Copy`, "the first server is never a backup"],
-        [`${store}.s2 receives Copied`, "where the second server leads, it is alone"],
+        [`${store}.s2 receives Copied`, "the second server leads only when it is alone"],
       ]),
     ),
   },

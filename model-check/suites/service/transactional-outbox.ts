@@ -1,5 +1,5 @@
 /**
- * The transactional outbox, with a consumer that knows the numbers of events; and the ways to lose an event, or to have its effect twice.
+ * The transactional outbox suite, with an idempotent consumer, and seeded bugs that lose or duplicate an event.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { appendLog } from "../../../src/history/objects/log.ts"
 import { andThen, type Budget, type Clock, names, unordered } from "../../../src/index.ts"
 import { transactionalOutbox } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, send } from "../sabotage.ts"
@@ -17,7 +17,7 @@ import { transactionalOutboxPage } from "./transactional-outbox/page.ts"
 
 const constants = {
   orders: atLeast(1, "orders"),
-  crashes: atLeast(0, "crashes of anybody, each followed by a recovery"),
+  crashes: atLeast(0, "crashes of any process, each followed by a restart"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -25,19 +25,20 @@ type Constants = ConstantsOf<typeof constants>
 /** What may go wrong with messages: anything, unless it is given. */
 interface Circumstances extends Timing {
   readonly loss?: Budget
+  readonly duplication?: Budget
   readonly clock?: Clock
 }
 
 const ordersOf = ({ orders }: Constants) => names("o", orders)
 
 /** The relay sends an event again and again, so a message that was sent may come at any time. */
-const ordering = (constants: Constants, { clock, loss = "unbounded" }: Circumstances) =>
+const ordering = (constants: Constants, { clock, duplication = "unbounded", loss = "unbounded" }: Circumstances) =>
   transactionalOutbox({
     orders: ordersOf(constants),
     eventOf: (order) => ({ _tag: "Append", value: order }),
     object: appendLog(),
     clock,
-    network: unordered({ duplication: "unbounded", loss }),
+    network: unordered({ duplication, loss }),
     faults: { crashRecovery: constants.crashes },
   })
 
@@ -62,13 +63,24 @@ export const transactionalOutboxSuite: Suite = suite({
   name: "service/transactional-outbox",
   page: transactionalOutboxPage,
   aliases: ["transactional-outbox", "idempotent-consumer"],
-  description: "Events that are published if and only if their order is committed, and have their effect once",
+  description: "Events that are published if and only if their order commits, and take effect once",
   source: "Richardson, Microservices Patterns (2018), chapter 3",
   constants,
+  pairwise: {
+    features: {
+      concurrentTransactions: ({ outbox }) =>
+        outbox.service.some(({ id }: { readonly id: number }, index: number) => id > outbox.service[index + 1]?.id),
+    },
+    progress: (before, after) => after.object.consumer.length > before.object.consumer.length,
+  },
   configurations: [
     holds("two-orders", { ...base, orders: 2 }, claiming({}, events, numbered, inTheEnd), 1909, 10648, 16),
     holds("crashes", { ...base, orders: 2, crashes: 1 }, claiming({}, events, inTheEnd), 12006, 73429, 20),
     holds("every-tick", base, claiming({ clock: {} }, events, looks), 24, 65, 10),
+    fuzzed("all-faults", { orders: 5, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, events, inTheEnd), {
+      walks: 100,
+      depth: 120,
+    }, "concurrentTransactions + loss + duplication + crashRecovery"),
     // The service commits the order, and publishes the event after that.
     broken("sabotage-order-then-event", { ...base, crashes: 1 }, "inTheEnd", 3, "service", {
       inputs: {
@@ -107,8 +119,8 @@ export const transactionalOutboxSuite: Suite = suite({
     broken("sabotage-mark-apart", { ...base, crashes: 1 }, "once", 6, "consumer", { forgets: ["done"] }),
   ],
   unreachable: {
-    "consumer: timer work": "the consumer has the effect in the step in which the event comes",
-    "service receives InProgress": "the relay sends an event again anyway",
-    "InProgress is sent": "the consumer has the effect in the step in which the event comes",
+    "consumer: timer work": "the consumer applies an event in the step in which it arrives",
+    "service receives InProgress": "the relay resends unacknowledged events in any case",
+    "InProgress is sent": "the consumer applies an event in the step in which it arrives",
   },
 })

@@ -13,16 +13,20 @@ import { ChainReplicationMessage } from "./message.ts"
 
 const server = machine({
   durable: {
-    /** The last view that it takes part in, or is not in. It takes nothing of an earlier one, also after a crash. */
+    /** The latest view that it has entered or is excluded from. Earlier views are rejected, even after a crash. */
     view: ReplicaView,
+    /** The number of restarts; absent before the first. */
+    incarnation: Schema.optionalKey(Schema.Int),
   },
   volatile: {
-    /** The state after the updates that the tail has, as far as the server knows; nothing if it has none, and takes no part. */
+    /** The state after the acknowledged updates, or `null` while the server has none and does not take part. */
     sessions: Schema.NullOr(Sessions),
-    /** How many these are. */
+    /** The number of acknowledged updates. */
     count: Schema.Int,
-    /** Sent in the paper: the updates after these, which it has passed on. The tail has none. */
+    /** *Sent* in the paper: the updates that were forwarded and are not acknowledged yet. Empty at the tail. */
     sent: Schema.Array(ClientRequest),
+    /** The view of a `StateQuery` that arrived before the state. */
+    queried: Schema.optionalKey(Schema.Int),
   },
   messages: ChainReplicationMessage,
 })
@@ -30,10 +34,11 @@ const server = machine({
 /**
  * A server of a chain.
  *
- * @param definition - its own name: `self`; the name of the view service: `views`; the first `view`; the `object` that is replicated. What is a query of it
- *   any server answers; without `isQuery`, all operations are updates.
+ * @param definition - its name `self`; the name of the view service, `views`; the first `view`; `maxSessions`
+ *   ({@link SessionLimit}); and the replicated `object`. Any server responds to the object's queries; without
+ *   `isQuery`, every operation is an update.
  *
- * @example The head passes an update on, and answers nobody.
+ * @example The head forwards an update without responding.
  * ```ts
  * import { react, register } from "touchstone"
  * import { chainServer, firstView } from "touchstone/replication"
@@ -44,6 +49,8 @@ const server = machine({
  * const asked = react("s1", head, head.start.state, { _tag: "Message", message: write }, { now: 0, from: "c1" })
  * asked._tag === "Next" && asked.commands.map((command) => command._tag === "Send" && command.to) // => ["s2"]
  * ```
+ *
+ * @category Chain replication
  */
 export const chainServer = ({ maxSessions, object, self, view: first, views }: SessionLimit & {
   readonly self: string
@@ -56,8 +63,21 @@ export const chainServer = ({ maxSessions, object, self, view: first, views }: S
   type Commands = ReadonlyArray<MachineCommand<typeof server>>
 
   /** It has no state in this view, and wants to be given it in the next one. */
-  const join = (view: ReplicaView): Next<State> =>
-    next({ view, sessions: null, count: 0, sent: [] }, send(views, { _tag: "Join", view: view.number }))
+  const join = ({ incarnation }: Pick<State, "incarnation">, view: ReplicaView): Next<State> => {
+    const own = incarnation !== undefined && { incarnation }
+    return next(
+      { view, ...own, sessions: null, count: 0, sent: [] },
+      send(views, { _tag: "Join", view: view.number, ...own }),
+    )
+  }
+
+  /**
+   * Whether this incarnation is a member of a view. It must not take the place of an earlier one. The view service may
+   * have removed that while the server was down, and servers behind it may hold an older state than the `History` that
+   * it would now acknowledge. Either way a client could read stale data.
+   */
+  const isMemberOf = ({ incarnation }: State, { incarnations, members }: ReplicaView): boolean =>
+    members.includes(self) && incarnations?.[self] === incarnation
 
   const predecessor = ({ members }: ReplicaView) => members[members.indexOf(self) - 1]
   const successor = ({ members }: ReplicaView) => members[members.indexOf(self) + 1]
@@ -108,7 +128,7 @@ export const chainServer = ({ maxSessions, object, self, view: first, views }: S
       const complete = view.complete.includes(self) ? [] : send(views, { _tag: "Complete", view: view.number })
       return andThen(answering(state, sessions), (state) => next(state, complete))
     }
-    // A new tail must have all that the one before it may have answered with, before it answers anybody.
+    // A new successor needs every update that this server has, before it serves any client.
     const history: Commands = view.complete.includes(after)
       ? []
       : [send(after, { _tag: "History", view, count: count + sent.length, sessions: stateAfter(state, sessions) })]
@@ -131,9 +151,8 @@ export const chainServer = ({ maxSessions, object, self, view: first, views }: S
   const isMember = first.members.includes(self)
   return process({
     initial: { view: first, sessions: isMember ? noSessions(object, maxSessions) : null, count: 0, sent: [] },
-    start: (state) => isMember ? next(state) : join(first),
-    // It has forgotten the state.
-    restart: ({ view }) => join(view),
+    start: (state) => isMember ? next(state) : join(state, first),
+    restart: ({ incarnation = 0, view }) => join({ incarnation: incarnation + 1 }, view),
     receive: {
       Request: (state, { operation, sequence, view }, { from: client }) => {
         if (view > state.view.number) return defer
@@ -166,18 +185,29 @@ export const chainServer = ({ maxSessions, object, self, view: first, views }: S
         inView(state, view, (sessions) => next(state, read(stateAfter(state, sessions, count), query))),
       History: (state, { count, sessions, view }) => {
         if (view.number <= state.view.number) return ignore
-        // Who has a state keeps it: it may have answered with it.
-        return state.sessions === null
-          ? enter({ view, sessions, count, sent: [] }, sessions)
-          : enter({ ...state, view }, state.sessions)
+        // A server that has a state keeps it: it may have served reads from it.
+        if (state.sessions !== null) return enter({ ...state, view }, state.sessions)
+        if (!isMemberOf(state, view)) return join(state, view)
+        const { queried, ...own } = state
+        return andThen<State>(
+          enter({ ...own, view, sessions, count, sent: [] }, sessions),
+          (after) => next(after, queried === undefined ? [] : send(views, { _tag: "HasState", view: queried })),
+        )
       },
+      StateQuery: (state, { view }) =>
+        state.sessions === null
+          ? next({ ...state, queried: Math.max(view, state.queried ?? 0) })
+          : next(state, send(views, { _tag: "HasState", view })),
       NewView: (state, { view }) => {
         if (view.number <= state.view.number) return ignore
         const { sessions } = state
-        // It was taken for failed, or has lost its state.
-        if (!view.members.includes(self) || (sessions === null && view.complete.includes(self))) return join(view)
-        // It hears of the view from its predecessor, with the state.
-        return sessions === null ? ignore : enter({ ...state, view }, sessions)
+        // It was suspected, or has lost its state.
+        if (!isMemberOf(state, view) || (sessions === null && view.complete.includes(self))) return join(state, view)
+        if (sessions !== null) return enter({ ...state, view }, sessions)
+        // It enters the view when its predecessor's History arrives. Until then it must drop the messages of the views
+        // that it has missed, not defer them: on a FIFO channel, that History may be queued behind one.
+        const missed = view.number - 1
+        return missed > state.view.number ? next({ ...state, view: { ...state.view, number: missed } }) : ignore
       },
     },
   })

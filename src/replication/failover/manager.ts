@@ -1,20 +1,23 @@
 /**
- * The manager of a failover.
+ * The configuration manager of a failover system.
  *
  * @module
  */
 import { machine, type MachineState } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
-import { nextView, ReplicaView } from "../view-service.ts"
+import { viewChanges, viewKeeperFields } from "../view-change.ts"
+import type { ReplicaView } from "../view.ts"
 import { FailoverMessage } from "./message.ts"
 import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
 
-const manager = machine({ durable: { view: ReplicaView }, messages: FailoverMessage })
+const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage })
 
 /**
- * The manager knows who serves. It watches nobody: servers watch each other, and ask for the lead. Who asks first gets it, and who does not know of that is refused.
+ * The configuration manager, which owns the current view. It monitors no server: the servers monitor each other and ask
+ * to be promoted. It grants the first request in a view, and rejects those from earlier views.
  *
- * @param definition - the `servers`; the first `view`; who else is `told` of each view, such as clients; the `safeguards` that are left out, if any.
+ * @param definition - the `servers`; the first `view`; `told`, other processes to notify of each view, such as clients;
+ *   and the `safeguards` to turn off.
  *
  * @example
  * ```ts
@@ -27,6 +30,8 @@ const manager = machine({ durable: { view: ReplicaView }, messages: FailoverMess
  * const reaction = react("manager", manager, manager.start.state, lead, { now: 0, from: "s2" })
  * reaction._tag === "Next" && reaction.state.view // => { number: 2, members: ["s2"], complete: ["s2"] }
  * ```
+ *
+ * @category Failover
  */
 export const failoverManager = ({ safeguards = {}, servers, told, view: first }: {
   readonly servers: ReadonlyArray<string>
@@ -38,9 +43,14 @@ export const failoverManager = ({ safeguards = {}, servers, told, view: first }:
   const { broadcast, next, process, send } = manager
   type State = MachineState<typeof manager>
 
-  /** Tells the primary, from which its replicas hear; and who is left out, so that it joins. */
-  const change = (view: ReplicaView) => {
-    const hearing = servers.filter((name) => name === view.members[0] || !view.members.includes(name))
+  /**
+   * Announces a view to its primary, which passes it on with the state, and to the servers outside it, so that they
+   * join. A new primary may be dead already, so its replicas are notified too: otherwise nobody would watch it.
+   */
+  const change = (view: ReplicaView, joined: string | null, { members: [previous] }: ReplicaView) => {
+    const [primary] = view.members
+    const mustWatch = (name: string) => primary !== previous && name !== previous && name !== joined
+    const hearing = servers.filter((name) => name === primary || !view.members.includes(name) || mustWatch(name))
     return next({ view }, broadcast([...hearing, ...told], { _tag: "NewView", view }))
   }
 
@@ -60,22 +70,16 @@ export const failoverManager = ({ safeguards = {}, servers, told, view: first }:
         if (view !== state.view.number && comparesViews) {
           return tellsRefused ? next(state, send(from, { _tag: "NewView", view: state.view })) : ignore
         }
-        return change(ledBy(from, state, without))
+        return change(ledBy(from, state, without), null, state.view)
       },
       Promote: (state, { server }) => {
         const { complete, members: [primary], number } = state.view
         if (server === primary || (leadsWithState && !complete.includes(server))) return ignore
         return handsOver
           ? next(state, send(primary, { _tag: "HandOver", view: number, to: server }))
-          : change(ledBy(server, state, null))
+          : change(ledBy(server, state, null), null, state.view)
       },
-      // Who asks in an earlier view hears of this one, and asks again.
-      Join: (state, { view }, { from }) => {
-        const joined = view === state.view.number ? nextView(state.view, from, [from]) : undefined
-        return joined === undefined ? ignore : change(joined)
-      },
-      Complete: (state, { view }) =>
-        view === state.view.number ? next({ view: { ...state.view, complete: state.view.members } }) : ignore,
+      ...viewChanges({ install: change, successors: ({ members }) => members.slice(1) }).receive,
     },
   })
 }

@@ -7,17 +7,27 @@ import { Schema } from "effect"
 import { HeartbeatMessage } from "../heartbeat.ts"
 import { PrimaryBackupMessage } from "../primary-backup/message.ts"
 
-/** What it takes to give the lead to another server. */
+/**
+ * The messages that change the primary.
+ *
+ * @category Failover
+ */
 export const LeadMessage = Schema.TaggedUnion({
-  /** To the manager: a server wants to lead the view after this one, without another one that it suspects, if there is one. */
+  /**
+   * To the manager: the sender asks to lead the view after this one, optionally `without` a server that it suspects.
+   */
   Lead: { view: Schema.Int, without: Schema.NullOr(Schema.String) },
-  /** To the manager: the operator wants a server to lead. */
+  /** To the manager: the operator requests a switchover to this server. */
   Promote: { server: Schema.String },
-  /** To the primary: a server is to lead in its place. */
+  /** To the primary: stop serving and hand over to this server. */
   HandOver: { view: Schema.Int, to: Schema.String },
-  /** The primary has stopped, and what it has copied is all that there is. */
+  /** To the chosen replica: the primary has stopped serving and has replicated everything. */
   TakeOver: { view: Schema.Int },
 })
 
-/** The messages of failover. */
+/**
+ * The messages of failover.
+ *
+ * @category Failover
+ */
 export const FailoverMessage = Schema.Union([PrimaryBackupMessage, HeartbeatMessage, LeadMessage])

@@ -1,28 +1,32 @@
 /**
- * What a failover must not do without.
+ * The safeguards of a failover protocol.
  *
  * @module
  */
 
-/** The rules of a failover. Each is kept unless it is `false`; products have broken each of them. */
+/**
+ * The rules of a safe failover. Each is on unless set to `false`.
+ *
+ * @category Failover
+ */
 export interface Safeguards {
-  /** The primary answers when all its replicas have the request. */
+  /** The primary responds only after all replicas have confirmed the request. */
   readonly waitsForCopies: boolean
-  /** The primary goes on without a replica only when the manager has taken that out of the view. */
+  /** The primary continues without a replica only after the manager has removed it from the view. */
   readonly waitsForManager: boolean
-  /** The manager lets nobody lead who does not know the last view. */
+  /** The manager promotes only a server that knows the latest view. */
   readonly comparesViews: boolean
-  /** The manager tells whom it refuses which view is the last one. */
+  /** The manager includes the latest view when it rejects a server. */
   readonly tellsRefused: boolean
-  /** Only a server that has the state leads. */
+  /** Only a server that has the state is promoted. */
   readonly leadsWithState: boolean
-  /** A primary that is to be replaced although it works stops first, and hands over all that it has. */
+  /** In a switchover, the primary first stops serving and hands over everything that it has. */
   readonly handsOver: boolean
-  /** A server confirms nothing to the primary of an earlier view. */
+  /** A server confirms no request from the primary of an earlier view. */
   readonly fences: boolean
 }
 
-/** All of them. */
+/** The defaults. */
 export const ALL_SAFEGUARDS: Safeguards = {
   waitsForCopies: true,
   waitsForManager: true,

@@ -14,13 +14,14 @@ import { FailoverMessage } from "./message.ts"
 import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
 
 /**
- * A server that copies and serves as one of {@link primaryBackupServer}, and also watches the others: the primary its replicas, and each replica the primary. When it
- * suspects one of them, it asks the manager for the lead of a view without it.
+ * A {@link primaryBackupServer} that also monitors its peers: the primary its replicas, and each replica the primary.
+ * When it suspects one, it asks the manager to lead a view without it.
  *
- * @param definition - its own name: `self`; all `servers`; the name of the `manager`; the first `view`; the `object` that is replicated; the `heartbeat`, where
- *   servers find out by heartbeats who has failed; the `safeguards` that are left out, if any.
+ * @param definition - its name `self`; all `servers`; the name of the `manager`; the first `view`; the replicated
+ *   `object`; the `heartbeat` timing, if failures are detected by heartbeats; the `safeguards` to turn off; and
+ *   `maxSessions` ({@link SessionLimit}).
  *
- * @example A replica that suspects the primary wants to lead.
+ * @example A replica that suspects the primary asks to be promoted.
  * ```ts
  * import { react, register } from "touchstone"
  * import { failoverServer, firstView } from "touchstone/replication"
@@ -32,6 +33,8 @@ import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
  * reaction._tag === "Next" && reaction.commands[0]
  * // => { _tag: "Send", to: "manager", message: { _tag: "Lead", view: 1, without: "s1" } }
  * ```
+ *
+ * @category Failover
  */
 export const failoverServer = (
   { heartbeat, manager, maxSessions, object, safeguards = {}, self, servers, view: first }: SessionLimit & {
@@ -120,9 +123,11 @@ export const failoverServer = (
         usual["State"]!({ ...state, view: { ...state.view, number: state.view.number - 1 } }, given, context),
       NewView: (state, told, context) => {
         const { view } = told
-        // It was refused the lead, and has been a member ever since, for else it would have heard so first. Nobody was answered without it.
+        // It has been a member throughout, or it would have been told so first. No request was acknowledged without it.
         const isReplica = view.members.indexOf(self) > 0 && state.sessions !== null
         if (isReplica && view.number > state.view.number) return watch({ ...state, view })
+        // It has joined, and the primary's State is still to come.
+        if (view.members.indexOf(self) > 0 && !view.complete.includes(self)) return ignore
         if (state.sessions === null && view.members[0] === self && !kept.leadsWithState) {
           return usual["NewView"]!({ ...state, sessions: { object: null, answers: {} } }, told, context)
         }

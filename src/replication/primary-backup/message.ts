@@ -8,15 +8,23 @@ import { ServiceMessage } from "../client.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { ReplicaView, ViewMessage } from "../view-service.ts"
 
-/** What servers of primary-backup replication say to each other. */
+/**
+ * The messages between a primary and its backups.
+ *
+ * @category Primary-backup
+ */
 export const CopyMessage = Schema.TaggedUnion({
-  /** The primary of a view gives a backup the whole state, which has so many requests in it. */
+  /** State transfer: the whole state after `count` requests. */
   State: { view: ReplicaView, count: Schema.Int, sessions: Sessions },
-  /** The primary copies the `count`-th request. */
+  /** Replicates request number `count`. */
   Copy: { view: Schema.Int, count: Schema.Int, request: ClientRequest },
-  /** A backup has so many requests, from the first one on without a gap. */
+  /** The backup has applied the first `count` requests. */
   Copied: { view: Schema.Int, count: Schema.Int },
 })
 
-/** The messages of primary-backup replication. */
+/**
+ * The messages of primary-backup replication.
+ *
+ * @category Primary-backup
+ */
 export const PrimaryBackupMessage = Schema.Union([ServiceMessage, ViewMessage, CopyMessage])

@@ -14,29 +14,35 @@ import { PrimaryBackupMessage } from "./message.ts"
 /** The state of a server. */
 export const primaryBackupState = {
   durable: {
-    /** The last view in which it was given the state, leads, or is not. It takes none of an earlier one, also after a crash. */
+    /** The latest view that it leads, has received the state in, or is excluded from. Earlier views are rejected. */
     view: ReplicaView,
   },
   volatile: {
-    /** The state; nothing if it has none, and takes no part. */
+    /** The replicated state, or `null` while the server has none and does not take part. */
     sessions: Schema.NullOr(Sessions),
-    /** How many requests are in the state. */
+    /** The number of requests applied to the state. */
     count: Schema.Int,
-    /** What the primary knows of each backup: how many requests it has. Nobody is here who has not yet said that it has the state. */
+    /**
+     * On the primary: the number of requests that each backup has confirmed. Absent until it confirms the state
+     * transfer.
+     */
     copied: Schema.Record(Schema.String, Schema.Int),
-    /** Whom the primary is to answer when all backups have so many requests. */
+    /** On the primary: for each waiting client, the number of requests that all backups must confirm first. */
     unanswered: Schema.Record(Schema.String, Schema.Int),
+    /** The view of a `StateQuery` that arrived before the state. */
+    queried: Schema.optionalKey(Schema.Int),
   },
 }
 
 const server = machine({ ...primaryBackupState, messages: PrimaryBackupMessage })
 
 /**
- * A server of primary-backup replication. It is the primary of the views whose first member it is, and a backup in those where it is another one.
+ * A primary-backup server. It is the primary of the views whose first member it is, and a backup in its other views.
  *
- * @param definition - its own name: `self`; the name of the view service: `views`; the first `view`; the `object` that is replicated.
+ * @param definition - its name `self`; the name of the view service, `views`; the first `view`; the replicated
+ *   `object`; and `maxSessions` ({@link SessionLimit}).
  *
- * @example The primary answers when its backup has the request.
+ * @example The primary replicates a request before it responds.
  * ```ts
  * import { react, register } from "touchstone"
  * import { firstView, primaryBackupServer } from "touchstone/replication"
@@ -47,6 +53,8 @@ const server = machine({ ...primaryBackupState, messages: PrimaryBackupMessage }
  * const asked = react("s1", server, server.start.state, { _tag: "Message", message: read }, { now: 0, from: "c1" })
  * asked._tag === "Next" && asked.commands.map((command) => command._tag === "Send" && command.to) // => ["s2"]
  * ```
+ *
+ * @category Primary-backup
  */
 export const primaryBackupServer = ({ maxSessions, object, self, view: first, views }: SessionLimit & {
   readonly self: string
@@ -118,7 +126,16 @@ export const primaryBackupServer = ({ maxSessions, object, self, view: first, vi
       State: (state, { count, sessions, view }, { from: primary }) =>
         view.number <= state.view.number
           ? ignore
-          : next({ ...without(view), sessions, count }, send(primary, { _tag: "Copied", view: view.number, count })),
+          : next(
+            { ...without(view), sessions, count },
+            send(primary, { _tag: "Copied", view: view.number, count }),
+            state.queried === undefined ? [] : send(views, { _tag: "HasState", view: state.queried }),
+          ),
+      // Any state will do: since the backup received it, no request was acknowledged without the backup's confirmation.
+      StateQuery: (state, { view }) =>
+        state.sessions === null
+          ? next({ ...state, queried: Math.max(view, state.queried ?? 0) })
+          : next(state, send(views, { _tag: "HasState", view })),
       Copy: (state, { count, request, view }, { from: primary }) => {
         // The state of that view is still on its way.
         if (view > state.view.number) return defer

@@ -1,5 +1,5 @@
 /**
- * The configuration of Viewstamped Replication: who the replicas are, and who of them is the primary of a view.
+ * The configuration of Viewstamped Replication: the replicas, and the primary of each view.
  *
  * @module
  */
@@ -7,31 +7,30 @@ import { InvalidReplicaSet, replicaSet } from "../replica-set.ts"
 import type { ReplicaView } from "../view-service.ts"
 
 /**
- * Checks that 2 f + 1 replicas survive the failure of f, at least one.
+ * Checks that there are 2f + 1 distinct replicas, with f ≥ 1.
  *
- * @throws {@link InvalidReplicaSet} when one failure leaves no majority; when a replica is named twice; and when they are an even number, of which the last
- *   one helps nobody.
+ * @throws {@link InvalidReplicaSet} when there are fewer than 3, their number is even, or one is listed twice.
  */
 export const refuseWithoutMajority = (replicas: ReadonlyArray<string>): void => {
   const { length } = replicas
   if (length < 3) {
     throw new InvalidReplicaSet({
       reason:
-        `in a replica set of ${length}, no majority is left when one fails; give 3 replicas, or another odd number`,
+        `a replica set of ${length} has no majority after one failure; give an odd number of replicas, at least 3`,
     })
   }
   replicaSet(replicas, replicas)
   if (length % 2 === 0) {
     throw new InvalidReplicaSet({
-      reason: `${length} replicas survive no more failures than ${length - 1}; give an odd number`,
+      reason: `${length} replicas tolerate no more failures than ${length - 1}; give an odd number`,
     })
   }
 }
 
 /**
- * A view as clients know it. The replicas are the primary in turn, and the primary comes first.
+ * A view as clients see it, with the primary first. The replicas become the primary in round-robin order.
  *
- * @param number - from 1.
+ * @param number - the view number, from 1.
  *
  * @example
  * ```ts
@@ -40,6 +39,8 @@ export const refuseWithoutMajority = (replicas: ReadonlyArray<string>): void => 
  * viewstampedView(["r1", "r2", "r3"], 2).members // => ["r2", "r3", "r1"]
  * viewstampedView(["r1", "r2", "r3"], 4).members // => ["r1", "r2", "r3"]
  * ```
+ *
+ * @category Viewstamped Replication
  */
 export const viewstampedView = (replicas: ReadonlyArray<string>, number: number): ReplicaView => {
   const primary = (number - 1) % replicas.length

@@ -10,20 +10,25 @@ import { ViewMessage } from "../view-service.ts"
 
 const Log = Schema.Array(ClientRequest)
 
-/** For each replica the number of its last recovery that somebody has heard of: the crash vector of Michael et al. Empty where none is kept. */
+/** The crash vector of Michael et al.: the latest known recovery of each replica. Empty in the other variants. */
 const CrashVector = Schema.Record(Schema.String, Schema.Int)
 
-/** What replicas say to each other. The view number is `view`, an op-number is `number`, and a commit-number is `committed`. */
+/**
+ * The messages between replicas. The paper's view-number is `view`, its op-number `number`, and its commit-number
+ * `committed`.
+ *
+ * @category Viewstamped Replication
+ */
 export const ViewstampedMessage = Schema.TaggedUnion({
-  /** The primary has given a request the `number`-th place in the log. */
+  /** The primary has appended a request to the log at position `number`. */
   Prepare: { view: Schema.Int, request: ClientRequest, number: Schema.Int, committed: Schema.Int },
   /** A backup has the log up to `number`. */
   PrepareOk: { view: Schema.Int, number: Schema.Int },
-  /** Nobody has asked for a while: the primary tells how far the log is committed. */
+  /** An idle primary announces the commit-number. */
   Commit: { view: Schema.Int, committed: Schema.Int },
   /** A replica has left its view for this one. */
   StartViewChange: { view: Schema.Int },
-  /** It gives its log to the primary of the new view; `lastNormal` is the last view in which its status was normal. */
+  /** A replica sends its log to the new primary. `lastNormal` is the latest view in which its status was normal. */
   DoViewChange: {
     view: Schema.Int,
     log: Log,
@@ -35,16 +40,22 @@ export const ViewstampedMessage = Schema.TaggedUnion({
   StartView: { view: Schema.Int, log: Log, committed: Schema.Int },
   /** A replica has restarted, and asks for the state. */
   Recovery: { nonce: Schema.Int },
-  /** The answer to it: the view, and from its primary also the log. */
+  /** The responder's view, and its log if it is the primary. */
   RecoveryResponse: {
     view: Schema.Int,
     nonce: Schema.Int,
     state: Schema.NullOr(Schema.Struct({ log: Log, committed: Schema.Int })),
     crashes: CrashVector,
   },
+  /** A replica has recovered. Its crash may have lost a `RecoveryResponse`, so a recovering replica asks it again. */
+  Recovered: {},
 })
 
-/** The messages of a service that is kept running by Viewstamped Replication. */
+/**
+ * All messages of a Viewstamped Replication system.
+ *
+ * @category Viewstamped Replication
+ */
 export const ViewstampedReplicationMessage = Schema.Union([
   ServiceMessage,
   ViewMessage.cases.NewView,

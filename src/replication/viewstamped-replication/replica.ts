@@ -22,13 +22,15 @@ import { refuseWithoutMajority, viewstampedView } from "./configuration.ts"
 import { ViewstampedMessage, ViewstampedReplicationMessage } from "./message.ts"
 
 /**
- * What is left of a replica after a crash:
+ * The recovery variant, which determines what survives a replica's crash:
  *
  * | | |
  * |---|---|
- * | `"published"` | nothing, as in the paper. **This loses acknowledged operations when two replicas crash, one after the other** |
- * | `"viewOnDisk"` | the number of its view: it forces that to its disk before it tells anybody that it has left the one before |
- * | `"crashVectors"` | nothing, but the others know that it has crashed, and no longer count what it had said before |
+ * | `"published"` | nothing, as in the paper. **This loses acknowledged operations after two successive crashes** |
+ * | `"viewOnDisk"` | its view number, which it forces to disk before it announces that it has left the previous view |
+ * | `"crashVectors"` | nothing, but the other replicas record the crash and discard its earlier messages |
+ *
+ * @category Viewstamped Replication
  */
 export type ViewstampedRecovery = "published" | "viewOnDisk" | "crashVectors"
 
@@ -42,11 +44,16 @@ const Status = Schema.TaggedUnion({
     started: Schema.Array(Schema.String),
     given: Schema.Record(Schema.String, ViewstampedMessage.cases.DoViewChange),
   },
-  Recovering: { responses: Schema.Record(Schema.String, ViewstampedMessage.cases.RecoveryResponse) },
+  Recovering: {
+    responses: Schema.Record(Schema.String, ViewstampedMessage.cases.RecoveryResponse),
+    /** The latest view whose `StartView` it has consumed. It must not recover into an earlier one. */
+    started: Schema.optionalKey(Schema.Int),
+  },
 })
 type Normal = Extract<typeof Status.Type, { readonly _tag: "Normal" }>
 type ViewChange = Extract<typeof Status.Type, { readonly _tag: "ViewChange" }>
 type DoViewChange = typeof ViewstampedMessage.cases.DoViewChange.Type
+type RecoveryResponse = typeof ViewstampedMessage.cases.RecoveryResponse.Type
 
 /** What says who was known to have crashed when it was said. */
 interface Said {
@@ -59,6 +66,10 @@ const consistent = <S extends Said>(said: { readonly [replica: string]: S }): Re
     Object.values(said).every((other) => (other.crashes[name] ?? 0) <= (crashes[name] ?? 0))
   )
 
+/** Whether a replica sent one response before another. */
+const isOlder = (from: string, one: RecoveryResponse, other: RecoveryResponse): boolean =>
+  one.view < other.view || (one.crashes[from] ?? 0) < (other.crashes[from] ?? 0)
+
 /** Of two crash vectors what the one or the other knows. */
 const merged = (one: Said["crashes"], other: Said["crashes"]): Said["crashes"] =>
   Object.fromEntries(
@@ -68,9 +79,9 @@ const merged = (one: Said["crashes"], other: Said["crashes"]): Said["crashes"] =
 const replica = (others: ReadonlyArray<string>) =>
   machine({
     durable: {
-      /** How often it has restarted: the nonce of its last recovery. */
+      /** The number of restarts, which is the nonce of the latest recovery. */
       recoveries: Schema.Int,
-      /** The view that it has on its disk, if it writes views there. */
+      /** The view number on disk, in the variant `viewOnDisk`. */
       forced: Schema.Int,
     },
     volatile: {
@@ -79,11 +90,11 @@ const replica = (others: ReadonlyArray<string>) =>
       status: Status,
       /** Its length is the op-number. */
       log: Schema.Array(ClientRequest),
-      /** The commit-number: so much of the log is executed. */
+      /** The commit-number: the length of the executed prefix of the log. */
       committed: Schema.Int,
-      /** The service, and the table of its clients. */
+      /** The service state and the client table. */
       sessions: Sessions,
-      /** The last recovery of each replica that it has heard of, where the others count crashes. */
+      /** The crash vector, in the variant `crashVectors`. */
       crashes: Schema.Record(Schema.String, Schema.Int),
     },
     messages: ViewstampedReplicationMessage,
@@ -92,13 +103,15 @@ const replica = (others: ReadonlyArray<string>) =>
   })
 
 /**
- * A replica.
+ * A Viewstamped Replication replica.
  *
- * @param definition - its own name: `self`; all `replicas`, 2 f + 1 of them, of which the first is the primary of view 1; the names of the `clients`, who hear of
- *   new views; the `object` that is replicated; what is left after a crash: `recovery`; where time passes, the `heartbeats` of the primary: how often it speaks at least, and when it is suspected.
- * @throws InvalidReplicaSet when it is none of the replicas, one of them is named twice, or they are too few or an even number.
+ * @param definition - its name `self`; all 2f + 1 `replicas`, the first being the primary of view 1; the `clients` to
+ *   notify of new views; the replicated `object`; the `recovery` variant; `maxSessions` ({@link SessionLimit}); and, in
+ *   a system with a clock, the `heartbeats`: their `period` and `timeout`, and a `viewChangeTimeout` (default: four
+ *   times the timeout).
+ * @throws InvalidReplicaSet when `self` is not a replica, one is listed twice, or their number is even or below 3.
  *
- * @example The primary gives a request its place in the log, and tells the backups.
+ * @example The primary logs a request and sends it to the backups.
  * ```ts
  * import { react, register } from "touchstone"
  * import { viewstampedReplica } from "touchstone/replication"
@@ -109,6 +122,8 @@ const replica = (others: ReadonlyArray<string>) =>
  * const asked = react("r1", r1, r1.start.state, { _tag: "Message", message: read }, { now: 0, from: "c1" })
  * asked._tag === "Next" && asked.commands.flatMap((command) => command._tag === "Send" ? [command.to] : []) // => ["r2", "r3"]
  * ```
+ *
+ * @category Viewstamped Replication
  */
 export const viewstampedReplica = (
   { clients, heartbeats, maxSessions, object, recovery, replicas, self }: SessionLimit & {
@@ -117,7 +132,7 @@ export const viewstampedReplica = (
     readonly clients: ReadonlyArray<string>
     readonly object: SequentialObject<any, any, any>
     readonly recovery: ViewstampedRecovery
-    readonly heartbeats?: HeartbeatTiming
+    readonly heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout?: number }
   },
 ) => {
   refuseWithoutMajority(replicas)
@@ -133,8 +148,11 @@ export const viewstampedReplica = (
   const primaryOf = (view: number): string => viewstampedView(replicas, view).members[0]!
 
   /** It waits for the primary of its view, and for nobody else. */
-  const waiting = (view: number): Commands =>
-    others.map((name) => name === primaryOf(view) ? setTimer(name, heartbeats?.timeout) : cancelTimer(name))
+  const waiting = (view: number, timeout = heartbeats?.timeout): Commands =>
+    others.map((name) => name === primaryOf(view) ? setTimer(name, timeout) : cancelTimer(name))
+
+  /** A view change takes up to four message delays, and the heartbeat timeout is only known to cover one. */
+  const viewChangeTimeout = heartbeats && (heartbeats.viewChangeTimeout ?? 4 * heartbeats.timeout)
 
   /** Where time passes, the primary speaks again after a while, whatever it has to say. */
   const beat: Commands = heartbeats === undefined ? [] : [setTimer("commit", heartbeats.period)]
@@ -183,7 +201,7 @@ export const viewstampedReplica = (
     return next(
       inView(state, view, { _tag: "ViewChange", lastNormal, started: [], given: {} }),
       cancelTimer("commit"),
-      waiting(view),
+      waiting(view, viewChangeTimeout),
       broadcast(others, { _tag: "StartViewChange", view }),
     )
   }
@@ -228,6 +246,14 @@ export const viewstampedReplica = (
       waiting(view),
       log.length > committed ? [send(primaryOf(view), { _tag: "PrepareOk", view, number: log.length })] : [],
     )
+
+  // Section 4.3: recovery.
+
+  /** Whether another replica may crash while this one recovers. */
+  const mayOverlap = f > 1
+
+  const askAgain = (state: State, replica: string): Step =>
+    next(state, send(replica, { _tag: "Recovery", nonce: state.recoveries }))
 
   return process({
     initial: {
@@ -308,8 +334,16 @@ export const viewstampedReplica = (
         }),
       DoViewChange: (state, message, { from }) =>
         follow(state, message.view, (after, status) => given(after, status, from, message)),
-      StartView: (state, { committed, log, view }) =>
-        state.status._tag === "Recovering" ? defer : isOver(state, view) ? ignore : adopt(state, view, log, committed),
+      StartView: (state, { committed, log, view }, { from: primary }) => {
+        const { status } = state
+        if (status._tag !== "Recovering") return isOver(state, view) ? ignore : adopt(state, view, log, committed)
+        if (view <= (status.started ?? 0)) return ignore
+        // It has f + 1 responses and still needs the log, but this primary responded before its view started.
+        const isStale = (status.responses[primary]?.view ?? view) < view
+        return isStale && Object.keys(status.responses).length > f
+          ? askAgain({ ...state, status: { ...status, started: view } }, primary)
+          : defer
+      },
 
       // Whoever asks its own backups is no primary any more: it is answered in the next view.
       Recovery: (state, { nonce }, { from }) => {
@@ -331,17 +365,26 @@ export const viewstampedReplica = (
       },
       RecoveryResponse: (state, message, { from }) => {
         if (state.status._tag !== "Recovering" || message.nonce !== state.recoveries) return ignore
+        // It may have asked twice, and the older response may arrive last.
+        const known = state.status.responses[from]
+        if (known !== undefined && isOlder(from, message, known)) return ignore
         const responses = { ...state.status.responses, [from]: message }
         const quorum = consistent(responses)
         const view = Math.max(...quorum.map(([, said]) => said.view))
         const primary = quorum.find(([name, said]) => name === primaryOf(view) && said.view === view)?.[1].state
-        if (quorum.length <= f || primary == null) {
-          return next({ ...state, status: { _tag: "Recovering", responses } })
+        if (quorum.length <= f || primary == null || view < (state.status.started ?? 0)) {
+          return next({ ...state, status: { ...state.status, responses } })
         }
-        const known = quorum.reduce((all, [, said]) => merged(all, said.crashes), state.crashes)
-        const recovered = adopt({ ...state, crashes: known }, view, primary.log, primary.committed)
+        const vector = quorum.reduce((all, [, said]) => merged(all, said.crashes), state.crashes)
+        const recovered = andThen<State>(
+          adopt({ ...state, crashes: vector }, view, primary.log, primary.committed),
+          (after) => next(after, mayOverlap ? broadcast(others, { _tag: "Recovered" }) : []),
+        )
         // It had left that view already, and does not go back.
         return state.forced > view ? andThen(recovered, (after) => leave(after, state.forced)) : recovered
+      },
+      ...mayOverlap && {
+        Recovered: (state, _, { from }) => state.status._tag === "Recovering" ? askAgain(state, from) : ignore,
       },
     },
     timers: {

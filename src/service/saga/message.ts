@@ -1,5 +1,5 @@
 /**
- * What is said in sagas.
+ * The messages of sagas.
  *
  * @module
  */
@@ -11,19 +11,32 @@ const about = {
   step: Schema.String,
 }
 
-/** The messages of sagas. An orchestrator asks, and services answer; without one, the answers are events to which other services react. */
+/**
+ * The messages of sagas. Services respond to an orchestrator's requests; in a choreography, the responses are the
+ * events.
+ *
+ * @category Sagas
+ */
 export const SagaMessage = Schema.TaggedUnion({
   DoStep: about,
   UndoStep: about,
-  /** The step is done, now or earlier. */
+  /** The step was executed, now or earlier. */
   StepDone: about,
-  /** The step is not done, and will not be. */
+  /** The step was rejected, and will never be executed. */
   StepRefused: about,
-  /** Nothing is left of the step, and it will not be done. */
+  /** The step has no remaining effect, and will never be executed again. */
   StepUndone: about,
 })
 
-/** How a saga has ended, as its client is told: all is done, or nothing is left of it. */
+/**
+ * The outcome of a saga, as reported to its client: completed (`done`) or fully compensated (`undone`).
+ *
+ * @category Sagas
+ */
 export const SagaOutcome = Schema.Struct({ saga: Schema.String, outcome: Schema.Literals(["done", "undone"]) })
-/** The type of {@link SagaOutcome}. */
+/**
+ * The type of {@link SagaOutcome}.
+ *
+ * @category Sagas
+ */
 export type SagaOutcome = typeof SagaOutcome.Type

@@ -1,8 +1,8 @@
 /**
- * Participants of sagas: what a service does with a step, and remembers of it, in one local transaction.
+ * Saga participants: executing or compensating a step, and recording that, in one local transaction.
  *
- * Each step of each saga is done at most once, and undone at most once; once it is refused or undone, it is never done, not even if the request to do it
- * comes later than the one to undo it.
+ * Each step of each saga is executed at most once and compensated at most once. A rejected or compensated step is never
+ * executed afterwards, even if its request arrives after the compensation.
  *
  * @module
  */
@@ -10,27 +10,27 @@ import { Schema } from "effect"
 import { defer, type Deferred } from "../../system/process.ts"
 import { InvalidSaga, type SagaStep } from "./step.ts"
 
-/** What survives a crash of a participant. */
+/** The durable state of a participant. */
 export const participantLog = {
-  /** What the service keeps, which its steps change. */
+  /** The service's data, which its steps change. */
   kept: Schema.Json,
-  /** What has become of each step, by `saga: step`. One that was refused is `undone` too: nothing is left of it. */
+  /** The status of each step, by `saga: step`. A rejected step is also `undone`, since it has no effect. */
   steps: Schema.Record(Schema.String, Schema.Literals(["done", "undone"])),
 }
 
-/** What a participant remembers. */
+/** The type of {@link participantLog}. */
 export interface ParticipantLog {
   readonly kept: Schema.Json
   readonly steps: { readonly [step: string]: "done" | "undone" }
 }
 
-/** The name of a step of one saga among those of all. */
+/** The key of a saga's step in the log. */
 export const stepOf = (saga: string, { name }: Pick<SagaStep, "name">): string => `${saga}: ${name}`
 
 /** What a participant remembers after a step. */
 type After = ParticipantLog | Deferred
 
-/** Does a step; nothing, if it has been done, refused or undone before. */
+/** Executes a step, unless it was executed, rejected or compensated before. */
 export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): After => {
   const name = stepOf(saga, step)
   if (log.steps[name] !== undefined) return log
@@ -42,9 +42,9 @@ export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): After
 }
 
 /**
- * Undoes a step if it is done, and remembers that in any case: the request to do it may still come.
+ * Compensates a step if it was executed. It is recorded as undone in any case, since its request may still arrive.
  *
- * @throws {@link InvalidSaga} when it is done, and has no compensation.
+ * @throws {@link InvalidSaga} when it was executed and has no compensation.
  */
 export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): After => {
   const name = stepOf(saga, step)
@@ -67,6 +67,6 @@ export const namedStep = (of: string, steps: ReadonlyArray<SagaStep>, name: stri
   const step = steps.find((step) => step.name === name)
   if (step !== undefined) return step
   throw new InvalidSaga({
-    reason: `${of} has no step ${name}; it has: ${steps.map(({ name }) => name).join(", ") || "none"}`,
+    reason: `${of} has no step ${name}; expected one of: ${steps.map(({ name }) => name).join(", ") || "none"}`,
   })
 }

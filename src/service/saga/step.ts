@@ -1,12 +1,16 @@
 /**
- * The steps of sagas: transactions of one service each, and what undoes them.
+ * Saga steps: local transactions and their compensations.
  *
  * @module
  */
 import { Data } from "effect"
 import { defer, type Deferred } from "../../system/process.ts"
 
-/** Steps that cannot be a saga, or do not belong to a service: it says why, and what to do. */
+/**
+ * The steps do not form a valid saga, or belong to no known service. The message states the reason and the remedy.
+ *
+ * @category Errors
+ */
 export class InvalidSaga extends Data.TaggedError("InvalidSaga")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
@@ -14,23 +18,27 @@ export class InvalidSaga extends Data.TaggedError("InvalidSaga")<{ readonly reas
 }
 
 /**
- * A step of a saga: a transaction of one service. Its functions are given what the service keeps, `S`, and the name of the saga.
+ * A step of a saga: a local transaction of one service. Its functions receive the service's data, `S`, and the saga's
+ * name.
  *
- * Before the *pivot*, the last step that can fail, each step has a compensation. After it each step is *retriable*: it succeeds at some time.
+ * The *pivot* is the last step that can fail. Every step before it has a compensation, and every step after it is
+ * *retriable*: it eventually succeeds.
+ *
+ * @category Sagas
  */
 export interface SagaStep<S = any> {
   readonly name: string
   readonly service: string
-  /** What the service keeps then; nothing (`undefined`) if it refuses; `defer` if it cannot say yet, and the request waits. */
+  /** Returns the service's new data, `undefined` to reject the step, or `defer` to make the request wait. */
   readonly does: (kept: S, saga: string) => S | Deferred | undefined
-  /** The compensation: what the service keeps then. It cannot fail; where it is not possible yet, it waits (`defer`). */
+  /** The compensation, which returns the service's new data. It cannot fail, but may wait (`defer`). */
   readonly undoes?: (kept: S, saga: string) => S | Deferred
-  /** Whether it succeeds in the end, however often it must be tried: the service never refuses it. */
+  /** Whether the step eventually succeeds when retried. The service never rejects such a step. */
   readonly isRetriable?: boolean
 }
 
 /**
- * For a step that is made of another one: what `keep` makes of what that one leaves; the same, if it refuses or waits.
+ * Maps the result of a step, for wrapping one step in another. A rejection or a `defer` is passed through.
  *
  * @example
  * ```ts
@@ -42,6 +50,8 @@ export interface SagaStep<S = any> {
  * takeAndCount({ left: 1, sold: 0 }) // => { left: 0, sold: 1 }
  * takeAndCount({ left: 0, sold: 1 }) // => undefined
  * ```
+ *
+ * @category Sagas
  */
 export const ifDone: {
   <S, T>(after: S | Deferred, keep: (part: S) => T): T | Deferred
@@ -50,22 +60,23 @@ export const ifDone: {
   after === undefined || after === defer ? after : keep(after as S)
 
 /**
- * Checks that steps have names of their own.
+ * Checks that the steps have distinct names.
  *
- * @throws {@link InvalidSaga} when two have the same.
+ * @throws {@link InvalidSaga} when two have the same name.
  */
 export const refuseTwice = (steps: ReadonlyArray<SagaStep>): void => {
   const names = steps.map(({ name }) => name)
   const twice = names.find((name, at) => names.indexOf(name) !== at)
   if (twice !== undefined) {
-    throw new InvalidSaga({ reason: `two steps are called ${twice}; give each a name of its own` })
+    throw new InvalidSaga({ reason: `two steps are called ${twice}; give each a unique name` })
   }
 }
 
 /**
- * Checks that these steps can be a saga, in this order, and returns them.
+ * Validates the steps of a saga in this order, and returns them.
  *
- * @throws {@link InvalidSaga} when there is none, when one comes twice, or when one that has no compensation comes before another that can fail.
+ * @throws {@link InvalidSaga} when there are no steps, a name is repeated, or a step without a compensation precedes
+ *   one that can fail.
  *
  * @example
  * ```ts
@@ -78,20 +89,22 @@ export const refuseTwice = (steps: ReadonlyArray<SagaStep>): void => {
  *   undoes: (left: number) => left + 1,
  * }
  * const charge = { name: "charge", service: "payment", does: (account: number) => account > 0 ? account - 1 : undefined }
- * // Nothing undoes the charge. So it must be the last step that can fail.
+ * // The charge has no compensation, so it must be the last step that can fail.
  * sagaSteps([take, charge]).length // => 2
  * ```
+ *
+ * @category Sagas
  */
 export const sagaSteps = (steps: ReadonlyArray<SagaStep>): ReadonlyArray<SagaStep> => {
   const refuse = (reason: string) => new InvalidSaga({ reason })
-  if (steps.length === 0) throw refuse("a saga has no step; give it one or more")
+  if (steps.length === 0) throw refuse("a saga has no steps; give it at least one")
   refuseTwice(steps)
   const pivot = steps.findLastIndex(({ isRetriable }) => isRetriable !== true)
   const final = steps.find(({ undoes }, at) => undoes === undefined && at < pivot)
   if (final !== undefined) {
     throw refuse(
       `${final.service} cannot undo ${final.name}, but ${steps[pivot]?.name} may still fail after it; ` +
-        `give ${final.name} a compensation (undoes), or let it come after ${steps[pivot]?.name}`,
+        `give ${final.name} a compensation (undoes), or move it after ${steps[pivot]?.name}`,
     )
   }
   return steps
@@ -118,6 +131,6 @@ export const refuseStrangers = (steps: ReadonlyArray<SagaStep>, services: Readon
   if (stranger === undefined) return
   const { name, service } = stranger
   throw new InvalidSaga({
-    reason: `${name} is a step of ${service}, which does not exist; there are: ${services.join(", ") || "none"}`,
+    reason: `${name} is a step of ${service}, which does not exist; expected one of: ${services.join(", ") || "none"}`,
   })
 }

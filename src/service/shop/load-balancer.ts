@@ -1,23 +1,60 @@
 /**
- * A load balancer: it passes each request on to one of several servers, and these answer the client themselves.
+ * A load balancer that routes each request to one of several servers, which respond directly to the client. It can also
+ * recover requests that a failed server has abandoned.
  *
  * @module
  */
 import { Schema } from "effect"
 import { backends, type Balancer } from "../../balance/balancer.ts"
-import { machine } from "../../system/machine.ts"
+import { atMost, type Budget } from "../../system/budget.ts"
+import { machine, type MachineState } from "../../system/machine.ts"
+import { andThen } from "../../system/process.ts"
+import { wholeTicks } from "../../system/ticks.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
 
-/** A request that a balancer has passed on, and whose it is. */
+/**
+ * The messages between a balancer and its servers. `Routed` is a forwarded request with its original client.
+ *
+ * @category Shop
+ */
 export const RoutedMessage = Schema.TaggedUnion({
   Routed: { client: Schema.String, key: Schema.String, request: Schema.Json },
+  /** A server tells the balancer that it has finished a request. */
+  Finished: { client: Schema.String, key: Schema.String },
 })
 
 /**
- * A load balancer. It keeps nothing but whose turn it is.
+ * The recovery of requests that a server has abandoned.
  *
- * @param servers - to whom it passes requests on.
- * @param balancer - how it chooses, without dice: `roundRobin`, `rendezvous`.
+ * @category Shop
+ */
+export interface OrderRecovery {
+  /** How often the balancer sends an unfinished request to the next server. 0 turns recovery off. */
+  readonly recoveries?: Budget
+  /** The interval between recovery rounds, in ticks. Defaults to 10. A round that comes too early only repeats work. */
+  readonly recoverAfter?: number
+}
+
+/** A request that no server has reported as finished, and the server that received it last. */
+const Unfinished = Schema.Struct({
+  client: Schema.String,
+  key: Schema.String,
+  request: Schema.Json,
+  server: Schema.String,
+  recoveries: Schema.Int,
+})
+type Unfinished = typeof Unfinished.Type
+
+const unfinished = Schema.optionalKey(Schema.Array(Unfinished))
+
+/**
+ * A load balancer process. With recovery, it persists each request until a server reports it as `Finished`, and
+ * periodically sends it to the next server. Requests must then be idempotent across servers.
+ *
+ * @param servers - the servers to route to.
+ * @param balancer - a deterministic algorithm, such as `roundRobin` or `rendezvous`.
+ * @param recovery - off by default.
+ * @throws InvalidBudget; InvalidDefinition when `recoverAfter` is not a positive integer.
  *
  * @example
  * ```ts
@@ -31,23 +68,70 @@ export const RoutedMessage = Schema.TaggedUnion({
  * first._tag === "Next" && first.commands
  * // => [{ _tag: "Send", to: "o1", message: { _tag: "Routed", client: "c1", key: "k", request: "a book" } }]
  * ```
+ *
+ * @category Shop
  */
-export const loadBalancer = (servers: ReadonlyArray<string>, balancer: Balancer<any, null>) => {
-  const { next, process, send } = machine({
+export const loadBalancer = (
+  servers: ReadonlyArray<string>,
+  balancer: Balancer<any, null>,
+  { recoverAfter = 10, recoveries = 0 }: OrderRecovery = {},
+) => {
+  const most = atMost("recoveries", recoveries)
+  wholeTicks("recoverAfter", recoverAfter, 1)
+  // Without recovery the balancer has nothing to persist, so it may restart with an empty disk.
+  const router = machine({
+    durable: (most === 0 ? {} : { unfinished }) as { readonly unfinished: typeof unfinished },
     volatile: { balancing: balancer.state as Schema.Schema<any> as Schema.Top },
     messages: Schema.Union([KeyedMessage, RoutedMessage]),
+    timers: most === 0 ? [] : ["recover"],
   })
+  const { cancelTimer, next, process, send, setTimer } = router
+  type State = MachineState<typeof router>
   const candidates = backends(Object.fromEntries(servers.map((name) => [name, 1])))
+
+  const route = (server: string, { client, key, request }: Omit<Unfinished, "server" | "recoveries">) =>
+    send(server, { _tag: "Routed", client, key, request })
+
+  const watch = (state: State) =>
+    next(state, state.unfinished?.length ? setTimer("recover", recoverAfter) : cancelTimer("recover"))
+
+  /** Sends each unfinished request to the next server, whatever the balancing algorithm would choose. */
+  const recover = (state: State) => {
+    const moved = (state.unfinished ?? []).map((open) => ({
+      ...open,
+      server: servers[(servers.indexOf(open.server) + 1) % servers.length]!,
+      recoveries: most === Infinity ? 0 : open.recoveries + 1,
+    }))
+    const unfinished = moved.filter(({ recoveries }) => recoveries < most)
+    return andThen<State>(next({ ...state, unfinished }, moved.map((open) => route(open.server, open))), watch)
+  }
+
   return process({
-    initial: { balancing: balancer.start(candidates) },
+    initial: { balancing: balancer.start(candidates), ...most > 0 && { unfinished: [] } },
     receive: {
-      KeyedRequest: ({ balancing }, { key, request }, { from }) => {
-        const { backend, state } = balancer.choose(balancing, { key, candidates }, null)
+      KeyedRequest: (state, { key, request }, { from: client }) => {
+        const { backend: server, state: balancing } = balancer.choose(state.balancing, { key, candidates }, null)
+        if (server === null) return next({ ...state, balancing })
+        const routed = route(server, { client, key, request })
+        const { unfinished = [] } = state
+        if (most === 0 || unfinished.some((open) => open.client === client && open.key === key)) {
+          return next({ ...state, balancing }, routed)
+        }
         return next(
-          { balancing: state },
-          backend === null ? [] : send(backend, { _tag: "Routed", client: from, key, request }),
+          { balancing, unfinished: [...unfinished, { client, key, request, server, recoveries: 0 }] },
+          routed,
+          // A steady stream of new requests must not postpone the recovery of an old one.
+          unfinished.length === 0 ? setTimer("recover", recoverAfter) : [],
         )
       },
+      ...most > 0 && {
+        Finished: (state, { client, key }) => {
+          const unfinished = (state.unfinished ?? []).filter((open) => open.client !== client || open.key !== key)
+          return next({ ...state, unfinished }, unfinished.length === 0 ? cancelTimer("recover") : [])
+        },
+      },
     },
+    ...most > 0 && { restart: watch },
+    timers: (most === 0 ? {} : { recover }) as { readonly recover: typeof recover },
   })
 }

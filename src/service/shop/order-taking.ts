@@ -1,36 +1,57 @@
 /**
- * The role of an order service that takes orders, and is the coordinator of their transactions.
+ * The role of an order service that processes orders and coordinates their transactions.
  *
  * @module
  */
-import { Schema } from "effect"
+import { Predicate, Schema } from "effect"
 import { machine, type MachineState } from "../../system/machine.ts"
 import { defer, ignore } from "../../system/process.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
+import { isPerClient, type KeyScope } from "../key-scope.ts"
 import { RoutedMessage } from "./load-balancer.ts"
 import { Reservation, Stock, type StockCondition } from "./reservations.ts"
 
-/** An order: what is bought, and from which card it is paid. */
+/**
+ * An order: the item to buy, and the card to charge.
+ *
+ * @category Shop
+ */
 export const ShopOrder = Schema.Struct({ item: Schema.String, card: Schema.String })
-/** The type of {@link ShopOrder}. */
+/**
+ * The type of {@link ShopOrder}.
+ *
+ * @category Shop
+ */
 export type ShopOrder = typeof ShopOrder.Type
 
-/** What a customer is told in the end. */
+/**
+ * The result of an order.
+ *
+ * @category Shop
+ */
 export const OrderResult = Schema.Literals(["ordered", "refused"])
 
-/** What it asks of one of the two stores. */
+/**
+ * An operation for one of the two stores.
+ *
+ * @category Shop
+ */
 export const StoreRequest = Schema.Struct({
   store: Schema.Literals(["inventory", "payment"]),
   operation: Reservation,
 })
 
-/** How orders are taken. */
+/**
+ * The options of an order service.
+ *
+ * @category Shop
+ */
 export interface OrderTaking {
-  /** What the stores know a transaction by: the order, or each attempt to take it. */
+  /** Whether a transaction id identifies the order, or one service's attempt at it. */
   readonly transactionOf: "order" | "attempt"
-  /** Whether the goods are taken in the version that it has seen, or whatever has happened since. */
+  /** Whether the goods are reserved only at the version that was read, or unconditionally. */
   readonly goods: "version" | "always"
-  /** Whether both stores vote before one of them commits, or each takes what it has at once. */
+  /** Whether both stores vote before either commits, or each commits immediately. */
   readonly commitment: "twoPhase" | "onePhase"
 }
 
@@ -45,11 +66,11 @@ const STEPS: { readonly [commitment in OrderTaking["commitment"]]: ReadonlyArray
 
 const taking = machine({
   volatile: {
-    /** The order at which it works, and the step that it has come to. */
+    /** The order in progress, and its current step. */
     working: Schema.NullOr(
       Schema.Struct({ client: Schema.String, key: Schema.String, order: ShopOrder, step: Step }),
     ),
-    /** What it has told customers, by the keys of their orders. */
+    /** The results of the orders that it has finished. */
     told: Schema.Record(Schema.String, OrderResult),
   },
   messages: Schema.Union([KeyedMessage, RoutedMessage]),
@@ -57,12 +78,16 @@ const taking = machine({
 })
 
 /**
- * Takes one order after the other. It replies with what it asks of a store (a {@link StoreRequest}), and is told the result by its input `answered`.
+ * A role that processes one order at a time. It replies with each {@link StoreRequest}, and receives the result through
+ * the input `answered`.
  *
- * What it knows it may forget: the votes are kept by the stores, and follow from nothing else. So another service that is asked for the same order comes to the same decision.
+ * Its state is volatile. The stores keep the votes, which alone determine the decision, so any service that processes
+ * the same order decides the same.
  *
  * @param self - the name of the service.
- * @param how - how it takes orders.
+ * @param how - the {@link OrderTaking} options; the `balancer` to which it reports finished orders, if that recovers
+ *   them; and the `keyScope` (default: `"client"`). Release 0.3.0 used the `"global"` scope: keep that while stores
+ *   hold unfinished orders from it, unless their keys are those of {@link shop}.
  *
  * @example
  * ```ts
@@ -76,13 +101,26 @@ const taking = machine({
  * reaction._tag === "Next" && reaction.commands
  * // => [{ _tag: "SendReply", value: { store: "inventory", operation: { _tag: "Look", item: "book" } } }]
  * ```
+ *
+ * @category Shop
  */
-export const orderTaking = (self: string, { commitment, goods, transactionOf }: OrderTaking) => {
+export const orderTaking = (
+  self: string,
+  { balancer, commitment, goods, keyScope = "client", transactionOf }: OrderTaking & {
+    readonly balancer?: string
+    readonly keyScope?: KeyScope
+  },
+) => {
   const { input, next, process, reply, send } = taking
   type State = MachineState<typeof taking>
   type Work = NonNullable<State["working"]>
 
   const steps = STEPS[commitment]
+  const isScoped = isPerClient(keyScope)
+
+  /** Identifies an order. The keys of `shop` already name their client, and stores have persisted them as they are. */
+  const idOf = ({ client, key }: Pick<Work, "client" | "key">): string =>
+    !isScoped || key === `order of ${client}` ? key : JSON.stringify([client, key])
 
   /** Where it has seen that nothing is left, the store decides all the same: another service may have taken it for the same order. */
   const conditionFor = (seen: Stock | undefined): StockCondition =>
@@ -90,8 +128,9 @@ export const orderTaking = (self: string, { commitment, goods, transactionOf }: 
 
   /** Goes on with a step: asks the store that it is about. */
   const at = (state: State, working: Work, seen?: Stock) => {
-    const { key, order: { card, item }, step } = working
-    const transaction = transactionOf === "order" ? key : `${key} at ${self}`
+    const { order: { card, item }, step } = working
+    const id = idOf(working)
+    const transaction = transactionOf === "order" ? id : `${id} at ${self}`
     const inventory = (operation: Reservation) => reply({ store: "inventory", operation })
     const payment = (operation: Reservation) => reply({ store: "payment", operation })
     const asked = () => {
@@ -112,16 +151,20 @@ export const orderTaking = (self: string, { commitment, goods, transactionOf }: 
     }
     return next({ ...state, working }, asked())
   }
-  const tell = ({ told }: State, { client, key }: Work, result: typeof OrderResult.Type) =>
-    next({ working: null, told: { ...told, [key]: result } }, send(client, { _tag: "Completed", key, result }))
+  const report = ({ client, key }: Pick<Work, "client" | "key">, result: typeof OrderResult.Type) => [
+    send(client, { _tag: "Completed", key, result }),
+    ...balancer === undefined ? [] : [send(balancer, { _tag: "Finished", client, key })],
+  ]
+  const tell = ({ told }: State, working: Work, result: typeof OrderResult.Type) =>
+    next({ working: null, told: { ...told, [idOf(working)]: result } }, report(working, result))
 
   return process({
     initial: { working: null, told: {} },
     receive: {
       Routed: (state, { client, key, request }) => {
-        const { [key]: result } = state.told
-        if (result !== undefined) return next(state, send(client, { _tag: "Completed", key, result }))
-        if (state.working !== null) return state.working.key === key ? ignore : defer
+        const id = idOf({ client, key })
+        if (Object.hasOwn(state.told, id)) return next(state, report({ client, key }, state.told[id]!))
+        if (state.working !== null) return idOf(state.working) === id ? ignore : defer
         return at(state, { client, key, order: request as ShopOrder, step: "look" })
       },
     },
@@ -129,6 +172,8 @@ export const orderTaking = (self: string, { commitment, goods, transactionOf }: 
       answered: input({ result: [true, false] as ReadonlyArray<boolean | Stock> }, (state, { result }) => {
         const { working } = state
         if (working === null) return ignore
+        // The store may not have executed the operation. Each one is idempotent, so it is safe to repeat.
+        if (Predicate.isTagged(result, "SessionExpired")) return at(state, working)
         const { step } = working
         if (step === "giveBack" || (step === "reserveGoods" && result === false)) return tell(state, working, "refused")
         if (step === "reserveMoney" && result === false) return at(state, { ...working, step: "giveBack" })

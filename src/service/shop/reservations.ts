@@ -1,63 +1,103 @@
 /**
- * What can be taken once only, and is reserved before it is taken: the goods in an inventory, the money on a card.
+ * Reservations of limited resources, such as the goods in an inventory or the money on a card.
  *
- * It is a participant of two-phase commit, as a sequential object: `Prepare` is its vote, and `Commit` and `Abort` the decision. A vote is kept, so a service that asks
- * again hears the same.
+ * This is a participant of two-phase commit, as a sequential object: `Prepare` is its vote, and `Commit` and `Abort`
+ * are the decision. Votes are stored, so a repeated request gets the same result.
  *
  * @module
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 
-/** When a transaction may take an item: while there is something left, if nobody has taken any since the version that it saw, or always. */
+/**
+ * The condition for reserving an item: that some is `left`, that its `version` is unchanged, or none (`always`).
+ *
+ * @category Shop
+ */
 export const StockCondition = Schema.Union([
   Schema.Literals(["left", "always"]),
   Schema.Struct({ version: Schema.Int }),
 ])
-/** The type of {@link StockCondition}. */
+/**
+ * The type of {@link StockCondition}.
+ *
+ * @category Shop
+ */
 export type StockCondition = typeof StockCondition.Type
 
-/** What is asked of reservations. */
+/**
+ * An operation on {@link reservations}.
+ *
+ * @category Shop
+ */
 export const Reservation = Schema.TaggedUnion({
-  /** How much is left of an item, and in which version it is. */
+  /** Reads an item's quantity and version. */
   Look: { item: Schema.String },
-  /** A transaction takes one of an item, for now. */
+  /** Reserves one unit of an item for a transaction. */
   Prepare: { transaction: Schema.String, item: Schema.String, condition: StockCondition },
-  /** It takes it for good. */
+  /** Makes the reservation permanent. */
   Commit: { transaction: Schema.String },
-  /** It gives it back, and takes none any more. */
+  /** Releases the reservation, and rejects any later `Prepare` of the transaction. */
   Abort: { transaction: Schema.String },
 })
-/** The type of {@link Reservation}. */
+/**
+ * The type of {@link Reservation}.
+ *
+ * @category Shop
+ */
 export type Reservation = typeof Reservation.Type
 
-/** An item: how much is left, and how often that has changed. */
+/**
+ * An item's remaining quantity, and a version that counts its changes.
+ *
+ * @category Shop
+ */
 export const Stock = Schema.Struct({ left: Schema.Int, version: Schema.Int })
-/** The type of {@link Stock}. */
+/**
+ * The type of {@link Stock}.
+ *
+ * @category Shop
+ */
 export type Stock = typeof Stock.Type
 
-/** What became of a transaction. */
+/**
+ * The state of a transaction, and the item that it reserved.
+ *
+ * @category Shop
+ */
 export const StockTaken = Schema.Struct({
   item: Schema.NullOr(Schema.String),
   state: Schema.Literals(["prepared", "committed", "aborted"]),
 })
 
-/** The items, and the transactions by their names. */
+/**
+ * The items, and the transactions by their names.
+ *
+ * @category Shop
+ */
 export const Reservations = Schema.Struct({
   items: Schema.Record(Schema.String, Stock),
   transactions: Schema.Record(Schema.String, StockTaken),
 })
-/** The type of {@link Reservations}. */
+/**
+ * The type of {@link Reservations}.
+ *
+ * @category Shop
+ */
 export type Reservations = typeof Reservations.Type
 
-/** What reservations answer: an item to `Look`, and whether the transaction has what it wants to all else. */
+/**
+ * The result of an operation: the {@link Stock} for `Look`; otherwise whether the transaction holds its item.
+ *
+ * @category Shop
+ */
 export type ReservationResult = Stock | boolean
 
 const isAllowed = ({ left, version }: Stock, condition: StockCondition): boolean =>
   condition === "always" || (condition === "left" ? left > 0 : condition.version === version)
 
 /**
- * Reservations of items, of which there are so many at first.
+ * A sequential object that manages reservations, given the initial quantity of each item.
  *
  * @example
  * ```ts
@@ -69,6 +109,8 @@ const isAllowed = ({ left, version }: Stock, condition: StockCondition): boolean
  * first // => true
  * apply(after, prepare("t2"))[1] // => false
  * ```
+ *
+ * @category Shop
  */
 export const reservations = (
   stock: { readonly [item: string]: number },

@@ -33,6 +33,7 @@ export const unseen: { readonly [configuration: string]: string } = {
   "lock/pessimistic-lock/sabotage-revived":
     "who has given up the lock has it again, and does not know: others wait for longer",
   "lock/pessimistic-lock/sabotage-waits-for-ever": "a client waits for ever, and is told nothing",
+  "service/shop/sabotage-no-recovery": "a book stays reserved for a customer that no longer waits for an answer",
   "service/shop/one-service": "customers wait for ever, and are told nothing",
   "service/shop/sticky-balancer": "customers wait for ever, and are told nothing",
   "service/shop/sabotage-asks-once": "a customer waits for ever, and is told nothing",

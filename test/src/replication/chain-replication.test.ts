@@ -96,7 +96,12 @@ describe("chain replication", () => {
     run.restart("s1")
     ask("c2", READ)
     run.settle()
-    expect(view()).toEqual({ number: 2, members: ["s2", "s3", "s1"], complete: ["s2", "s3", "s1"] })
+    expect(view()).toEqual({
+      number: 2,
+      members: ["s2", "s3", "s1"],
+      complete: ["s2", "s3", "s1"],
+      incarnations: { s1: 1 },
+    })
     expect(answer()).toEqual({ _tag: "ReadOk", value: "v1" })
     expect(run.states.get("s1").sessions.object).toBe("v1")
   })
@@ -114,7 +119,7 @@ describe("chain replication", () => {
     settle((tag, to) => tag === "Update" && to === "s1")
     expect(run.replies).toEqual([])
     run.timeout("views", "s2")
-    expect(view()).toEqual({ number: 3, members: ["s3", "s1"], complete: ["s3"] })
+    expect(view()).toEqual({ number: 3, members: ["s3", "s1"], complete: ["s3"], incarnations: { s1: 1 } })
     settle((_, to) => to === "s2")
     expect(answer()).toEqual({ _tag: "WriteOk" })
     expect(run.states.get("s1").sessions.object).toBe("v1")

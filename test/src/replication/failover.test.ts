@@ -68,7 +68,7 @@ describe("failover", () => {
     // With two servers, there is nobody left who needs the state.
     expect(settleWithout(run, "s1")).toBe(servers === 2 ? 2 : 4)
     // Two more tell the clients.
-    expect(run.sent).toBe(2 * servers - 1 + 2)
+    expect(run.sent).toBe(3 * (servers - 1) + 2)
     expect(view().members).toEqual(names("s", servers).slice(1))
     ask("c2", READ)
     settleWithout(run, "s1")
@@ -207,10 +207,10 @@ describe("failover", () => {
 
   it("says what is wrong with its servers, its clients and its times", () => {
     expect(() => definitionOf(["s1", "s2", "s1"])).toThrow(
-      new InvalidReplicaSet({ reason: "s1 is in the replica set twice; give each server a name of its own" }),
+      new InvalidReplicaSet({ reason: "s1 is in the replica set twice; give each server a unique name" }),
     )
-    expect(() => definitionOf(["s1", "s2"], ["s1", "s3"])).toThrow("there is no replica s3; there are: s1, s2")
-    expect(() => definitionOf(["s1"], [])).toThrow("name one member or more")
+    expect(() => definitionOf(["s1", "s2"], ["s1", "s3"])).toThrow("there is no replica s3; expected one of: s1, s2")
+    expect(() => definitionOf(["s1"], [])).toThrow("the first view has no members")
     expect(() => definitionOf(["s1"], ["s1"], {}, -1)).toThrow(InvalidBudget)
     const beating = (timeout: number) =>
       failoverByHeartbeats({

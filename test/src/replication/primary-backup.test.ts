@@ -190,10 +190,10 @@ describe("primary-backup replication", () => {
 
 describe("a replica set", () => {
   it.each([
-    [["s1", "s2", "s1"], undefined, "s1 is in the replica set twice; give each server a name of its own"],
-    [["s1", "s2"], ["s2", "s2"], "s2 is in the replica set twice; give each server a name of its own"],
-    [["s1", "s2"], ["s1", "s3"], "there is no replica s3; there are: s1, s2"],
-    [["s1", "s2"], [], "nobody has the state at first; name one member or more of the first view"],
+    [["s1", "s2", "s1"], undefined, "s1 is in the replica set twice; give each server a unique name"],
+    [["s1", "s2"], ["s2", "s2"], "s2 is in the replica set twice; give each server a unique name"],
+    [["s1", "s2"], ["s1", "s3"], "there is no replica s3; expected one of: s1, s2"],
+    [["s1", "s2"], [], "the first view has no members; give at least one"],
   ])("of %j that begins with %j is refused", (servers, members, message) => {
     expect(() => definitionOf(servers, members)).toThrow(new InvalidReplicaSet({ reason: message }))
   })

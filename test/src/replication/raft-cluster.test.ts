@@ -538,9 +538,9 @@ describe("the timing of a Raft cluster", () => {
 
 describe("a Raft cluster that is refused", () => {
   it.each([
-    [["s1", "s2", "s1"], undefined, "s1 is in the replica set twice; give each server a name of its own"],
-    [["s1", "s2"], { s3: 1 }, "there is no replica s3; there are: s1, s2"],
-    [[], undefined, "nobody has the state at first; name one member or more of the first view"],
+    [["s1", "s2", "s1"], undefined, "s1 is in the replica set twice; give each server a unique name"],
+    [["s1", "s2"], { s3: 1 }, "there is no replica s3; expected one of: s1, s2"],
+    [[], undefined, "the first view has no members; give at least one"],
   ])("has the servers %j and the terms %j", (servers, terms, message) => {
     expect(() => definitionOf(servers, terms)).toThrow(new InvalidReplicaSet({ reason: message }))
   })
@@ -565,9 +565,9 @@ describe("a Raft cluster that is refused", () => {
   })
 
   it.each([
-    [["s1", "s4"], "there is no replica s4; there are: s1, s2, s3"],
-    [["s1", "s1"], "s1 is in the replica set twice; give each server a name of its own"],
-    [[], "nobody has the state at first; name one member or more of the first view"],
+    [["s1", "s4"], "there is no replica s4; expected one of: s1, s2, s3"],
+    [["s1", "s1"], "s1 is in the replica set twice; give each server a unique name"],
+    [[], "the first view has no members; give at least one"],
   ])("has the members %j", (members, message) => {
     expect(() => definitionOf(names("s", 3), {}, 1, { members })).toThrow(new InvalidReplicaSet({ reason: message }))
   })

@@ -294,10 +294,10 @@ describe("a replica of Viewstamped Replication that recovers", () => {
 
 describe("the replicas of Viewstamped Replication", () => {
   it.each([
-    [["r1", "r2", "r1"], "r1 is in the replica set twice; give each server a name of its own"],
-    [[], "in a replica set of 0, no majority is left when one fails; give 3 replicas, or another odd number"],
-    [["r1", "r2"], "in a replica set of 2, no majority is left when one fails; give 3 replicas, or another odd number"],
-    [["r1", "r2", "r3", "r4"], "4 replicas survive no more failures than 3; give an odd number"],
+    [["r1", "r2", "r1"], "r1 is in the replica set twice; give each server a unique name"],
+    [[], "a replica set of 0 has no majority after one failure; give an odd number of replicas, at least 3"],
+    [["r1", "r2"], "a replica set of 2 has no majority after one failure; give an odd number of replicas, at least 3"],
+    [["r1", "r2", "r3", "r4"], "4 replicas tolerate no more failures than 3; give an odd number"],
   ])("are not %j", (replicas, message) => {
     expect(() => definitionOf(replicas)).toThrow(new InvalidReplicaSet({ reason: message }))
   })
@@ -326,7 +326,7 @@ describe("the replicas of Viewstamped Replication", () => {
     const replicas = ["r1", "r2", "r3"]
     const r4 = { self: "r4", replicas, clients: [], object: register("v0"), recovery: "viewOnDisk" } as const
     expect(() => viewstampedReplica(r4)).toThrow(
-      new InvalidReplicaSet({ reason: "there is no replica r4; there are: r1, r2, r3" }),
+      new InvalidReplicaSet({ reason: "there is no replica r4; expected one of: r1, r2, r3" }),
     )
     expect(() => definitionOf(replicas, "viewOnDisk", "r4")).toThrow(UnknownProcess)
   })

@@ -51,12 +51,12 @@ describe("a saga without an orchestrator", () => {
       const message = { _tag: "StepUndone", saga, step }
       return react("payment", payment, payment.start.state, { _tag: "Message", message }, { now: 0, from: "stock" })
     }
-    expect(hear("order2", "take")).toThrow("payment does not know the saga order2; it knows: order1")
+    expect(hear("order2", "take")).toThrow("payment does not know the saga order2; expected one of: order1")
     const idle = choreographedParticipant({ self: "payment", keeps: 1, sagas: {} })
     const message = { _tag: "StepDone", saga: "order1", step: "take" }
     expect(() => react("payment", idle, idle.start.state, { _tag: "Message", message }, { now: 0, from: "stock" }))
-      .toThrow("payment does not know the saga order1; it knows: none")
-    expect(hear("order1", "wrap")).toThrow("order1 has no step wrap; it has: charge, take, send")
+      .toThrow("payment does not know the saga order1; expected one of: none")
+    expect(hear("order1", "wrap")).toThrow("order1 has no step wrap; expected one of: charge, take, send")
   })
 
   it("cannot have steps that are no saga, or of nobody", () => {

@@ -116,7 +116,7 @@ describe("a circuit breaker", () => {
   it("refuses thresholds that make no sense, and callers that it cannot tell apart", () => {
     const given = { callers: ["c1"], service: "service" }
     expect(() => circuitBreaker({ ...given, failures: 0 })).toThrow(
-      "opens after 0 failures; give a whole number from 1",
+      "opens after 0 failures; give a positive integer",
     )
     expect(() => circuitBreaker({ ...given, rest: 0 })).toThrow("the rest of a circuit breaker is 0")
     expect(() => circuitBreaker({ ...given, timeout: 1.5 })).toThrow("the timeout of a circuit breaker is 1.5")

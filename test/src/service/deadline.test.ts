@@ -82,7 +82,7 @@ describe("a call with a deadline", () => {
 
   it("is refused where the next service has more time than is left", () => {
     expect(() => chain(8, 5)).toThrow(new TimeoutTooLong({ service: "s2", timeout: 5, most: 4 }))
-    expect(() => chain(8, 4, 3)).toThrow("s3 has 3 ticks for a call, and whoever waits for it may be gone after 2")
+    expect(() => chain(8, 4, 3)).toThrow("s3 has 3 ticks for a call, but its caller may give up after 2")
     expect(() => callsWithDeadline({ timeouts: [8], allowance: 1, network, horizon: 9 })).toThrow(TimeoutTooLong)
     expect(callsWithDeadline({ timeouts: [8, 8], mayOutlive: true, network, horizon: 9 }).definition.name).toBe(
       "deadlines",

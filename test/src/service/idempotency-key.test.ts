@@ -24,7 +24,10 @@ describe("requests with an idempotency key", () => {
   })
 
   it("are answered as the draft says: done, in progress, done before, used for another request", () => {
-    const run = asking(order("k", "a"), order("k", "a"), order("k", "b"))
+    const requests = [order("k", "a"), order("k", "a"), order("k", "b")]
+    const run = new HandDriven(
+      idempotencyKey({ object: appendLog(), requests, keyScope: "global", network: unordered() }).definition,
+    )
     run.deliverAll()
     expect(answers(run, "c1", "c2", "c3")).toEqual([undefined, "InProgress", "KeyReused"])
     run.timeout("service", "work")
@@ -33,6 +36,18 @@ describe("requests with an idempotency key", () => {
     expect(answers(run, "c1", "c2", "c3")).toEqual(["Completed", "Completed", "KeyReused"])
     expect(run.states.get("service").object).toEqual(["a"])
     expect(run.timers).toEqual(new Set())
+  })
+
+  it("are scoped to the client by default", () => {
+    const run = asking(order("k", "a"), order("k", "a"), order("k", "b"))
+    run.deliverAll()
+    while (run.timeout("service", "work")) run.deliverAll()
+    expect(["c1", "c2", "c3"].map((client) => run.states.get(client).answer.result.offset)).toEqual([0, 1, 2])
+  })
+
+  it("reject an unknown scope", () => {
+    expect(() => idempotencyKey({ object: appendLog(), requests: [], keyScope: "user" as never, network: unordered() }))
+      .toThrow(`keyScope is "user"; give "client" or "global"`)
   })
 
   it("are sent again after a tick unless another back-off is given, and never where no attempt is allowed", () => {

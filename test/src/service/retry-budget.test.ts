@@ -97,7 +97,7 @@ describe("retries in a chain", () => {
   it("refuse a budget of nothing, and bounds that are the wrong way round", () => {
     const given = { callers: ["c1"], service: "service", attempts: 2 }
     expect(() => retrier({ ...given, budget: { ...budget, reserve: 0 } })).toThrow(
-      "the reserve of a retry budget is 0; give a whole number from 1, or 1 attempt if nothing is to be tried again",
+      "the reserve of a retry budget is 0; give a positive integer, or 1 attempt to turn retries off",
     )
     expect(() => retrier({ ...given, budget: { ...budget, callsPerRetry: 0.5 } })).toThrow(InvalidDefinition)
     expect(() => retrier({ ...given, attempts: 0 })).toThrow("the number of attempts is 0")

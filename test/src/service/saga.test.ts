@@ -110,12 +110,12 @@ describe("steps that cannot be a saga are refused:", () => {
 
   it("none", () => {
     expect(orderOf()).toThrow(InvalidSaga)
-    expect(orderOf()).toThrow("a saga has no step; give it one or more")
+    expect(orderOf()).toThrow("a saga has no steps; give it at least one")
   })
 
   it("the same one twice", () => {
     expect(orderOf(take, charge, take)).toThrow(InvalidSaga)
-    expect(orderOf(take, charge, take)).toThrow("two steps are called take; give each a name of its own")
+    expect(orderOf(take, charge, take)).toThrow("two steps are called take; give each a unique name")
     expect(() => sagaParticipant({ self: "stock", keeps: 0, steps: [take, { ...take }] })).toThrow(InvalidSaga)
     expect(() => sagaParticipant({ self: "stock", keeps: 0, steps: [take, { ...take, service: "van" }] })).not.toThrow()
   })
@@ -124,7 +124,7 @@ describe("steps that cannot be a saga are refused:", () => {
     expect(orderOf(take, ship, charge)).toThrow(InvalidSaga)
     expect(orderOf(take, ship, charge)).toThrow(
       "van cannot undo ship, but charge may still fail after it; " +
-        "give ship a compensation (undoes), or let it come after charge",
+        "give ship a compensation (undoes), or move it after charge",
     )
     // What comes after the last one that can fail needs none.
     expect(orderOf(take, ship, { ...ship, name: "thank", isRetriable: true })).not.toThrow()
@@ -143,7 +143,7 @@ describe("steps that cannot be a saga are refused:", () => {
       ],
     })
     run.happens("order1", { _tag: "Input", input: "begin", args: {} })
-    expect(() => run.settle()).toThrow("stock has no step hide; it has: take")
+    expect(() => run.settle()).toThrow("stock has no step hide; expected one of: take")
   })
 
   it("one that is to be done in no time", () => {
@@ -168,5 +168,5 @@ it("what is claimed of sagas asks for their journal", async () => {
   const sagas = { order1: [take] }
   const system = saga({ sagas, services: { stock: 1 }, network: unordered() })
   await expect(Effect.runPromise(check(system.model(sagaProperties(system, sagas)))))
-    .rejects.toThrow("the service stock keeps no journal; make the definition of the sagas withJournal")
+    .rejects.toThrow("the service stock keeps no journal; wrap the definition of the sagas in withJournal")
 })

@@ -43,7 +43,7 @@ const stores = (stock: number, money: number) => {
     }
     return { asked, told: undefined }
   }
-  const stateOf = () => ["inventory", "payment"].map((store) => states[store]!.transactions["k"]?.state)
+  const stateOf = () => ["inventory", "payment"].map((store) => states[store]!.transactions["[\"c1\",\"k\"]"]?.state)
   return {
     take,
     stateOf,
@@ -85,6 +85,73 @@ describe("an order service", () => {
     const { stateOf, take } = stores(0, 1)
     expect(take("o1")).toEqual({ asked: ["Look inventory", "Prepare inventory"], told: "refused" })
     expect(stateOf()).toEqual(["aborted", undefined])
+  })
+})
+
+describe("an order service with two customers that use the same key", () => {
+  const how = { transactionOf: "order", goods: "version", commitment: "twoPhase" } as const
+  const routed = (client: string, key: string) =>
+    ({ _tag: "Message", message: { _tag: "Routed", client, key, request: book } }) as const
+  const commandsFor = (service: ReturnType<typeof orderTaking>, key: string) => {
+    const step = (state: typeof service.start.state, event: Parameters<typeof react>[3]) => {
+      const reaction = react("o1", service, state, event, { now: 0, from: "balancer" })
+      if (reaction._tag !== "Next") throw new Error(reaction._tag)
+      return reaction
+    }
+    const finished = [{ left: 1, version: 0 }, true, true, true, true].reduce(
+      ({ state }, result) => step(state, { _tag: "Input", input: "answered", args: { result } }),
+      step(service.start.state, routed("c1", key)),
+    )
+    return step(finished.state, routed("c2", key)).commands
+  }
+
+  it.each(["k", "order of c1", "constructor"])("starts a separate order for the key %s", (key) => {
+    expect(commandsFor(orderTaking("o1", how), key)).toMatchObject([{ value: { operation: { _tag: "Look" } } }])
+  })
+
+  it("replays the first result if keys are global", () => {
+    expect(commandsFor(orderTaking("o1", { ...how, keyScope: "global" }), "k")).toMatchObject([{
+      to: "c2",
+      message: { result: "ordered" },
+    }])
+  })
+})
+
+describe("the balancer's recovery", () => {
+  const abandoned = (options: Partial<Parameters<typeof shop>[0]> = {}) => {
+    const run = new HandDriven(shop({ ...small, orders: [book], services: 2, attempts: 1, ...options }).definition)
+    const stateAt = (store: string) =>
+      run.states.get(`${store}.server`).sessions.object.transactions["order of c1"]?.state
+    run.settle(() => stateAt("inventory") === "prepared")
+    run.deliverAll(["o1"])
+    return { run, states: () => ["inventory", "payment"].map(stateAt) }
+  }
+
+  it("lets another service finish an abandoned order, also after a restart of the balancer", () => {
+    const { run, states } = abandoned()
+    run.crash("balancer")
+    run.restart("balancer")
+    expect(states()).toEqual(["prepared", undefined])
+    run.timeout("balancer", "recover")
+    run.deliverAll(["o1"])
+    expect([states(), run.timers]).toEqual([["committed", "committed"], new Set()])
+  })
+
+  it("continues on a lossy network until a service reports the order as finished", () => {
+    const { run, states } = abandoned({ network: fifo({ loss: "unbounded" }), recoverAfter: 30 })
+    for (let round = 0; round < 4; round++) {
+      expect(run.timeout("balancer", "recover")).toBe(true)
+      run.loseAll()
+    }
+    expect(run.after.get("balancer: recover")).toBe(30)
+    run.timeout("balancer", "recover")
+    run.deliverAll(["o1"])
+    expect([states(), run.timers]).toEqual([["committed", "committed"], new Set()])
+  })
+
+  it("rejects invalid options", () => {
+    expect(() => abandoned({ recoveries: -1 })).toThrow("recoveries")
+    expect(() => abandoned({ recoverAfter: 0 })).toThrow("recoverAfter")
   })
 })
 
@@ -148,8 +215,8 @@ const small = {
 it("a shop refuses an order for what it does not have, and says what there is", () => {
   const ordered = (order: typeof book) => () => shop({ ...small, orders: [order] })
   expect(ordered({ ...book, item: "bok" })).toThrow(UnknownItem)
-  expect(ordered({ ...book, item: "bok" })).toThrow("there is no bok in the inventory store; there are: book")
-  expect(ordered({ ...book, card: "Bob's" })).toThrow("there is no Bob's in the payment store; there are: Ann's")
+  expect(ordered({ ...book, item: "bok" })).toThrow("there is no bok in the inventory store; expected one of: book")
+  expect(ordered({ ...book, card: "Bob's" })).toThrow("there is no Bob's in the payment store; expected one of: Ann's")
   expect(ordered(book)().definition.remarks).toEqual(
     ["inventory", "payment"].map((part) =>
       `${part}: an atomic service stands for primary-backup replication, by replication/primary-backup (stops: linearizable): assumed, not checked`

@@ -1,5 +1,5 @@
 /**
- * What the page of the ABD register says first.
+ * The specification page of the ABD register.
  *
  * @module
  */
@@ -8,23 +8,24 @@ import { answerOf, saysWhatIsAsked } from "../../service-telling.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 
-/** The page of the ABD register. */
+/** The summary and failure scenarios of the ABD register. */
 export const abdRegisterPage: ProtocolPage = {
   group: "replication",
-  purpose: "Several servers keep one value, and need no leader. Each of them may fail.",
+  keywords: ["ABD", "quorum register", "atomic register", "leaderless replication", "read repair"],
+  usedIn: "The quorum reads with blocking read repair of Dynamo-style stores such as Cassandra resemble it.",
+  purpose: "ABD implements a linearizable read/write register on majority quorums, without a leader or consensus.",
   idea:
-    "Each value has a number. To write, a client stores its value at a majority. To read, it asks a majority, takes the latest value, and stores that too.",
-  surprise: "To read, a client must write: otherwise a later reader may see an older value.",
-  promises:
-    "Clients see a single value, as if one server kept it that never fails. Clients need not know which server is dead, so they cannot be wrong about it.",
-  assumes: "Servers remember their value in a crash. Nobody lies. Any two majorities have a server in common.",
+    "Each value has a version. A write stores its value at a majority. A read queries a majority, picks the latest version, and writes it back before returning it.",
+  surprise: "A read must also write; otherwise a later read can return an older value.",
+  promises: "The register is linearizable. There is no failure detector, so no suspicion can be wrong.",
+  assumes: "Replicas keep their value across crashes, and no process is Byzantine. Any two quorums intersect.",
   doesNotPromise:
-    "An answer while a majority is down. Nor anything that depends on the value before, such as a lock or a counter: that takes consensus.",
+    "Operations block while a majority is down. Read-modify-write operations, such as locks and counters, need consensus and are not supported.",
   costs:
-    "With n servers: 4n messages in 2 rounds, to read and to write. A client that writes alone needs only 1 round.",
+    "With n replicas, a read or a write takes 4n messages in 2 round trips. A single writer needs only 1 round trip.",
   good: {
     configuration: "one-writer",
-    title: "When nothing fails: a majority is enough",
+    title: "Without failures, a majority completes a write",
     reaches: ({ history }) => history.c1?.completed.length === 1,
   },
   lanes: (all) => {
@@ -37,109 +38,113 @@ export const abdRegisterPage: ProtocolPage = {
       : s.version[process].number > 0
       ? "done"
       : "free",
-  looks: { waits: "waits for a majority", done: "has a new value" },
+  looks: { waits: "waiting for a quorum", done: "has a new value" },
   state: {
     value: (s, process) => isClient(process) ? "–" : s.version[process].value,
-    number: (s, process) => isClient(process) ? "–" : String(s.version[process].number),
+    version: (s, process) => isClient(process) ? "–" : String(s.version[process].number),
     answer: (s, process) => isClient(process) ? answerOf(s, process) : "–",
   },
   words: {
-    start: "All servers have v0.",
+    start: "All replicas hold v0.",
     ask: saysWhatIsAsked,
-    Query: ({ after, process }) => `${process} says that it has ${after.version[process].value}.`,
+    Query: ({ after, process }) => `${process} reports ${after.version[process].value}.`,
     Queried: ({ after, before, from, message, process }) => {
       const [phase, { asked }] = [after.phase[process], before.phase[process]]
-      if (phase._tag === "Querying") return `${process} hears that ${from} has ${message.version.value}.`
+      if (phase._tag === "Querying") return `${process} learns that ${from} has ${message.version.value}.`
       if (phase._tag === "Idle") return `${process} has read ${answerOf(after, process)}.`
       return asked._tag === "Write"
-        ? `${process} knows the last number, and writes.`
-        : `${process} takes ${phase.answer.value}, and stores it.`
+        ? `${process} has the latest version number and starts to write.`
+        : `${process} picks ${phase.answer.value} and writes it back.`
     },
     Store: ({ after, before, process }) => {
       const { number, value } = after.version[process]
       return number === before.version[process].number && value === before.version[process].value
         ? `${process} keeps ${value}.`
-        : `${process} has ${value} now.`
+        : `${process} stores ${value}.`
     },
     Stored: ({ after, from, process }) => {
-      if (after.phase[process]._tag !== "Idle") return `${process} knows that ${from} has it.`
+      if (after.phase[process]._tag !== "Idle") return `${process} receives the acknowledgement of ${from}.`
       const answer = answerOf(after, process)
-      return answer === "written" ? `${process} has written its value.` : `${process} has read ${answer}.`
+      return answer === "written" ? `${process} completes its write.` : `${process} has read ${answer}.`
     },
   },
   claims: {
-    linearizable: "clients see one value",
-    forward: "servers only go forward",
-    oneValue: "each number has one value",
-    answered: "everybody is answered in the end",
+    linearizable: "the history is linearizable",
+    forward: "a replica's version never decreases",
+    oneValue: "each version has one value",
+    answered: "every operation eventually completes",
   },
   configurations: {
-    "one-writer": { fails: "Nothing, and messages are slow" },
-    duplicated: { fails: "Messages come again and again" },
+    "one-writer": { fails: "Messages are delayed and reordered" },
+    duplicated: { fails: "Messages are duplicated without limit" },
     "reads-again": { fails: "A client reads twice" },
     "writes-again": { fails: "A client writes twice" },
     "two-readers": { fails: "Two clients read" },
-    "two-readers-3": { fails: "Two clients read, with three servers" },
+    "two-readers-3": { fails: "Two clients read from three replicas" },
     "two-writers": { fails: "Two clients write" },
-    "minority-stops": { fails: "One of three servers stops for ever" },
-    "replica-crashes": { fails: "A server crashes, and comes back" },
-    "writer-crashes": { fails: "A client crashes while it writes" },
-    "reader-crashes": { fails: "A client crashes while it reads" },
-    "reads-from-one": { fails: "A read asks one server, and a write needs all of them" },
-    "writes-to-one": { fails: "A write needs one server, and a read all of them" },
+    "minority-stops": { fails: "One of three replicas stops permanently" },
+    "replica-crashes": { fails: "A replica crashes and restarts" },
+    "writer-crashes": { fails: "A client crashes during a write" },
+    "reader-crashes": { fails: "A client crashes during a read" },
+    "reads-from-one": { fails: "The read quorum is one replica, and the write quorum is all" },
+    "writes-to-one": { fails: "The write quorum is one replica, and the read quorum is all" },
     "sabotage-no-write-back": {
-      fails: "A client reads, and does not store what it has read",
+      fails: "A read skips the write-back phase",
       story: {
         id: "new-then-old",
-        title: "A client reads new data, then old data",
-        why: "Only one server has the new value yet. The second time, the client asks the two others.",
-        end: "c2 has read v1, and after that v0.",
-        rule: "Before you return a value, store it at a majority. Then every later reader finds it.",
+        title: "Without write-back, a new value precedes an old one",
+        why: "Only one replica has the new value so far. The second read reaches the other two.",
+        end: "c2 has read v1, and then v0.",
+        rule: "Store a value at a majority before returning it, so that every later read finds it.",
         troubles: ["A read shows old data"],
       },
     },
     "sabotage-one-answer": {
-      fails: "One answer is enough",
+      fails: "Quorums consist of a single replica",
       story: {
         id: "one-answer",
-        title: "One answer is enough, and it is old",
-        why: "The writer has asked one server, and the reader another one.",
-        end: "v1 is written, and c2 reads v0.",
-        rule: "Wait for a majority to write, and to read. Or for so many that both have a server in common.",
+        title: "Disjoint quorums give a stale read",
+        why: "The write reached one replica, and the read queried another.",
+        end: "The write of v1 has completed, but c2 reads v0.",
+        rule: "Use majorities, or any read and write quorums that intersect.",
         troubles: ["A read shows old data", "Acknowledged writes are lost"],
       },
     },
     "sabotage-version-not-asked": {
-      fails: "Two write, and do not ask for the last number",
+      fails: "Two writers skip the query phase",
       story: {
         id: "later-write-lost",
-        title: "Two write, and the later write is lost",
-        why: "Both give their value the number 1. Then their names decide, and not which write came later.",
-        end: "c1 has written v1 after v2. But c3 reads v2.",
-        rule: "Ask a majority for the last number before you write. Clocks that differ do the same harm.",
+        title: "The later of two writes is lost",
+        why: "Both writers use version number 1. The tie is broken by their names, not by the order of the writes.",
+        end: "c1 wrote v1 after the write of v2 had completed, but c3 reads v2.",
+        rule:
+          "Query a majority for the latest version before writing. Timestamps from skewed clocks cause the same anomaly.",
         troubles: ["Acknowledged writes are lost", "Updates are lost"],
       },
     },
     "majority-stops": {
-      fails: "Two of three servers stop for ever",
+      fails: "Two of three replicas stop permanently",
       story: {
         id: "majority-stops",
-        title: "Two of three are down, and writers wait",
-        why: "One server is not enough: it cannot know what the others have.",
-        end: "c1 waits for ever. But no client has a wrong answer.",
-        helps: "Start one of them again: its value is on its disk.",
+        title: "Without a majority, writes block",
+        why: "One replica is not a quorum: it cannot know what the others have stored.",
+        end: "c1 waits forever, but no client has received a wrong result.",
+        helps: "Restart one of the replicas. Its value is on disk.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "sabotage-version-forgotten": { fails: "A server forgets its value in a crash" },
-    "sabotage-late-answer-counts": { fails: "Answers to an earlier question count" },
-    "sabotage-older-version-taken": { fails: "A server takes an older value than it has" },
-    "sabotage-older-version-taken-3": { fails: "The same, with three servers" },
-    "sabotage-number-forgotten": { fails: "A writer forgets its last number in a crash" },
-    "sabotage-operation-forgotten": { fails: "A client forgets in a crash how much it has asked" },
+    "sabotage-version-forgotten": { fails: "A replica loses its value in a crash" },
+    "sabotage-late-answer-counts": { fails: "Responses to an earlier operation count towards the quorum" },
+    "sabotage-older-version-taken": { fails: "A replica overwrites a newer version with an older one" },
+    "sabotage-older-version-taken-3": { fails: "One of three replicas overwrites a newer version with an older one" },
+    "sabotage-number-forgotten": { fails: "A writer loses its last version number in a crash" },
+    "sabotage-operation-forgotten": { fails: "A client loses its operation counter in a crash" },
+    "all-faults-5": {
+      fails: "Five replicas and two writers: a stop, restarts of a replica and a client, and duplicates",
+    },
   },
   next: {
-    "consensus/multi-paxos": "for all that a single value cannot do",
-    "replication/primary-backup": "half as many messages, but a view service must notice which server is dead",
+    "consensus/multi-paxos": "for operations that a register cannot provide",
+    "replication/primary-backup": "half as many messages, but it needs a view service and a failure detector",
   },
 }

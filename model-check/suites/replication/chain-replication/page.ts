@@ -1,29 +1,32 @@
 /**
- * What the page of chain replication says first.
+ * The specification page of chain replication.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { isSent, SERVICE_STATE, serviceLook, serviceWords, valueOf } from "../../service-telling.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceLook, serviceWords, valueOf } from "../../service-telling.ts"
 
-/** The page of chain replication. */
+/** The summary and failure scenarios of chain replication. */
 export const chainReplicationPage: ProtocolPage = {
   group: "replication",
-  purpose: "A service goes on when its servers fail, and no server has to send to all others.",
+  keywords: ["CRAQ", "head", "tail", "apportioned queries"],
+  usedIn: "CORFU replicates log entries along chains, and DeepSeek's 3FS file system uses CRAQ.",
+  purpose:
+    "Chain replication keeps a storage service linearizable across server failures, while each server forwards updates to only one other.",
   idea:
-    "The servers stand in a row. The first one takes an update, each passes it on, and the last one answers. What the last one has, all have.",
-  surprise: "If the last server is only slow, and not dead, it still answers with old data.",
+    "Updates enter at the head and travel down the chain; the tail acknowledges them. With CRAQ, any server serves reads, and asks the tail which version is committed if it has updates in flight.",
+  surprise: "A tail that is wrongly suspected keeps serving reads, and they are stale.",
   promises:
-    "Clients see one server that does one thing after the other. What was acknowledged is not lost while one server with the state is up.",
+    "The service is linearizable, and retried updates execute once. No acknowledged write is lost while one server that has the state stays up.",
   assumes:
-    "A server taken for dead is dead, unless reads go down the chain too. A view service says which servers are in the chain, and never fails.",
+    "The failure detector is perfect, unless reads also travel down the chain. The view service that configures the chain never fails.",
   doesNotPromise:
-    "Quick updates: each passes through all servers. Nor anything when all servers with the state have failed: it is in memory.",
+    "Update latency grows with the length of the chain. The state is in memory, so it is lost if every server that has it fails.",
   costs:
-    "With n servers: 2n messages for an update. The client waits for n + 1 of them. A read takes 2, or 4 while an update is on its way.",
+    "With n servers, an update takes 2n messages and n + 1 message delays. A read takes 2 messages, or 4 while an update is in flight.",
   good: {
     configuration: "restarts-3",
-    title: "When nothing fails, with three servers",
+    title: "A write through three servers, without failures",
     reaches: ({ history }) => history.c1?.completed.length === 1,
   },
   lanes: (all) => {
@@ -32,104 +35,131 @@ export const chainReplicationPage: ProtocolPage = {
     return ["views", first, ...servers, ...clients]
   },
   look: serviceLook((s, server) => valueOf(s, server) !== "v0"),
-  looks: { waits: "waits for an answer", done: "has the new value" },
+  looks: { waits: "waiting for a response", done: "has the new value" },
   state: SERVICE_STATE,
   words: {
     ...serviceWords("head"),
     Request: (happening) => {
       const { after, message: { operation }, process } = happening
-      if (isSent(happening, "VersionQuery")) return `${process} asks the tail how much that has.`
-      if (operation._tag === "Read") return `${process} reads ${valueOf(after, process)}, and answers.`
-      return `${process} takes ${operation.value}, and ${isSent(happening, "Update") ? "passes it on" : "answers"}.`
+      if (isSent(happening, "VersionQuery")) return `${process} asks the tail for the committed version.`
+      if (operation._tag === "Read") return `${process} reads ${valueOf(after, process)} and responds.`
+      return `${process} receives ${nameOf(operation)} and ${isSent(happening, "Update") ? "forwards it" : "responds"}.`
     },
     Update: (happening) => {
       const { message: { update: { operation } }, process } = happening
-      const what = operation._tag === "Write" ? operation.value : "the read"
-      return `${process} has ${what}, and ${isSent(happening, "Response") ? "answers" : "passes it on"}.`
+      return `${process} receives ${nameOf(operation)} and ${
+        isSent(happening, "Response") ? "responds" : "forwards it"
+      }.`
     },
     Acknowledge: ({ after, before, from, process }) =>
       after.state[process].count > before.state[process].count
-        ? `${process} knows that all have it.`
-        : `${process} hears that ${from} has nothing new.`,
-    History: ({ process }) => `${process} is given the state.`,
-    VersionQuery: ({ process }) => `${process} says how much it has.`,
-    Version: ({ process }) => `${process} answers with that much.`,
+        ? `${process} learns that the tail has the update.`
+        : `${process} receives an old acknowledgement from ${from}.`,
+    History: ({ process }) => `${process} receives the state.`,
+    VersionQuery: ({ process }) => `${process} reports the committed version.`,
+    Version: ({ process }) => `${process} responds with that version.`,
   },
   claims: {
-    linearizable: "clients see one server",
-    mayAnswerAll: "all can be answered",
-    updatePropagation: "a server nearer to the head has more",
-    nobodyWaits: "no client waits in vain",
-    answers: "everybody is answered in the end",
+    linearizable: "the history is linearizable",
+    mayAnswerAll: "all requests can complete",
+    updatePropagation: "each server has every update of its successors",
+    nobodyWaits: "no client is waiting in a terminal state",
+    answers: "every request eventually completes",
   },
   configurations: {
-    "in-any-order": { fails: "Messages come in any order" },
+    "in-any-order": { fails: "Messages are reordered" },
     "reads-anywhere": { fails: "Clients read from all three servers" },
-    stops: { fails: "A server stops for ever" },
-    "reads-anywhere-stops": { fails: "Clients read from both servers, and one stops for ever" },
-    restarts: { fails: "A server restarts, and has lost its state" },
+    stops: { fails: "A server stops permanently" },
+    "reads-anywhere-stops": { fails: "Clients read from both servers, and one stops" },
+    restarts: { fails: "A server restarts without its state" },
     joins: { fails: "A server joins the chain" },
-    "idle-and-restarts": { fails: "Two restarts, and no client asks for anything" },
-    "idle-and-slow": { fails: "Two wrong suspicions, and no client asks for anything" },
-    "restarts-3": { fails: "The same, with three servers" },
-    "restarts-read": { fails: "A server restarts, and a client reads" },
-    "only-slow-writes": { fails: "A server is taken for dead, and no client reads" },
-    "only-slow-ordered-reads": { fails: "A server is taken for dead, and reads go down the chain" },
-    "only-slow-in-any-order": { fails: "The same, and messages come in any order" },
+    "idle-and-restarts": { fails: "Two restarts, without requests" },
+    "idle-and-slow": { fails: "Two wrong suspicions, without requests" },
+    "restarts-3": { fails: "One of three servers restarts without its state" },
+    "restarts-read": { fails: "A server restarts while a client reads" },
+    "only-slow-writes": { fails: "A wrong suspicion, without reads" },
+    "only-slow-ordered-reads": { fails: "A wrong suspicion, and reads travel down the chain" },
+    "only-slow-in-any-order": { fails: "A wrong suspicion, and messages are reordered" },
     "only-slow": {
-      fails: "A server is slow, and taken for dead",
+      fails: "A slow server is wrongly suspected",
       story: {
         id: "only-slow",
-        title: "A server taken for dead gives old data",
-        why: "It is only slow, and does not know that the others go on without it.",
-        end: "c1 was told that v1 is written. Now c2 reads v0.",
+        title: "A wrongly suspected server serves a stale read",
+        why: "The server is only slow, and does not know that it has been removed from the chain.",
+        end: "The write of v1 was acknowledged to c1, but c2 then reads v0.",
         helps:
-          "Let reads go down the chain too. Or ask before each read, as in [primary-backup replication](replication/primary-backup).",
+          "Send reads down the chain too, or confirm each read as [primary-backup replication](replication/primary-backup) does.",
         troubles: ["A read shows old data", "There are two leaders: split brain"],
       },
     },
     "sabotage-head-answers": {
-      fails: "The head answers, and not the tail",
+      fails: "The head acknowledges updates instead of the tail",
       story: {
         id: "head-answers",
-        title: "A write is acknowledged, but cannot be read",
-        why: "The first server has answered, to be quick. The last one does not have the write yet.",
-        end: "c1 was told that v1 is written. Now c2 reads v0.",
-        rule: "Only the last server may answer: then all have it.",
+        title: "An acknowledged write is not visible at the tail",
+        why: "The head acknowledged the write to save latency. The write has not reached the tail yet.",
+        end: "The write of v1 was acknowledged to c1, but c2 then reads v0.",
+        rule: "Only the tail acknowledges an update, because then every server has it.",
         troubles: ["A read shows old data"],
       },
     },
     "sabotage-dirty-read": {
-      fails: "A server answers with what has not reached the tail",
+      fails: "A server returns a value that has not reached the tail",
       story: {
         id: "new-then-old",
-        title: "One client reads new data, the next old",
-        why: "The first server answers with what is still on its way. The last one does not have it yet.",
-        end: "c3 has read v1, and after that c2 reads v0.",
-        rule: "While an update is on its way, ask the last server how much it has.",
+        title: "A dirty read is followed by an older value",
+        why: "The head returns an update that is still in flight. A later read at the tail does not see it.",
+        end: "c3 has read v1, and c2 then reads v0.",
+        rule: "While an update is in flight, ask the tail which version is committed.",
         troubles: ["A read shows old data"],
       },
     },
     "sabotage-nothing-sent-again": {
-      fails: "After a failure in the middle, nothing is sent again",
+      fails: "Updates are not resent after a middle server fails",
       story: {
         id: "lost-in-the-middle",
-        title: "The middle one dies, and a client waits",
-        why: "What it had not passed on is missing. The server behind it takes nothing until that comes.",
-        end: "Nothing more can happen, and c1 has no answer.",
-        rule:
-          "Remember what you have sent until the last server has it. Send it again when a new server comes after you.",
+        title: "A middle server fails and a client waits forever",
+        why: "The updates that it had not forwarded are lost, and its successor accepts nothing after the gap.",
+        end: "No step is possible, and c1 has no response.",
+        rule: "Keep each forwarded update until the tail acknowledges it, and resend it to a new successor.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "sabotage-gap-taken": { fails: "A server takes an update without the one before it" },
-    "sabotage-serves-without-history": { fails: "A new tail answers before it has the state" },
-    "sabotage-history-without-sent": { fails: "A new tail is given only a part of the state" },
-    "sabotage-not-fenced": { fails: "A server takes an update of an earlier view" },
-    "sabotage-asks-once": { fails: "A client does not ask the new head again" },
+    "sabotage-gap-taken": { fails: "A server applies an update out of order" },
+    "sabotage-serves-without-history": { fails: "A new tail serves reads before it has the state" },
+    "sabotage-history-without-sent": { fails: "The state sent to a new tail omits the updates in flight" },
+    "sabotage-not-fenced": { fails: "A server accepts an update from an earlier view" },
+    "sabotage-asks-once": { fails: "A client does not retry in the new view" },
+    "counter-stops": { fails: "A server stops while a client increments a counter" },
+    "client-restarts": { fails: "A client restarts and sends another request" },
+    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
+    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
+    "sabotage-join-dropped": {
+      fails: "A join request that arrives before the state is known to be complete is dropped",
+    },
+    "head-fails-after-join": { fails: "The head stops or restarts just after a new tail has received the state" },
+    "joiner-restarts": { fails: "A server restarts while it joins" },
+    "middle-joiner-restarts": { fails: "Three servers join, and the first of them restarts" },
+    "middle-stops-during-join": { fails: "The middle server stops while the head queries a joining tail" },
+    "all-crashes-5": {
+      fails: "Five servers with local reads: two joins, a stop, restarts of a server and a client, and session expiry",
+    },
+    "all-faults-5": {
+      fails:
+        "Five servers with reads down the chain: a join, a stop, restarts, a wrong suspicion, reordering and session expiry",
+    },
+    "sabotage-same-incarnation": {
+      fails: "A restarted server accepts the state meant for its previous incarnation, which has been removed",
+    },
+    "sabotage-history-acknowledged": {
+      fails: "A restarted server accepts that state in the middle of the chain, and its successors miss an update",
+    },
+    "sabotage-missed-view-deferred": {
+      fails: "A joining server defers a query from an earlier view, and its state is queued behind it",
+    },
   },
   next: {
-    "replication/primary-backup": "shorter ways, and a slow server does no harm",
-    "replication/heartbeat": "how to find out which server is dead",
+    "replication/primary-backup": "lower latency, and safe under wrong suspicions",
+    "replication/heartbeat": "how failures are detected",
   },
 }

@@ -1,41 +1,45 @@
 /**
- * What the page of failover says first.
+ * The specification page of failover.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
+import { nameOf, saysWhatIsAsked } from "../../service-telling.ts"
 
 const isServer = (process: string): boolean => /^s\d/.test(process)
 
 const leads = (s: any, process: string): boolean =>
   isServer(process) && s.state[process].sessions !== null && s.state[process].view.members[0] === process
 
-const isIn = (names: ReadonlyArray<string>): string => names.length === 0 ? "nobody" : names.join(", ")
+const isIn = (names: ReadonlyArray<string>): string => names.length === 0 ? "none" : names.join(", ")
 
 /** A report in the field, as a link. */
 const report = (repository: string, number: number): string =>
   `[${repository}#${number}](https://github.com/${repository}/issues/${number})`
 
-/** The page of failover. */
+/** The summary and failure scenarios of failover. */
 export const failoverPage: ProtocolPage = {
   group: "replication",
-  purpose: "When the server that does the work fails, another one takes over and has everything.",
+  keywords: ["PacificA", "switchover", "high availability", "Redis Sentinel", "Patroni"],
+  usedIn:
+    "Elasticsearch bases its replication on PacificA. The scenarios below were reported against Redis Sentinel, Patroni, Elasticsearch, RabbitMQ and Valkey.",
+  purpose:
+    "Automatic failover and manual switchover: a replica replaces the primary without losing an acknowledged write.",
   idea:
-    "Servers watch each other. A server that hears nothing of the primary asks a manager for the lead. The manager gives each view a number. The first server that asks gets the next one.",
-  surprise: "Five products lost data or stood still, each because one small check was missing.",
-  promises: "What a client was answered is never lost, and no read is old, also when a server was only slow.",
-  assumes:
-    "The manager does not fail: in practice, consensus keeps its views. Messages between two servers keep their order.",
-  doesNotPromise: "To go on when all servers that have the state have failed.",
+    "The primary and its replicas monitor each other. A server that suspects another asks the configuration manager for the next view, which goes to the first server that asks.",
+  surprise: "Five products lost data or availability, each because one small check was missing.",
+  promises: "The service is linearizable and loses no acknowledged write, even if a server is wrongly suspected.",
+  assumes: "The manager never fails; in practice it is replicated by consensus. Channels are FIFO.",
+  doesNotPromise: "The state is in memory, so the service does not survive the failure of every server that has it.",
   costs:
-    "With n servers: 2n messages for each request, reads too. A wrong suspicion costs as much as a right one: a new view.",
+    "With n servers, each request takes 2n messages, reads included. A wrong suspicion costs a view change, as a real failure does.",
   good: {
     configuration: "stops",
-    title: "The primary stops, and its replica answers",
+    title: "The primary stops, and its replica takes over",
     reaches: (s) => s.status.s1 === "stopped" && s.history.c1?.completed.length === 1,
   },
   look: (s, process) => leads(s, process) ? "done" : "free",
-  looks: { done: "takes itself for the primary" },
+  looks: { done: "acts as the primary" },
   lanes: (all) => ["operator", "manager", "s1", "s2", "s3", "c1", "c2"].filter((name) => all.includes(name)),
   labels: { HandOver: "Hand over", TakeOver: "Take over", NewView: "New view" },
   state: {
@@ -47,150 +51,169 @@ export const failoverPage: ProtocolPage = {
         : "–",
   },
   words: {
-    start: "s1 leads. Its replicas have what it has.",
-    ask: ({ args, process }) =>
-      args["operation"]._tag === "Read"
-        ? `${process} wants to read.`
-        : `${process} wants to write ${args["operation"].value}.`,
-    promote: ({ args }) => `The operator wants ${args["server"]} to lead.`,
+    start: "s1 is the primary. Its replicas have the same state.",
+    ask: saysWhatIsAsked,
+    promote: ({ args }) => `The operator requests a switchover to ${args["server"]}.`,
     Request: ({ after, message, process }) =>
       !leads(after, process)
-        ? `${process} does not lead, and does nothing.`
-        : message.operation._tag === "Read"
-        ? `${process} looks it up.`
-        : `${process} writes ${message.operation.value}.`,
+        ? `${process} is not the primary and ignores the request.`
+        : `${process} receives ${nameOf(message.operation)}.`,
     Copy: ({ after, before, from, process }) =>
       after.state[process].count === before.state[process].count
         ? `${process} is in a later view than ${from}.`
-        : `${process} has the copy.`,
-    Copied: ({ from, process }) => `${process} hears that ${from} has the copy.`,
-    State: ({ from, process }) => `${process} is given the state by ${from}.`,
-    Response: ({ process }) => `${process} has its answer.`,
+        : `${process} applies the request.`,
+    Copied: ({ from, process }) => `${process} receives the confirmation of ${from}.`,
+    State: ({ from, process }) => `${process} receives the state from ${from}.`,
+    Response: ({ process }) => `${process} receives its response.`,
+    SessionExpired: ({ process }) => `${process} learns that it has no session.`,
+    StateQuery: ({ process }) => `${process} is asked whether it has the state.`,
+    HasState: ({ from }) => `The manager learns that ${from} has the state.`,
     Lead: ({ after, before, from }) =>
       after.state.manager.view.number === before.state.manager.view.number
-        ? `The manager refuses ${from}. A later view exists.`
-        : `The manager gives ${from} the lead in view ${after.state.manager.view.number}.`,
+        ? `The manager rejects ${from}, whose view is outdated.`
+        : `The manager makes ${from} the primary of view ${after.state.manager.view.number}.`,
     Promote: ({ after, before, message }) =>
       after.state.manager.view.number === before.state.manager.view.number
         ? "The manager asks the primary to hand over."
-        : `The manager gives ${message.server} the lead.`,
-    HandOver: ({ message, process }) => `${process} stops, and leaves the lead to ${message.to}.`,
-    TakeOver: ({ process }) => `${process} has everything, and asks for the lead.`,
-    Join: ({ from }) => `${from} joins. There is a new view.`,
-    Complete: "The manager hears that all have the state.",
+        : `The manager promotes ${message.server}.`,
+    HandOver: ({ message, process }) => `${process} stops serving and hands over to ${message.to}.`,
+    TakeOver: ({ process }) => `${process} is up to date and asks to be promoted.`,
+    Join: ({ from }) => `The manager receives the join request of ${from}.`,
+    Complete: "The manager learns that all members have the state.",
     NewView: ({ after, process }) =>
       leads(after, process)
-        ? `${process} leads view ${after.state[process].view.number}.`
-        : `${process} hears of view ${after.state[process].view.number}.`,
+        ? `${process} is the primary of view ${after.state[process].view.number}.`
+        : `${process} receives view ${after.state[process].view.number}.`,
     timeout: ({ process, timer }) =>
-      timer === "beat" ? `${process} says that it is there.` : `${process} has not heard of ${timer}.`,
-    Heartbeat: ({ from, process }) => `${process} hears of ${from}.`,
+      timer === "beat" ? `${process} sends heartbeats.` : `${process} suspects ${timer}.`,
+    Heartbeat: ({ from, process }) => `${process} receives a heartbeat from ${from}.`,
     tick: "Time passes.",
-    stop: ({ process }) => `${process} stops for ever.`,
-    crash: ({ process }) => `${process} crashes, and loses its state.`,
-    restart: ({ process }) => `${process} is back, and joins.`,
+    stop: ({ process }) => `${process} stops permanently.`,
+    crash: ({ process }) => `${process} crashes and loses its state.`,
+    restart: ({ process }) => `${process} restarts and asks to join.`,
   },
   claims: {
-    linearizable: "clients cannot tell the servers from one",
-    mayAnswerAll: "all can be answered",
-    onePrimary: "each view has one primary",
-    keepsAcknowledged: "a leader has all that was answered",
-    mayTakeOver: "each server that may lead next has all that was answered",
-    isSuccessor: "only a server that the last leader copied to gets the lead",
-    leadsWithState: "no server leads without the state",
-    undisturbed: "no server takes over while all are up",
-    regainsCopies: "every server that is up has the state again in the end",
-    nobodyWaits: "it never stands still while a client waits",
-    answers: "everybody is answered in the end",
+    linearizable: "the history is linearizable",
+    mayAnswerAll: "all requests can complete",
+    onePrimary: "each view has at most one primary",
+    keepsAcknowledged: "the current primary has every acknowledged request",
+    mayTakeOver: "every server that may be promoted has every acknowledged request",
+    isSuccessor: "only a replica of the latest primary is promoted",
+    leadsWithState: "no primary lacks the state",
+    undisturbed: "there is no failover while all servers are up",
+    regainsCopies: "every running server ends up with the state",
+    nobodyWaits: "no client is waiting in a terminal state",
+    answers: "every request eventually completes",
   },
   configurations: {
-    stops: { fails: "A server stops for ever" },
-    restarts: { fails: "A server crashes, and comes back with nothing" },
-    "only-slow": { fails: "A server is only slow" },
-    "two-replicas-stop": { fails: "One of three servers stops for ever" },
-    "two-replicas-slow": { fails: "One of three servers is only slow" },
-    "two-of-three-stop": { fails: "Two of three servers stop for ever" },
-    "moved-twice": { fails: "The operator moves the lead twice" },
-    "moved-and-stops": { fails: "The operator moves the lead, and a server stops for ever" },
-    "moved-and-slow": { fails: "The operator moves the lead, and a server is slow" },
-    "moved-to-joining": { fails: "The operator moves the lead while a server joins" },
-    "idle-moved-and-restarts": { fails: "The operator moves the lead, a server crashes, and no client asks" },
-    "idle-moved-and-slow": { fails: "The operator moves the lead to a server that has joined, and one is slow" },
-    heartbeats: { fails: "A server stops, and the others find out by heartbeats" },
-    "heartbeats-too-rare": { fails: "The time-out is a tick too short" },
+    stops: { fails: "A server stops permanently" },
+    restarts: { fails: "A server restarts without its state" },
+    "only-slow": { fails: "A slow server is wrongly suspected" },
+    "two-replicas-stop": { fails: "One of three servers stops" },
+    "two-replicas-slow": { fails: "One of three servers is wrongly suspected" },
+    "two-of-three-stop": { fails: "Two of three servers stop" },
+    "moved-twice": { fails: "Two switchovers" },
+    "moved-and-stops": { fails: "A switchover, and a server stops" },
+    "moved-and-slow": { fails: "A switchover, and a wrong suspicion" },
+    "moved-to-joining": { fails: "A switchover while a server joins" },
+    "idle-moved-and-restarts": { fails: "A switchover and a restart, without requests" },
+    "idle-moved-and-slow": { fails: "A switchover to a server that has just joined, and a wrong suspicion" },
+    heartbeats: { fails: "A server stops, and heartbeats detect it" },
+    "heartbeats-too-rare": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
     "moved-behind-its-back": {
-      fails: "The operator moves the lead, and nobody tells the old primary",
+      fails: "A switchover with asynchronous replication, without notifying the old primary",
       story: {
         id: "manual-failover",
-        title: "A manual failover, and a write is lost",
-        why: "The old primary does not know yet. It answers for what it has not copied.",
-        end: "s2 leads without the write. c1 was told that it is there.",
-        rule:
-          "The old primary stops first, and hands over what it has. Or it never answers before its replicas have the copy.",
-        helps: `Redis can hand over, by \`FAILOVER\`, but not with Sentinel, of which this was reported: ${
-          report("redis/redis", 6062)
-        }.`,
+        title: "A manual failover loses a write",
+        why:
+          "The old primary does not know about the switchover yet, and acknowledges a write that it has not replicated.",
+        end: "s2 is the primary and lacks the write that was acknowledged to c1.",
+        rule: "Stop the old primary and let it hand over first, or replicate synchronously.",
+        helps: `The \`FAILOVER\` command of Redis hands over, but Sentinel does not: ${report("redis/redis", 6062)}.`,
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "handed-over": { fails: "The same, and the old primary hands over" },
-    "moved-after-copy": { fails: "The same, and the primary answers after the copy" },
+    "handed-over": { fails: "Asynchronous replication, but the old primary hands over" },
+    "moved-after-copy": { fails: "No handover, but replication is synchronous" },
     "stale-primary-wins": {
-      fails: "The old primary asks for the lead again",
+      fails: "A deposed primary asks to be promoted, and the manager does not compare views",
       story: {
         id: "stale-primary",
-        title: "The old primary wins with an old state",
-        why: "It was frozen while s2 took over. Now it asks for the lead, and the manager does not compare views.",
-        end: "s1 leads again. What s2 has done since is dropped.",
-        rule: "A server that wants to lead names the last view that it knows. The manager refuses an old one.",
-        helps: `Patroni compares timelines since this report: ${report("patroni/patroni", 2787)}.`,
+        title: "The old primary is re-elected with stale state",
+        why:
+          "s1 was frozen while s2 took over. It now asks to be promoted, and the manager does not compare view numbers.",
+        end: "s1 is the primary again, and everything that s2 did is discarded.",
+        rule: "A candidate names the latest view that it knows, and the manager rejects an outdated one.",
+        helps: `Patroni has compared timelines since this report: ${report("patroni/patroni", 2787)}.`,
         troubles: ["Acknowledged writes are lost", "A process was paused, and does harm when it wakes up"],
       },
     },
-    "stale-primary-refused": { fails: "The same, and the manager compares the views" },
+    "stale-primary-refused": { fails: "A deposed primary asks to be promoted, and the manager compares views" },
     "isolated-primary-answers": {
-      fails: "The primary reaches no other server, and goes on alone",
+      fails: "An isolated primary continues without its replica",
       story: {
         id: "isolated-primary",
-        title: "A primary that reaches no server answers",
-        why: "It leaves out a replica that does not answer, and does not wait until the manager knows.",
-        end: "c1 has its answer. s2 may lead next, and has never heard of the write.",
-        rule: "The primary answers only when the manager has confirmed that the replica is out.",
-        helps: `Elasticsearch waits for its master since this report: ${report("elastic/elasticsearch", 14252)}.`,
+        title: "An isolated primary acknowledges a write",
+        why: "The primary drops an unresponsive replica without waiting for the manager to confirm the change.",
+        end: "c1 has its acknowledgement. s2 is eligible for promotion and lacks the write.",
+        rule: "Acknowledge only after the manager has removed the replica from the view.",
+        helps: `Elasticsearch has waited for its master since this report: ${report("elastic/elasticsearch", 14252)}.`,
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "isolated-primary-waits": { fails: "The same, and the primary waits for the manager" },
+    "isolated-primary-waits": { fails: "An isolated primary waits for the manager" },
     "moved-to-empty": {
-      fails: "The operator moves the lead to a new server",
+      fails: "A switchover to a server that has no state yet",
       story: {
         id: "emptied",
-        title: "The lead moves, and everything is gone",
-        why: "The new server has not been given anything yet. As the leader it is the one that others copy.",
-        end: "s3 leads, and is empty. The others will be too.",
-        rule: "Only a server that has the state may lead.",
-        helps: `RabbitMQ waits for the new mirror since this report: ${report("rabbitmq/rabbitmq-server", 2749)}.`,
+        title: "A switchover to an empty server erases everything",
+        why: "The new server has not received the state. Once it is the primary, the others copy its empty state.",
+        end: "s3 is the primary and is empty. The others will follow.",
+        rule: "Promote only a server that has the state.",
+        helps: `RabbitMQ has waited for the new mirror since this report: ${report("rabbitmq/rabbitmq-server", 2749)}.`,
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "moved-when-complete": { fails: "The same, and only a server that has the state may lead" },
+    "moved-when-complete": { fails: "A switchover during a join, restricted to servers that have the state" },
     "never-elected": {
-      fails: "The primary stops before its replica has heard of the last view",
+      fails: "The primary stops before its replica knows the latest view",
       story: {
         id: "never-elected",
-        title: "The only replica is refused for ever",
-        why: "It asks for the lead in an old view. The manager does not say that there is a later one.",
-        end: "The replica has everything, and no server leads.",
-        rule: "A manager that refuses tells the last view. Then the replica asks again.",
-        helps: `Valkey tells the replica since this report: ${report("valkey-io/valkey", 2169)}.`,
+        title: "The only replica is never promoted",
+        why:
+          "The replica asks for promotion in an outdated view. The manager rejects it without naming the current view.",
+        end: "The replica has all the data, but there is no primary.",
+        rule: "Include the current view in the rejection, so that the replica can ask again.",
+        helps: `Valkey has notified the replica since this report: ${report("valkey-io/valkey", 2169)}.`,
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "elected-when-told": { fails: "The same, and the manager tells the replica" },
-    "not-fenced": { fails: "A replica confirms copies of an old primary" },
+    "elected-when-told": {
+      fails: "The primary stops during a join, and the manager's rejection names the current view",
+    },
+    "not-fenced": { kind: "seeded", fails: "A replica confirms requests from a deposed primary" },
+    "counter-stops": { fails: "A server stops while a client increments a counter" },
+    "client-restarts": { fails: "A client restarts and sends another request" },
+    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
+    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
+    "sabotage-join-dropped": {
+      fails: "A join request that arrives before the state is known to be complete is dropped",
+    },
+    "primary-restarts-after-join": {
+      fails: "The primary restarts unnoticed just after a new replica has received the state",
+    },
+    "successor-is-dead": { fails: "The primary restarts, and the replica that is next in line stops" },
+    "sabotage-replicas-not-told": { fails: "Only the new primary is notified of a view, and it is dead" },
+    "all-faults-5": {
+      fails:
+        "Five servers: a join, a switchover, a stop, restarts of a server and a client, a wrong suspicion and session expiry",
+    },
+    "heartbeats-all-crashes": {
+      fails: "Four servers with heartbeats: a join, a switchover, a stop, restarts and session expiry",
+    },
   },
   next: {
-    "replication/primary-backup": "the same from the papers, without what products add",
-    "replication/heartbeat": "how long a time-out must be",
+    "replication/primary-backup": "the underlying protocol, without switchover",
+    "replication/heartbeat": "how to choose the timeout",
   },
 }

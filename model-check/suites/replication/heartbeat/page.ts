@@ -1,5 +1,5 @@
 /**
- * What the page of heartbeats says first.
+ * The specification page of heartbeats.
  *
  * @module
  */
@@ -7,59 +7,63 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const WATCHER = "watcher"
 
-/** The page of heartbeats. */
+/** The summary and failure scenarios of heartbeats. */
 export const heartbeatPage: ProtocolPage = {
   group: "replication",
-  purpose: "One process finds out that another one is dead, so that another server can take over.",
+  keywords: ["failure detector", "timeout", "keepalive"],
+  usedIn: "Raft and Viewstamped Replication detect a failed leader this way, and Kubernetes a failed node.",
+  purpose:
+    "A heartbeat failure detector lets one process detect that another has crashed, so that a replacement can take over.",
   idea:
-    "A server says again and again that it is there. A watcher that hears nothing of it for too long takes it for dead.",
-  surprise: "A server that only sleeps is taken for dead, wakes up, and goes on.",
+    "Each server sends a heartbeat once per period. The monitor suspects a server when no heartbeat has arrived for a timeout, which must cover the period, the message delay and the clock drift.",
+  surprise: "A paused server is suspected, then resumes as if nothing had happened.",
   promises:
-    "The watcher notices a server that stops, and trusts it again when it comes back. It takes no server for dead wrongly, as long as time is as assumed.",
-  assumes:
-    "It is known how long a message takes at most, and how much faster one clock is than another. No process sleeps.",
+    "A stopped server is eventually suspected (completeness), and trusted again if it restarts. While the timing assumptions hold, no running server is suspected (accuracy).",
+  assumes: "Message delay and clock drift have known bounds, and no process pauses.",
   doesNotPromise:
-    "That a server taken for dead is dead. On a real network a message is too late at some time. So taking over must be safe without that.",
-  costs:
-    "One message for each server and period. The shorter the time-out, the sooner others take over, and the more often for nothing.",
+    "A suspected server may be alive, because real networks occasionally exceed any delay bound. Failover must be safe under wrong suspicions.",
+  costs: "Each server sends one message per period. A shorter timeout gives faster failover and more wrong suspicions.",
   good: {
     configuration: "stops",
-    title: "When a server stops, the watcher notices",
+    title: "A server stops and is suspected",
     reaches: ({ status, suspected }) => status.s1 === "stopped" && suspected.watcher.includes("s1"),
   },
   look: (s, process) => process === WATCHER || !s.suspected.watcher.includes(process) ? "free" : "undone",
-  looks: { undone: "is taken for dead" },
+  looks: { undone: "suspected" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    "takes for dead": (s, process) => process === WATCHER ? s.suspected.watcher.join(", ") || "nobody" : "–",
+    suspects: (s, process) => process === WATCHER ? s.suspected.watcher.join(", ") || "none" : "–",
   },
   words: {
-    start: "Each server says that it is there.",
+    start: "Each server sends its first heartbeat.",
     Heartbeat: ({ before, from }) =>
-      before.suspected.watcher.includes(from) ? `The watcher trusts ${from} again.` : `The watcher hears of ${from}.`,
+      before.suspected.watcher.includes(from)
+        ? `The watcher trusts ${from} again.`
+        : `The watcher receives a heartbeat from ${from}.`,
     timeout: ({ process, timer }) =>
-      process === WATCHER ? `The watcher takes ${timer} for dead.` : `${process} says again that it is there.`,
+      process === WATCHER ? `The watcher suspects ${timer}.` : `${process} sends a heartbeat.`,
     tick: "Time passes.",
-    pause: ({ process }) => `${process} falls asleep.`,
-    resume: ({ process }) => `${process} wakes up.`,
+    pause: ({ process }) => `${process} pauses.`,
+    resume: ({ process }) => `${process} resumes.`,
   },
   claims: {
-    complete: "a server that has stopped is noticed",
-    trustsAgain: "a server that is up is trusted again",
-    accurate: "no server is taken for dead wrongly",
+    complete: "a stopped server is eventually suspected",
+    trustsAgain: "a running server is eventually trusted again",
+    accurate: "no running server is suspected",
   },
   configurations: {
-    stops: { fails: "One of two servers stops for ever" },
-    drifting: { fails: "A clock is twice as fast as another one" },
-    restarts: { fails: "A server crashes and comes back" },
+    stops: { fails: "One of two servers stops permanently" },
+    drifting: { fails: "One clock runs up to twice as fast as another" },
+    restarts: { fails: "A server crashes and restarts" },
     paused: {
-      fails: "A server sleeps",
+      fails: "A server pauses",
       story: {
         id: "asleep",
-        title: "A server sleeps, and is taken for dead",
-        why: "A long garbage collection is enough. For the watcher, it looks like a crash.",
-        end: "s1 is taken for dead. When it wakes up, it goes on.",
-        helps: "No time-out helps. Let the data refuse an old leader, as a [fencing token](lock/fenced-lease) does.",
+        title: "A paused server is wrongly suspected",
+        why: "A long garbage collection is enough. The monitor cannot distinguish it from a crash.",
+        end: "s1 is suspected, and will resume without knowing it.",
+        helps:
+          "No timeout prevents this. Have the resource reject a deposed leader, for example with a [fencing token](lock/fenced-lease).",
         troubles: [
           "There are two leaders: split brain",
           "A process was paused, and does harm when it wakes up",
@@ -68,26 +72,31 @@ export const heartbeatPage: ProtocolPage = {
       },
     },
     "too-short": {
-      fails: "The time-out is one tick too short",
+      fails: "The timeout is one tick too short",
       story: {
         id: "too-short",
-        title: "A heartbeat comes one moment too late",
-        why: "It was sent in time. But the time-out leaves too little for its way.",
-        end: "s1 is up, and is taken for dead.",
-        rule: "The time-out is longer than the period and the slowest message together.",
+        title: "A heartbeat arrives just after the timeout",
+        why: "The heartbeat was sent on time, but the timeout does not cover the maximum message delay.",
+        end: "s1 is running, but is suspected.",
+        rule: "The timeout must exceed the period plus the variation in message delay.",
         troubles: ["A server is taken for dead, and is not"],
       },
     },
-    "too-short-drifting": { fails: "The same, and the clock of the watcher is too fast" },
-    "finer-clocks": { fails: "A server stops, and the clocks tick twice while a message is on its way" },
-    "too-short-finer": {
-      fails: "The time-out is one tick too short, and the clocks tick twice while a message is on its way",
+    "too-short-drifting": {
+      kind: "flawed",
+      fails: "The timeout is one tick too short, and the monitor's clock runs fast",
     },
-    "sabotage-beats-once": { fails: "A server says only twice that it is there" },
-    "sabotage-waits-once": { fails: "The watcher sets its alarm only once" },
+    "finer-clocks": { fails: "A server stops; clocks tick twice per message delay" },
+    "too-short-finer": {
+      kind: "flawed",
+      fails: "The timeout is one tick too short; clocks tick twice per message delay",
+    },
+    "sabotage-beats-once": { fails: "A server sends only two heartbeats" },
+    "sabotage-waits-once": { fails: "The monitor does not reset its timer after a heartbeat" },
+    "all-faults-5": { fails: "Four servers and late timers: a stop, a restart and a pause" },
   },
   next: {
-    "replication/primary-backup": "takes over, and is safe if the server was only slow",
-    "lock/fenced-lease": "keeps the data safe from a server that wakes up",
+    "replication/primary-backup": "failover that is safe under wrong suspicions",
+    "lock/fenced-lease": "protects a resource from a server that resumes after a pause",
   },
 }

@@ -1,133 +1,153 @@
 /**
- * What the page of primary-backup replication says first.
+ * The specification page of primary-backup replication.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { isSent, SERVICE_STATE, serviceLanes, serviceLook, serviceWords, valueOf } from "../../service-telling.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceLook, serviceWords } from "../../service-telling.ts"
 
-/** What a request is about. */
-const named = ({ operation }: any): string => operation._tag === "Write" ? operation.value : "the read"
-
-/** The page of primary-backup replication. */
+/** The summary and failure scenarios of primary-backup replication. */
 export const primaryBackupPage: ProtocolPage = {
   group: "replication",
-  purpose: "A service goes on when its server fails, and forgets nothing that it has acknowledged.",
+  keywords: ["primary-replica", "synchronous replication", "view service", "split brain"],
+  usedIn:
+    "The pattern behind synchronous replication in PostgreSQL, and behind the in-sync replicas of Kafka and Elasticsearch.",
+  purpose:
+    "Primary-backup replication keeps a service linearizable across server failures, without losing an acknowledged write.",
   idea:
-    "One server is the primary, and does the work. It copies each request to its backups, and answers when all have it. If it fails, a backup takes over.",
-  surprise: "Reads must wait for the backup too: a primary that answers alone may have been replaced.",
+    "The primary replicates each request synchronously and responds once all backups confirm it. When the view service suspects the primary, it promotes a backup in a new view, whose number fences the old primary.",
+  surprise: "Reads must also wait for the backups: a primary that responds alone may already have been replaced.",
   promises:
-    "Clients see one server that does one thing after the other. What was acknowledged is not lost while one server with the state is up.",
+    "The service is linearizable, and retried requests execute once. No acknowledged write is lost while one server that has the state stays up.",
   assumes:
-    "A view service says which server is the primary, and never fails: in practice, consensus keeps it going. It may take a slow server for dead.",
+    "The view service never fails; in practice it is replicated by consensus. Its failure detector may suspect a slow server.",
   doesNotPromise:
-    "Anything when all servers with the state have failed: it is in memory. And no client has an answer until the view service notices a dead backup.",
-  costs: "With n servers: 2n messages for each request, also for reads. The client waits for 4, one after the other.",
+    "The state is in memory, so it is lost if every server that has it fails. Requests stall until the view service suspects a dead backup.",
+  costs: "With n servers, each request takes 2n messages and 4 message delays, reads included.",
   good: {
     configuration: "restarts",
-    title: "When nothing fails, with one backup",
+    title: "A write with one backup and no failures",
     reaches: ({ history }) => history.c1?.completed.length === 1,
   },
   lanes: serviceLanes,
   look: serviceLook(({ state }, server) => state[server].sessions !== null && state[server].view.members[0] === server),
-  looks: { waits: "waits for an answer", done: "believes that it is the primary" },
+  looks: { waits: "waiting for a response", done: "acts as the primary" },
   state: SERVICE_STATE,
   words: {
     ...serviceWords("primary"),
     Request: (happening) => {
-      const { after, message: { operation }, process } = happening
-      const value = valueOf(after, process)
-      return `${process} ${operation._tag === "Write" ? "writes" : "reads"} ${value}, and ${
-        isSent(happening, "Copy") ? "sends a copy" : "answers"
-      }.`
+      const { message: { operation }, process } = happening
+      return `${process} receives ${nameOf(operation)} and ${isSent(happening, "Copy") ? "replicates it" : "responds"}.`
     },
-    Copy: ({ message, process }) => `${process} has ${named(message.request)} too.`,
+    Copy: ({ message, process }) => `${process} applies ${nameOf(message.request.operation)}.`,
     Copied: (happening) =>
       isSent(happening, "Response")
-        ? `${happening.process} knows that ${happening.from} has it, and answers.`
-        : `${happening.process} knows that ${happening.from} has it.`,
-    State: ({ process }) => `${process} is given the state.`,
+        ? `${happening.process} receives the confirmation of ${happening.from} and responds.`
+        : `${happening.process} receives the confirmation of ${happening.from}.`,
+    State: ({ process }) => `${process} receives the state.`,
   },
   claims: {
-    linearizable: "clients see one server",
-    mayAnswerAll: "all can be answered",
-    onePrimary: "each view has one primary",
-    keepsAcknowledged: "what was acknowledged is kept",
-    mayTakeOver: "each server that may lead next has all that was answered",
-    nobodyWaits: "no client waits in vain",
-    regainsCopies: "every server that is up has the state again in the end",
-    answers: "everybody is answered in the end",
+    linearizable: "the history is linearizable",
+    mayAnswerAll: "all requests can complete",
+    onePrimary: "each view has at most one primary",
+    keepsAcknowledged: "the current primary has every acknowledged request",
+    mayTakeOver: "every server that may be promoted has every acknowledged request",
+    nobodyWaits: "no client is waiting in a terminal state",
+    regainsCopies: "every running server ends up with the state",
+    answers: "every request eventually completes",
   },
   configurations: {
-    stops: { fails: "The primary or its backup stops for ever" },
-    "stops-unordered": { fails: "The same, and messages come in any order" },
-    "stops-repeated": { fails: "The same, and messages come again and again" },
-    "only-slow": { fails: "A server is slow, and taken for dead" },
-    "only-slow-twice": { fails: "This happens twice" },
-    "only-slow-unordered": { fails: "A server is taken for dead, and messages come in any order" },
-    restarts: { fails: "A server restarts, and has lost its state" },
-    "restarts-read": { fails: "A server restarts, and a client reads" },
-    "two-backups-slow": { fails: "Two backups, and a server is taken for dead" },
-    "two-backups-stop": { fails: "Two backups, and a server stops for ever" },
-    "two-of-three-stop": { fails: "Two of three servers stop for ever" },
-    "two-of-three-stop-unordered": { fails: "The same, and messages come in any order" },
-    "idle-and-slow": { fails: "Two of three servers are taken for dead, and no client asks" },
+    stops: { fails: "The primary or its backup stops permanently" },
+    "stops-unordered": { fails: "A server stops, and messages are reordered" },
+    "stops-repeated": { fails: "A server stops, and messages are duplicated without limit" },
+    "only-slow": { fails: "A slow server is wrongly suspected" },
+    "only-slow-twice": { fails: "Two wrong suspicions" },
+    "only-slow-unordered": { fails: "A wrong suspicion, and messages are reordered" },
+    restarts: { fails: "A server restarts without its state" },
+    "restarts-read": { fails: "A server restarts while a client reads" },
+    "two-backups-slow": { fails: "Two backups, and a wrong suspicion" },
+    "two-backups-stop": { fails: "Two backups, and a server stops" },
+    "two-of-three-stop": { fails: "Two of three servers stop" },
+    "two-of-three-stop-unordered": { fails: "Two of three servers stop, and messages are reordered" },
+    "idle-and-slow": { fails: "Two wrong suspicions among three servers, without requests" },
     "idle-and-slow-unordered": {
-      fails: "Two servers are taken for dead, no client asks, and messages come in any order",
+      fails: "Two wrong suspicions and reordered messages, without requests",
     },
     "sabotage-answers-early-stopped": {
-      fails: "The primary answers before its backup knows, and stops",
+      fails: "The primary acknowledges before replicating, then stops",
       story: {
         id: "write-lost",
-        title: "The primary dies, and a write is lost",
-        why: "It has answered before its backup knew. So the backup takes over without the write.",
-        end: "c1 was told that v1 is written. Now c2 reads v0.",
-        rule: "Answer only when the backup has the write. Asynchronous replication does not, to be faster.",
+        title: "Asynchronous replication loses an acknowledged write",
+        why: "The primary acknowledged the write before its backup had it. The backup takes over without the write.",
+        end: "The write of v1 was acknowledged to c1, but c2 then reads v0.",
+        rule:
+          "Acknowledge a write only after the backups confirm it. Asynchronous replication gives this up for lower latency.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
     "sabotage-reads-alone-slow": {
-      fails: "The primary reads alone, and is taken for dead",
+      fails: "The primary serves reads locally, and is wrongly suspected",
       story: {
         id: "split-brain",
-        title: "The old primary lives on: split brain",
-        why: "It was only slow, and does not know that it was replaced. It answers with what is old.",
-        end: "Two believe that they are the primary. c2 reads v0, although v1 is written.",
-        rule: "Ask the backup also before a read is answered. It refuses a primary that was replaced.",
+        title: "Split brain: the deposed primary serves a stale read",
+        why:
+          "The old primary was only slow. It does not know that it has been replaced, and responds from its own state.",
+        end: "Two servers act as primary. c2 reads v0 after the write of v1 has completed.",
+        rule: "Confirm reads with the backups too. They reject a primary from an earlier view.",
         troubles: ["There are two leaders: split brain", "A read shows old data"],
       },
     },
     "sabotage-promoted-without-state": {
-      fails: "A server that was not given the state takes over",
+      fails: "A server is promoted before it has received the state",
       story: {
         id: "empty-server",
-        title: "An empty server takes over: all is gone",
-        why: "It has come back, and was not yet given the data. Then the primary is taken for dead.",
-        end: "s2 is the primary, and begins anew with v0.",
-        rule: "Only a server that has the state may take over. It is better to wait than to begin anew.",
+        title: "An empty server is promoted and all data is lost",
+        why: "The server has rejoined, but the state transfer is incomplete when the primary is suspected.",
+        end: "s2 is the primary and starts again from v0.",
+        rule: "Promote only a server that has the state. If there is none, stay unavailable.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
     "sabotage-one-backup-is-enough": {
-      fails: "The primary answers when one of two backups has the write",
+      fails: "The primary waits for only one of two backups",
       story: {
         id: "wrong-backup",
-        title: "The wrong backup takes over",
-        why: "The primary has answered when one of two backups had the write. The other one takes over.",
-        end: "s2 is the primary, and has never heard of v1.",
-        rule: "Wait for all backups. Or choose a new primary that has everything, as [Raft](replication/raft) does.",
+        title: "The backup that missed the write is promoted",
+        why: "The primary acknowledged the write when one of two backups had it. The other backup takes over.",
+        end: "s2 is the primary and does not have v1.",
+        rule: "Wait for all backups, or elect a primary that is up to date, as [Raft](replication/raft) does.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "sabotage-answers-early-slow": { fails: "The primary answers before its backup knows, and is taken for dead" },
-    "sabotage-reads-alone-stopped": { fails: "The primary reads alone, and stops" },
-    "sabotage-gap-taken": { fails: "A backup takes a request without those before it" },
-    "sabotage-not-fenced": { fails: "A server goes on to help the old primary" },
-    "sabotage-asks-once": { fails: "A client does not ask the new primary again" },
+    "sabotage-answers-early-slow": { fails: "The primary acknowledges before replicating, and is wrongly suspected" },
+    "sabotage-reads-alone-stopped": { fails: "The primary serves reads locally, then stops" },
+    "sabotage-gap-taken": { fails: "A backup applies a request out of order" },
+    "sabotage-not-fenced": { fails: "A backup confirms requests from a deposed primary" },
+    "sabotage-asks-once": { fails: "A client does not retry in the new view" },
+    "counter-stops": { fails: "A server stops while a client increments a counter" },
+    "client-restarts": { fails: "A client restarts, and the primary stops" },
+    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
+    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
+    "sabotage-join-dropped": {
+      fails: "A join request that arrives before the state is known to be complete is dropped",
+    },
+    "sessions-expire": { fails: "Two clients compete for one session, and a message is duplicated" },
+    "primary-fails-after-join": {
+      fails: "The primary stops or restarts just after a new backup has received the state",
+    },
+    "all-faults-5": {
+      fails:
+        "Five servers: a join, a stop, restarts of a server and a client, a wrong suspicion, duplicates and session expiry",
+    },
+    "sabotage-view-forgotten": { fails: "A restarted client forgets the current view" },
+    "sabotage-expired-executed-again": { fails: "A duplicate from an expired session is executed again" },
+    "sabotage-complete-lost": {
+      fails: "The primary's crash loses the report that its backup has the state, and the backup never reports it",
+    },
   },
   next: {
-    "replication/failover": "the same in products, and how five of them got it wrong",
-    "replication/chain-replication": "the same, with less to send for each server",
-    "replication/heartbeat": "how to find out which server is dead",
+    "replication/failover": "the same design in products, and five bugs reported against them",
+    "replication/chain-replication": "the same guarantees, with less load on the primary",
+    "replication/heartbeat": "how failures are detected",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of redundant workers says first.
+ * The specification page of redundant workers.
  *
  * @module
  */
@@ -9,23 +9,25 @@ const SERVICE = "service"
 
 const TIMES = ["not yet", "once", "twice"]
 
-/** The page of redundant workers. */
+/** The summary and failure scenarios of redundant workers. */
 export const redundantWorkersPage: ProtocolPage = {
   group: "replication",
-  purpose: "A task is done although workers fail, and only once: a card is charged, a letter is sent.",
+  keywords: ["Kubernetes Jobs", "job retry", "at-least-once", "duplicate execution"],
+  usedIn: "Kubernetes Jobs and at-least-once task queues can start the same task more than once.",
+  purpose:
+    "Redundant workers and restarts make sure that a task runs despite failures. An idempotency key makes sure that its effect happens only once.",
   idea:
-    "Several workers ask for the same task, again and again. Each request has a key that names the task. The service does nothing for a key that it knows.",
-  surprise: "One slow answer, and the card is charged twice.",
+    "Several workers request the same task and retry until it is done. Every request carries a key that identifies the task, and the service ignores a key that it has already seen.",
+  surprise: "Without a key, one slow response is enough to charge a card twice.",
   promises:
-    "The task is done at most once, whatever crashes, and whatever is lost, late or repeated. In the end it is done.",
-  assumes:
-    "The service writes the key and does the task in one step, as in one transaction of a database. All workers use the same key.",
+    "The task takes effect at most once, despite crashes and lost, delayed or duplicated messages. It eventually takes effect.",
+  assumes: "The service stores the key and performs the task in one transaction. All workers use the same key.",
   doesNotPromise:
-    "Anything if the effect is outside of the database, as with a letter. Then choose: at most once, or at least once.",
-  costs: "2 messages for each worker, and one write to disk.",
+    "An effect outside the database, such as sending a letter, cannot share that transaction. There you must choose between at-most-once and at-least-once.",
+  costs: "Each worker needs 2 messages, and the service makes one disk write.",
   good: {
     configuration: "same-key",
-    title: "Two workers ask, and it is done once",
+    title: "Two workers request the task, and it runs once",
     reaches: ({ isDone }) => isDone.w1 && isDone.w2,
   },
   lanes: ([service = "", first = "", ...others]) => [first, service, ...others],
@@ -37,90 +39,92 @@ export const redundantWorkersPage: ProtocolPage = {
       : s.performed.service === 1
       ? "done"
       : "free",
-  looks: { done: "done", undone: "done twice" },
+  looks: { done: "done", undone: "executed twice" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    "has done it": (s, process) => process === SERVICE ? TIMES[s.performed.service] ?? "many times" : "–",
-    "knows it": (s, process) => process === SERVICE ? "–" : s.isDone[process] ? "yes" : "no",
+    performed: (s, process) => process === SERVICE ? TIMES[s.performed.service] ?? "many times" : "–",
+    "knows it is done": (s, process) => process === SERVICE ? "–" : s.isDone[process] ? "yes" : "no",
   },
-  labels: { Perform: "Do it", Performed: "Done" },
+  labels: { Perform: "Perform", Performed: "Done" },
   words: {
-    start: "Each worker asks for the task.",
+    start: "Each worker requests the task.",
     Perform: ({ after, before, from }) =>
       after.performed.service === before.performed.service
-        ? "The service knows the key, and does nothing."
+        ? "The service knows the key and skips the task."
         : after.status.service === "down"
-        ? "The service does the task, and crashes."
+        ? "The service performs the task and crashes."
         : before.performed.service === 0
-        ? `The service does the task for ${from}.`
-        : `The service does it again, for ${from}.`,
-    Performed: ({ process }) => `${process} hears that it is done.`,
+        ? `The service performs the task for ${from}.`
+        : `The service performs the task again, for ${from}.`,
+    Performed: ({ process }) => `${process} learns that the task is done.`,
     timeout: ({ after, before, process }) =>
-      `${process} has waited long, and ${
-        after.state[process].attempts > before.state[process].attempts ? "asks again" : "does nothing"
+      `${process} times out and ${
+        after.state[process].attempts > before.state[process].attempts ? "retries" : "does nothing"
       }.`,
-    restart: ({ process }) => process === SERVICE ? "The service is back." : `${process} is back.`,
-    lose: ({ from, message }) => message._tag === "Perform" ? `The request of ${from} is lost.` : "The answer is lost.",
+    restart: ({ process }) => process === SERVICE ? "The service restarts." : `${process} restarts.`,
+    lose: ({ from, message }) =>
+      message._tag === "Perform" ? `The request of ${from} is lost.` : "The response is lost.",
   },
   claims: {
-    once: "it is done once",
-    doneIsDone: "what a worker takes for done is done",
-    inTheEnd: "it is done in the end",
+    once: "the task takes effect at most once",
+    doneIsDone: "a task that a worker considers done has taken effect",
+    inTheEnd: "every worker eventually learns that the task is done",
   },
   configurations: {
-    "same-key": { fails: "Nothing" },
-    "one-crash": { fails: "Somebody crashes, and a message is lost" },
-    crashes: { fails: "Two crashes, one message lost, one repeated" },
-    lossy: { fails: "Messages are lost or repeated again and again" },
+    "same-key": { fails: "No faults" },
+    "one-crash": { fails: "One crash and one lost message" },
+    crashes: { fails: "Two crashes, one lost message and one duplicate" },
+    lossy: { fails: "Messages are lost and duplicated without limit" },
     "slow-taken-for-dead": {
-      fails: "One worker, started again, and no key",
+      fails: "One worker is restarted, without a key",
       story: {
         id: "slow-answer",
-        title: "The answer is slow, and it happens twice",
-        why: "The worker has heard nothing, so it asks again. But the service has done the task already.",
+        title: "A slow response leads to a duplicate execution",
+        why: "The worker times out and retries, but the service has already performed the task.",
         end: "The card is charged twice.",
-        rule: "Give each request a key that names the task, and do nothing for a key that is known.",
+        rule: "Give each request a key that identifies the task, and ignore keys that are already known.",
         troubles: ["Something happens twice, such as a payment", "A server is taken for dead, and is not"],
       },
     },
     "key-of-attempt": {
-      fails: "The key names the attempt",
+      fails: "The key identifies the attempt",
       story: {
         id: "new-key",
-        title: "Each attempt has a new key",
-        why: "The worker makes a new key when it asks again. So the service takes it for another task.",
-        end: "The service has two keys, and has done it twice.",
-        rule: "Make the key before the first attempt, and keep it.",
+        title: "A fresh key per attempt defeats deduplication",
+        why: "The worker generates a new key when it retries, so the service sees a different task.",
+        end: "The service holds two keys and has performed the task twice.",
+        rule: "Generate the key before the first attempt, and reuse it.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
     "sabotage-key-forgotten": {
-      fails: "The service forgets its keys in a crash",
+      fails: "The service loses its keys in a crash",
       story: {
         id: "key-forgotten",
-        title: "The service restarts, and does it again",
-        why: "It kept the keys only in memory. So it does not know that it has done the task.",
-        end: "The key was the same, and it has happened twice.",
-        rule: "Write the key in the same transaction as the effect.",
+        title: "The service restarts and repeats the task",
+        why: "The keys were only in memory, so the service does not know that it has performed the task.",
+        end: "Both requests had the same key, yet the task ran twice.",
+        rule: "Store the key in the same transaction as the effect.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
     "sabotage-not-restarted": {
-      fails: "A worker does not ask again",
+      fails: "A worker does not retry",
       story: {
         id: "never-done",
-        title: "A message is lost, and nothing ever happens",
-        why: "The worker asks only once. Nobody else knows of the task.",
-        end: "The task is never done.",
-        rule: "Ask again until the service answers.",
+        title: "One lost message, and the task never runs",
+        why: "The worker sends its request only once, and no other process knows about the task.",
+        end: "The task is never performed.",
+        rule: "Retry until the service responds.",
       },
     },
-    "no-key": { fails: "Two workers, and no key" },
-    "key-of-worker": { fails: "The key names the worker" },
+    "no-key": { kind: "flawed", fails: "Two workers, without a key" },
+    "key-of-worker": { kind: "flawed", fails: "The key identifies the worker" },
+    "all-faults-5": { fails: "Four workers: two crashes, two lost messages and two duplicates" },
   },
   next: {
-    "service/idempotency-key": "how a service keeps the keys",
-    "lock/fenced-lease": "lets only one of them work at a time",
-    "commit/two-phase-commit": "when several databases take part",
+    "service/idempotency-key": "how a service manages the keys",
+    "lock/fenced-lease": "lets only one worker run at a time",
+    "commit/two-phase-commit": "when the effect spans several databases",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of Viewstamped Replication says first.
+ * The specification page of Viewstamped Replication.
  *
  * @module
  */
@@ -13,7 +13,7 @@ const isReplica = (process: string): boolean => process.startsWith("r")
 
 /** What is in the log of a replica. */
 const logOf = (s: any, replica: string): string =>
-  s.state[replica].log.map(({ operation }: any) => operation._tag === "Write" ? operation.value : "read").join(", ") ||
+  s.state[replica].log.map(({ operation }: any) => operation.value ?? operation._tag.toLowerCase()).join(", ") ||
   "empty"
 
 const leads = (s: any, replica: string): boolean => {
@@ -26,165 +26,182 @@ const leads = (s: any, replica: string): boolean => {
 const changing = (happening: Happening): string => {
   const { after, before, from, process } = happening
   if (leads(after, process) && !leads(before, process)) {
-    return `${process} has enough logs, and leads view ${after.state[process].view}.`
+    return `${process} has a quorum of logs and starts view ${after.state[process].view}.`
   }
   if (after.state[process].view > before.state[process].view) {
     return `${process} leaves view ${before.state[process].view}, ${
-      isSent(happening, "DoViewChange") ? "and sends its log" : `as ${from} has`
+      isSent(happening, "DoViewChange") ? "and sends its log" : `following ${from}`
     }.`
   }
-  return `${process} knows that ${from} has left the old view.`
+  return `${process} learns that ${from} has left the old view.`
 }
 
-/** The page of Viewstamped Replication. */
+/** The summary and failure scenarios of Viewstamped Replication. */
 export const viewstampedReplicationPage: ProtocolPage = {
   group: "replication",
-  purpose: "A service goes on when a minority of its servers fails, and no request waits for a disk.",
+  keywords: ["VR", "VSR", "TigerBeetle", "view change", "diskless recovery"],
+  usedIn: "TigerBeetle's replication protocol is based on it.",
+  purpose:
+    "Viewstamped Replication (VR) is state machine replication that tolerates f crashes among 2f + 1 replicas, with no disk write on the request path.",
   idea:
-    "A primary copies each request to its backups, and answers when a majority has it. If it is silent, the next replica asks a majority for their logs, and leads with the newest.",
-  surprise: "As published it can lose data: two replicas crash, one after the other, and each of them comes back.",
+    "The primary commits a request once a majority has logged it. If the primary is suspected, a view change gives the next replica the most recent log of a majority. A restarted replica recovers its state from the others.",
+  surprise: "The published recovery protocol can lose data after two crashes, even if they never overlap.",
   promises:
-    "Clients see one server, and nothing that was acknowledged is lost. This holds whatever is late or lost, and whichever replica is taken for dead.",
+    "The service is linearizable and loses no acknowledged write, despite delayed or lost messages and wrong suspicions. A restarted replica eventually recovers.",
   assumes:
-    "Only a minority has failed at a time. Either each replica keeps its view on a disk, or the others know which replicas have crashed.",
-  doesNotPromise: "Anything when a majority crashes at once: what they knew was in memory.",
-  costs:
-    "With n replicas: 2n messages for each request, also for reads. The client waits for 4, one after the other, and for no disk.",
+    "At most f replicas are down or recovering at a time. Replicas either persist their view number or exchange crash vectors.",
+  doesNotPromise: "The log is in memory, so it is lost if a majority crashes at the same time.",
+  costs: "With n replicas, each request takes 2n messages and 4 message delays, reads included, and no disk write.",
   good: {
     configuration: "only-slow",
-    title: "When nothing fails: one backup of two is enough",
+    title: "Without failures, one of two backups completes the quorum",
     reaches: "mayAnswerAll",
   },
   look: (s, process) => {
     if (!isReplica(process)) return s.state[process].waiting ? "waits" : "free"
     return leads(s, process) ? "done" : s.state[process].status._tag === "Normal" ? "free" : "waits"
   },
-  looks: { waits: "waits: for an answer, a new view or the state", done: "believes that it is the primary" },
+  looks: { waits: "waiting for a response, a view change or recovery", done: "acts as the primary" },
   state: {
     view: (s, process) => isReplica(process) ? String(s.state[process].view || "none") : "–",
     log: (s, process) => isReplica(process) ? logOf(s, process) : "–",
     answer: (s, process) => isReplica(process) ? "–" : answerOf(s, process),
   },
   words: {
-    start: "All are in view 1, whose primary is r1.",
+    start: "All replicas are in view 1, whose primary is r1.",
     ask: saysWhatIsAsked,
     Response: serviceWords("primary")["Response"]!,
-    Request: ({ from, process }) => `${process} logs the request of ${from}, and sends copies.`,
-    Prepare: ({ process }) => `${process} has it, too.`,
+    Request: ({ from, process }) => `${process} logs the request of ${from} and sends Prepare.`,
+    Prepare: ({ process }) => `${process} logs the request.`,
     PrepareOk: (happening) =>
       isSent(happening, "Response")
-        ? `${happening.process} knows that a majority has it, and answers.`
-        : `${happening.process} knows that ${happening.from} has it.`,
-    Commit: ({ process }) => `${process} hears that a majority has it.`,
+        ? `${happening.process} has a quorum, commits and responds.`
+        : `${happening.process} receives the confirmation of ${happening.from}.`,
+    Commit: ({ process }) => `${process} learns the commit number.`,
     timeout: ({ after, process, timer }) =>
       timer === "commit"
-        ? `${process} tells what a majority has.`
-        : `${process} takes ${timer} for dead, and begins view ${after.state[process].view}.`,
+        ? `${process} sends the commit number.`
+        : `${process} suspects ${timer} and starts the change to view ${after.state[process].view}.`,
     StartViewChange: changing,
     DoViewChange: changing,
-    StartView: ({ from, process }) => `${process} takes the log of ${from}.`,
-    NewView: ({ message, process }) => `${process} hears that ${message.view.members[0]} is the primary.`,
+    StartView: ({ from, process }) => `${process} receives the log of ${from}.`,
+    NewView: ({ message, process }) => `${process} learns that ${message.view.members[0]} is the primary.`,
     Recovery: ({ from, process }) => `${process} sends ${from} its view.`,
     RecoveryResponse: ({ after, process }) =>
       after.state[process].status._tag === "Recovering"
-        ? `${process} waits for another answer.`
-        : `${process} takes part again, in view ${after.state[process].view}.`,
-    crash: ({ process }) => `${process} crashes, and forgets everything.`,
-    restart: ({ process }) => `${process} is back. It asks the others for the state.`,
-    stop: ({ process }) => `${process} stops for ever.`,
-  },
-  labels: {
-    StartViewChange: "leave view",
-    DoViewChange: "my log",
-    StartView: "new view",
-    RecoveryResponse: "state",
-    PrepareOk: "has it",
+        ? `${process} needs more responses.`
+        : `${process} has recovered, in view ${after.state[process].view}.`,
+    crash: ({ process }) => `${process} crashes and loses its memory.`,
+    restart: ({ process }) => `${process} restarts and starts recovery.`,
+    stop: ({ process }) => `${process} stops permanently.`,
+    Recovered: ({ from, process }) => `${process} asks ${from} again.`,
+    SessionExpired: serviceWords("primary")["SessionExpired"]!,
   },
   claims: {
-    supersedes: "no majority goes back to an earlier view",
-    linearizable: "clients see one server",
-    mayAnswerAll: "all can be answered",
-    oneLogPerView: "each view has one log",
-    keepsAcknowledged: "what was acknowledged is kept",
-    committedByMajority: "what was done, a majority has",
-    onceInLog: "what is asked twice is done once",
-    learns: "all learn what is done",
-    nobodyWaits: "no client waits in vain",
-    answers: "everybody is answered in the end",
-    nobodySuspected: "no replica that is up is taken for dead",
-    takesOver: "another one takes over in the end",
+    supersedes: "once a view has started, no majority works in an earlier one",
+    linearizable: "the history is linearizable",
+    mayAnswerAll: "all requests can complete",
+    oneLogPerView: "the logs within a view are prefixes of each other",
+    keepsAcknowledged: "the latest primary has every acknowledged request",
+    committedByMajority: "every executed request is in a majority of the logs",
+    onceInLog: "no request is logged twice",
+    learns: "all replicas end up executing their whole log",
+    nobodyWaits: "no client is waiting in a terminal state",
+    answers: "every request eventually completes",
+    nobodySuspected: "a running primary is never suspected",
+    takesOver: "the backups eventually replace a stopped primary",
   },
   configurations: {
-    undisturbed: { fails: "Nothing" },
-    stops: { fails: "A replica stops for ever" },
-    "majority-stops": { fails: "Two of three replicas stop for ever" },
-    "writes-again": { fails: "Nothing, and a client writes twice" },
-    "next-view": { fails: "The second replica takes over, messages late or repeated" },
-    "two-views": { fails: "Two wrong suspicions, and no client asks for anything" },
-    "only-slow": { fails: "The primary is slow, and taken for dead" },
-    "slow-again": { fails: "This happens twice, messages late or repeated" },
-    "read-while-slow": { fails: "The primary is taken for dead, and a client reads" },
-    "three-views": { fails: "Three primaries, one after the other, are taken for dead" },
-    restarts: { fails: "A replica crashes, and comes back" },
-    "backups-restart": { fails: "Both backups crash, one after the other" },
-    "five-undisturbed": { fails: "Nothing, with five replicas" },
-    "five-slow": { fails: "The primary of five is taken for dead" },
-    "one-crash": { fails: "The primary is taken for dead, and a backup crashes" },
-    "one-crash-of-any": { fails: "The primary is taken for dead, and any replica crashes" },
+    undisturbed: { fails: "No faults" },
+    stops: { fails: "A replica stops permanently" },
+    "majority-stops": { fails: "Two of three replicas stop" },
+    "writes-again": { fails: "No faults, two writes" },
+    "next-view": { fails: "One view change, with delayed and duplicated messages" },
+    "two-views": { fails: "Two wrong suspicions, without requests" },
+    "only-slow": { fails: "A slow primary is wrongly suspected" },
+    "slow-again": { fails: "Two wrong suspicions, with delayed and duplicated messages" },
+    "read-while-slow": { fails: "A wrong suspicion while a client reads" },
+    "three-views": { fails: "Three successive primaries are suspected" },
+    restarts: { fails: "A replica crashes and recovers" },
+    "backups-restart": { fails: "Both backups crash and recover in turn" },
+    "five-undisturbed": { fails: "No faults, five replicas" },
+    "five-slow": { fails: "The primary of five replicas is wrongly suspected" },
+    "one-crash": { fails: "A wrong suspicion, and a backup crashes" },
+    "one-crash-of-any": { fails: "A wrong suspicion, and any replica crashes" },
     "two-crashes": {
-      fails: "Both backups crash, one after the other, and remember nothing",
+      fails: "The published recovery protocol: both backups crash in turn",
       story: {
         id: "forgotten-view-change",
-        title: "Two crashes, never at once, lose a write",
-        why: "Each has said that it leaves the view, crashes, and forgets that. Its old messages still count.",
-        end: "c1 was told that v1 is written. Now r2 leads, and has never heard of it.",
+        title: "Two crashes that never overlap lose a write",
+        why:
+          "Each backup announces a view change, crashes, and recovers into the old view. Its earlier messages still count towards the new one.",
+        end: "The write of v1 was acknowledged to c1, but the new primary r2 does not have it.",
         helps:
-          "Write the number of the view to the disk. Or let messages say which replicas have crashed, so that older messages do not count.",
+          "Persist the view number, or attach crash vectors to messages so that those of an earlier incarnation are discarded.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "two-crashes-view-on-disk": { fails: "The same, but the number of the view is on the disk" },
-    "two-crashes-crash-vectors": { fails: "The same, but the others know which replicas have crashed" },
-    "restarts-view-on-disk": { fails: "A replica restarts, and has the number of its view on its disk" },
-    "five-next-view": { fails: "One of five replicas stops, and another one leads" },
-    "views-forgotten": { fails: "Both backups crash, one after the other, while nobody asks for anything" },
-    "views-on-disk": { fails: "The same, but the number of the view is on the disk" },
-    "crashes-known": { fails: "The same, but the others know which replicas have crashed" },
-    "by-heartbeats": { fails: "Time passes, and the primary speaks now and then" },
-    "by-heartbeats-stops": { fails: "The primary stops, and is not heard of for a while" },
-    "too-short": { fails: "Backups do not wait long enough for the primary" },
+    "two-crashes-view-on-disk": { fails: "Both backups crash in turn, with the view number on disk" },
+    "two-crashes-crash-vectors": { fails: "Both backups crash in turn, with crash vectors" },
+    "restarts-view-on-disk": { fails: "A replica restarts, with the view number on disk" },
+    "five-next-view": { fails: "One of five replicas stops, and the view changes" },
+    "views-forgotten": { fails: "The published recovery protocol: two crashes, without requests" },
+    "views-on-disk": { fails: "Two crashes without requests, with the view number on disk" },
+    "crashes-known": { fails: "Two crashes without requests, with crash vectors" },
+    "by-heartbeats": { fails: "The primary sends heartbeats" },
+    "by-heartbeats-stops": { fails: "The primary stops, and its heartbeats cease" },
+    "too-short": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
     "sabotage-no-round": {
-      fails: "A replica gives away its log at once",
+      fails: "A replica sends DoViewChange without waiting for StartViewChange messages",
       story: {
         id: "log-too-early",
-        title: "A log given too early loses a write",
-        why: "A backup gives its log to the next primary, crashes, and goes on in the old view.",
-        end: "c1 was told that v1 is written. The new primary has the log of before.",
-        rule: "Give away the log only when enough others have left the view, too. They remember it for you.",
+        title: "Skipping the StartViewChange round loses a write",
+        why: "A backup sends its log to the next primary, crashes, and recovers into the old view.",
+        end: "The write of v1 was acknowledged to c1, but the new primary has an older log.",
+        rule:
+          "Send DoViewChange only after f other replicas have left the view. They remember the view change if this replica crashes.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
     "sabotage-one-answer": {
-      fails: "A replica that comes back believes the first answer",
+      fails: "A recovering replica accepts the first response",
       story: {
         id: "one-answer",
-        title: "A replica believes one answer, and is wrong",
-        why: "The old primary does not know of the new view. So the replica that has crashed helps it again.",
-        end: "c1 was told that v1 is written. The new primary does not have it.",
-        rule: "Ask a majority before you take part again: one of them knows the last view.",
+        title: "Recovering from a single response loses a write",
+        why: "The old primary does not know about the new view, so the recovered replica rejoins the old one.",
+        end: "The write of v1 was acknowledged to c1, but the new primary does not have it.",
+        rule: "Wait for f + 1 recovery responses. At least one of them knows the latest view.",
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "sabotage-not-fenced": { fails: "Replicas go on to help the old primary" },
-    "sabotage-missed-view": { fails: "The new primary takes the log of a replica that has missed a view" },
-    "sabotage-minority-has-it": { fails: "The primary answers when two of five replicas have it" },
-    "sabotage-logged-twice": { fails: "The primary takes a request again that it has" },
-    "sabotage-silent-primary": { fails: "The primary does not tell its backups what is done" },
-    "sabotage-clients-not-told": { fails: "Clients do not hear which replica is the new primary" },
+    "sabotage-not-fenced": { fails: "Replicas accept messages from an earlier view" },
+    "sabotage-missed-view": { fails: "The new primary adopts the log of a replica that missed a view" },
+    "sabotage-minority-has-it": { fails: "The primary commits with two of five replicas" },
+    "sabotage-logged-twice": { fails: "The primary logs a duplicate request" },
+    "sabotage-silent-primary": { fails: "The primary sends no Commit messages" },
+    "sabotage-clients-not-told": { fails: "Clients are not notified of the new primary" },
+    "client-restarts": { fails: "A client restarts and sends another request" },
+    "restarts-in-view-change": { fails: "A replica restarts during a view change" },
+    "recoveries-overlap": { fails: "Two of five replicas recover concurrently" },
+    "responses-lost": {
+      fails: "Two replicas restart in turn while a third recovers, and their responses to it may be lost",
+    },
+    "all-faults-5": {
+      fails:
+        "Five replicas: a stop, restarts of a replica and a client, a wrong suspicion, duplicates and session expiry",
+    },
+    "overlapping-recoveries-5": { fails: "Four of five replicas restart, two at a time, with crash vectors" },
+    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
+    "sabotage-recovery-asks-once": {
+      fails: "A recovering replica does not ask the new primary again after a view change",
+    },
+    "sabotage-lost-response": {
+      fails: "A recovering replica does not ask again when a crash may have lost a response",
+    },
   },
   next: {
-    "replication/raft-cluster": "the same with a disk, and elections",
-    "consensus/multi-paxos": "the same with ballots",
-    "tla/viewstamped-replication": "its view changes in a public specification",
+    "replication/raft-cluster": "a similar design with a durable log and elections",
+    "consensus/multi-paxos": "a similar design with ballots",
+    "tla/viewstamped-replication": "a public TLA+ specification of the view change",
   },
 }

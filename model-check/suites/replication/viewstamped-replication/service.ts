@@ -1,5 +1,5 @@
 /**
- * Services of Viewstamped Replication as the suite explores them: what may go wrong, and what is claimed.
+ * The systems, fault models and properties of the Viewstamped Replication suite.
  *
  * @module
  */
@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
 import { conduct, keeping } from "../../../../spec/replication/conduct.ts"
 import {
+  clientsFinish,
   nobodyWaits,
   replicatedService,
   serviceAnswers,
@@ -20,6 +21,7 @@ import { viewstampedLemmas, viewstampedRules } from "../../../../spec/replicatio
 import {
   type CommonVariables,
   type Detector,
+  type Envelope,
   type Faults,
   type Model,
   names,
@@ -43,54 +45,69 @@ import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { type Claim, claims, type Timing } from "../../claims.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
+import {
+  busy,
+  clientCrash,
+  everyCrash,
+  objectOf,
+  requestsOf,
+  restricted,
+  retries,
+  type Workload,
+  workloadOf,
+} from "../workload.ts"
 
 /** What a configuration of the suite says. */
 export const constants = {
   replicas: atLeast(3, "replicas, an odd number"),
   writers: atLeast(0, "clients that write"),
   readers: atLeast(0, "clients that read"),
-  suspicions: atLeast(0, "how often a primary is taken for failed that is only slow"),
-  crashes: atLeast(0, "crashes, each of another replica, and followed by a recovery"),
-  stops: atLeast(0, "replicas that stop"),
+  suspicions: atLeast(0, "wrong suspicions of a running primary"),
+  crashes: atLeast(0, "crashes, each of a different replica and followed by a recovery"),
+  stops: atLeast(0, "replicas that stop permanently"),
   recovery: Schema.Literals(["published", "viewOnDisk", "crashVectors"]).annotate({
-    description: "what is known after a crash: published: nothing; viewOnDisk: the view; crashVectors: who has crashed",
+    description:
+      "what survives a crash: nothing (published), the view number (viewOnDisk), or the others' record of the crash (crashVectors)",
   }),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
 /** What goes wrong, who finds out, and when. */
-interface Circumstances extends Timing {
+interface Circumstances extends Timing, Workload {
   readonly detector?: Partial<Detector>
   readonly crashing?: (replicas: ReadonlyArray<string>) => ReadonlyArray<string>
   readonly network?: Network<"unordered">
-  /** How often each writer writes; once unless given. */
-  readonly writes?: number
+  /** Replaces the faults that the constants give. */
+  readonly faults?: Faults
+  /** Whether a ghost records the clients' retries. */
+  readonly recordsRetries?: boolean
   /** Whether it is remembered which rules replicas break. */
   readonly isWatched?: boolean
 }
 
 const object = register("v0")
 
-const services = (
-  { crashes, readers, recovery, replicas, stops, suspicions, writers }: Constants,
-  { crashing = (all) => all, detector = {}, isWatched = false, network = unordered(), writes = 1 }: Circumstances,
-) => {
+const services = (constants: Constants, circumstances: Circumstances) => {
+  const { crashes, recovery, replicas, stops, suspicions } = constants
+  const {
+    crashing = (all) => all,
+    detector = {},
+    isWatched = false,
+    maxSessions,
+    network = unordered(),
+    recordsRetries,
+  } = circumstances
   const all = names("r", replicas)
-  const faults: Faults = {
+  const faults: Faults = circumstances.faults ?? {
     crashRecovery: { total: crashes, each: 1, of: crashing(all) },
     crashStop: { total: stops, of: all },
   }
   const { definition } = viewstampedReplication({
-    object,
+    object: objectOf(circumstances),
     replicas: all,
-    clients: [
-      ...range(1, writers).map((writer) => ({
-        operations: [{ _tag: "Write", value: `v${writer}` }],
-        requests: writes,
-      })),
-      ...range(1, readers).map(() => ({ operations: [{ _tag: "Read" }], requests: 1 })),
-    ],
+    clients: workloadOf(constants, circumstances),
+    maxSessions,
     recovery,
     network,
     detector: {
@@ -100,7 +117,13 @@ const services = (
     faults,
     recording: askedAndReplied,
   })
-  return system({ ...definition, ghosts: { ...isWatched && { conduct: conduct(all, viewstampedRules) } } })
+  return system({
+    ...definition,
+    ghosts: {
+      ...isWatched && { conduct: conduct(all, viewstampedRules) },
+      ...recordsRetries && { retried: retries(clientsOf(constants)) },
+    },
+  })
 }
 
 type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
@@ -108,8 +131,8 @@ type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
 /** What holds whatever arrives, and when. */
-export const safe: Claims = (system, constants, { writes = 1 }) => ({
-  ...replicatedService(system, { object, requests: writes * constants.writers + constants.readers }),
+export const safe: Claims = (system, constants, circumstances) => ({
+  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
   ...viewstampedProperties(system, names("r", constants.replicas)),
 })
 
@@ -140,6 +163,9 @@ export const answers: Claims = (system, constants) => ({
   nobodyWaits: nobodyWaits(system, clientsOf(constants)),
   answers: serviceAnswers(system, clientsOf(constants)),
 })
+
+/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
+export const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** Where moreover primaries tell what is committed: all learn it in the end. */
 export const learns: Claims = (system, { replicas }) => ({ learns: viewstampedLearns(system, names("r", replicas)) })
@@ -213,6 +239,48 @@ export const noticed = (constants: Constants): Circumstances => ({
 /** The same, and only backups crash. */
 export const backupsRestart = (constants: Constants): Circumstances => ({ ...noticed(constants), crashing: backups })
 
+/** The first client restarts. */
+export const clientRestarts: Circumstances = { counts: true, faults: clientCrash, timers: silent }
+
+/** Each message arrives once, and r3 may restart during a view change. */
+export const lastRestarts: Circumstances = { crashing: (all) => all.slice(-1), timers: silent }
+
+/** Of five replicas, r5 recovers while r4 and then r3 restart. Either crash can lose a response to r5. */
+export const overlapping: Circumstances = {
+  crashing: (all) => all.slice(2),
+  timers: (model) =>
+    restricted("r5, r4 and r3 crash in this order, r3 only after r4 has recovered", (action, s, args) => {
+      if (action !== "crash") return !action.endsWith("Crash")
+      const { recoveries, status } = s.state.r4
+      return args.process === "r5" ||
+        (args.process === "r4" ? s.state.r5.recoveries > 0 : recoveries > 0 && status._tag === "Normal")
+    })(silent(model)),
+}
+
+/** The same under one delivery order, in which r5 is served last. That makes three crashes small enough to explore. */
+export const responsesLost: Circumstances = {
+  ...overlapping,
+  timers: (model) =>
+    restricted("messages arrive in a fixed order, those to r5 last", (action, s, { envelope }) => {
+      if (action !== "deliver") return true
+      const rank = ({ from, message, to }: Envelope) => `${to} ${from} ${message._tag}`
+      const isDeferred = ({ message, to }: Envelope) =>
+        s.status[to] !== "up" || (message._tag === "Recovery" && s.state[to].status._tag === "Recovering")
+      return s.network.where({ _tag: "Envelope" }).every((other: Envelope) =>
+        isDeferred(other) || rank(other) >= rank(envelope)
+      )
+    })(overlapping.timers!(model)),
+}
+
+/** Every feature and fault kind. */
+export const everything = (constants: Constants): Circumstances => ({
+  ...busy,
+  recordsRetries: true,
+  network: unordered({ duplication: 2 }),
+  detector: { recovered: "suspected" },
+  faults: everyCrash(names("r", constants.replicas), clientsOf(constants)),
+})
+
 /**
  * Time passes: the primary speaks every second tick, and may stop.
  *
@@ -237,7 +305,7 @@ export const byHeartbeats = (missing: number) => ({ recovery, replicas, stops, w
   return system.model({ ...viewstampedProperties(system, all), ...viewstampedHeartbeats(system, all) })
 }
 
-export const { broken, claiming, violating } = claims(services, [safe, supersedes, answers, learns], {})
+export const { broken, claiming, violating } = claims(services, [safe, supersedes, answers, learns, knows], {})
 
 /** Three replicas and a client that writes; nothing goes wrong. */
 export const base = {

@@ -1,5 +1,5 @@
 /**
- * What the page of choreographed sagas says first.
+ * The specification page of choreographed sagas.
  *
  * @module
  */
@@ -11,27 +11,32 @@ const isTold = ({ after, before }: Happening): boolean => after.replies.length >
 
 /** What a service does when it hears of another's step. */
 const reacts = (says: (happening: Happening) => string) => (happening: Happening): string =>
-  `${says(happening)}${isTold(happening) ? " The customer is told." : ""}`
+  `${says(happening)}${isTold(happening) ? " The customer is notified." : ""}`
 
-/** The page of choreographed sagas. */
+/** The summary and failure scenarios of choreographed sagas. */
 export const choreographedSagaPage: ProtocolPage = {
   group: "service",
-  purpose: "An order needs several services, and nobody leads them. All of it happens, or nothing is left of it.",
+  keywords: ["choreography", "event-driven saga"],
+  usedIn: "Event-driven microservices that communicate through a broker such as Kafka or RabbitMQ.",
+  purpose:
+    "A choreographed saga runs a transaction across services through events, without an orchestrator: either every step commits, or the committed steps are compensated.",
   idea:
-    "Each service does its step when it hears that the one before is done. If a step fails, each undoes its own, the last one first.",
-  surprise: "The customer has paid, and the service that should send the parcel never hears of it.",
-  promises: "Each order is done or undone in the end. No step happens twice, and none is undone twice.",
+    "Each service runs its step when it receives the event of the previous step. If a step is rejected, failure events travel backwards and each service compensates its own step.",
+  surprise: "One crash between a commit and its event, and the paid order never reaches shipping.",
+  promises:
+    "Every saga eventually completes or is fully compensated. Each step and each compensation takes effect at most once.",
   assumes:
-    "Each event arrives at some time, perhaps twice, as from a broker. A service writes down the event in the same transaction as its step.",
-  doesNotPromise: "Isolation. And nobody knows how far an order is, so nobody can give it up.",
-  costs: "1 message for each step, and 1 for each that is undone: half as many as with an orchestrator.",
+    "Events are delivered at least once, as by a broker. A service records its event in the same transaction as its step.",
+  doesNotPromise:
+    "Sagas are not isolated. No process knows the overall progress of a saga, so none can abort it after a deadline.",
+  costs: "Each step and each compensation takes 1 message, half as many as with an orchestrator.",
   good: {
     configuration: "all-done",
-    title: "Each service hears of the one before",
+    title: "Each service reacts to the previous step's event",
     reaches: (s) => s.replies.size > 0,
   },
   look: (s, process) => leftAt(s, process) > 0 ? "done" : "free",
-  looks: { done: "has done its step" },
+  looks: { done: "step committed" },
   lanes: (all) => ["payment", "stock", "shipping"].filter((name) => all.includes(name)),
   labels: { StepDone: "Done", StepUndone: "Undone" },
   state: {
@@ -42,55 +47,56 @@ export const choreographedSagaPage: ProtocolPage = {
     ...sagaPage.words,
     begin: (happening) =>
       happening.after.status[happening.process] === "down"
-        ? `A customer orders and pays. Then the ${happening.process} crashes, before it has told anybody.`
-        : "A customer orders, and pays.",
+        ? `A customer orders and pays. The ${happening.process} service crashes before it publishes the event.`
+        : "A customer orders and pays.",
     StepDone: reacts(saysWhatIsDone),
     StepUndone: reacts(saysWhatIsUndone),
   },
   claims: sagaPage.claims ?? {},
   configurations: {
-    "all-done": { fails: "Nothing" },
-    crashes: { fails: "The last service refuses, and services crash again and again" },
-    "crashes-accepted": { fails: "Services crash again and again" },
-    "two-orders": { fails: "Two orders, and services crash again and again" },
+    "all-done": { fails: "No faults" },
+    crashes: { fails: "The last step is rejected, and services crash repeatedly" },
+    "crashes-accepted": { fails: "Services crash repeatedly" },
+    "two-orders": { fails: "Two orders, and services crash repeatedly" },
     "never-up-together": { fails: "Two services are never up at the same time" },
     "sabotage-event-lost": {
-      fails: "A service does not publish again after a crash",
+      fails: "A service does not republish its events after a crash",
       story: {
         id: "event-lost",
-        title: "The customer has paid, and nobody knows",
-        why: "The payment is written, and its event is not. A crash comes between the two.",
-        end: "The money is there, and no parcel ever leaves.",
-        rule: "Write the event in the same transaction as the data, and send it from there until it has arrived.",
+        title: "The customer has paid, but the event is lost",
+        why: "The service crashes after committing the payment and before publishing the event.",
+        end: "The payment stands, and no parcel is ever shipped.",
+        rule: "Write the event in the same transaction as the data, and publish it from there until it is delivered.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-done-twice": {
-      fails: "A service does not know an event that it has had",
+      fails: "A service does not deduplicate events",
       story: {
         id: "done-twice",
-        title: "The event arrives twice, and two items go",
-        why: "A broker that loses nothing must send again what was not confirmed.",
-        end: "Two items are gone, for one order.",
-        rule: "Remember in the same transaction which events you have had.",
+        title: "A duplicate event takes two items from stock",
+        why: "A broker with at-least-once delivery resends any event that was not acknowledged.",
+        end: "Two items are gone for one order.",
+        rule: "Record each processed event in the same transaction as its effect.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
     "sabotage-nobody-listens": {
-      fails: "A service does not listen to what comes after it",
+      fails: "A service does not subscribe to the failure event of the next step",
       story: {
         id: "nobody-listens",
-        title: "The item is missing, and nobody pays back",
-        why: "The stock says that it has none. Nobody has told the payment to listen to that.",
-        end: "The customer has paid, and gets nothing.",
-        rule: "For each event that says no, write down who must listen. Or let an orchestrator know it.",
+        title: "The item is out of stock, and nobody refunds",
+        why: "The stock service publishes a failure event, but the payment service does not subscribe to it.",
+        end: "The customer has paid and receives nothing.",
+        rule: "List the subscribers of every failure event, or let an orchestrator handle failures.",
         troubles: ["Half of a transaction has happened"],
       },
     },
-    "sabotage-done-after-all": { fails: "A service forgets what it has undone" },
+    "sabotage-done-after-all": { fails: "A service does not record its compensations" },
+    "all-faults": { fails: "Five orders: a rejected step, two crashes and two duplicates" },
   },
   next: {
-    "service/saga": "the same with an orchestrator, which can give up",
-    "service/transactional-outbox": "how an event is written with the data",
+    "service/saga": "the orchestrated form, which supports deadlines",
+    "service/transactional-outbox": "how to write an event atomically with the data",
   },
 }

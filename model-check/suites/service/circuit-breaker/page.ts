@@ -1,5 +1,5 @@
 /**
- * What the page of the circuit breaker says first.
+ * The specification page of the circuit breaker.
  *
  * @module
  */
@@ -7,22 +7,25 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const [BREAKER, SERVICE] = ["breaker", "service"]
 
-/** The page of the circuit breaker. */
+/** The summary and failure scenarios of the circuit breaker. */
 export const circuitBreakerPage: ProtocolPage = {
   group: "service",
-  purpose: "A service is down. Callers are refused at once instead of waiting for it, and it is left alone.",
+  keywords: ["Hystrix", "Resilience4j", "Polly", "half-open", "fail fast"],
+  usedIn: "Netflix Hystrix, Resilience4j and Polly.",
+  purpose:
+    "A circuit breaker fails fast while a service is down, so callers do not wait for timeouts and the service can recover.",
   idea:
-    "A breaker stands before the service. After some failures it opens: it refuses all calls. After a rest it lets one through, to see whether the service is back.",
-  surprise: "The service is back, and the breaker never finds out: nobody calls.",
+    "After a number of consecutive failures, the breaker opens and rejects all calls. After a cool-down it becomes half-open and admits one probe, whose outcome closes or reopens it.",
+  surprise: "Without traffic, a breaker never learns that the service has recovered.",
   promises:
-    "While it is open, no call reaches the service; after a rest, one does. In the end it is closed, if the service is well and somebody calls.",
-  assumes: "Each caller has one call at a time. After a restart, the breaker is closed.",
+    "No call reaches the service while the breaker is open, and only one while it is half-open. The breaker eventually closes if the service recovers and calls keep coming.",
+  assumes: "Each caller has one outstanding call. The breaker restarts in the closed state.",
   doesNotPromise:
-    "That something is wrong with the service when it opens. Nor that a call that has failed was not carried out.",
-  costs: "One message more, there and back. As a part of the caller's program: none.",
+    "The breaker may open although the service is healthy. A call that is reported as failed may still have been executed.",
+  costs: "As a proxy, it adds one message in each direction. As a library in the caller, it adds none.",
   good: {
     configuration: "two-callers",
-    title: "A call has failed; a probe closes the breaker",
+    title: "A call fails, and a probe closes the breaker again",
     reaches: ({ circuit, replies, state, waits }) =>
       circuit.breaker === "closed" && state.c1.id === 2 && !waits.c1 && state.c2.id === 0 &&
       replies.some({ _tag: "Reply", value: { _tag: "Failed" } }) && replies.size === 2,
@@ -33,122 +36,128 @@ export const circuitBreakerPage: ProtocolPage = {
     if (process === SERVICE) return s.isWell.service ? "free" : "undone"
     return s.waits[process] ? "waits" : "free"
   },
-  looks: { waits: "waits for an answer", undone: "open or half-open; not well" },
+  looks: { waits: "waiting for a response", undone: "open, half-open or unhealthy" },
   state: {
-    is: (s, process) => {
+    state: (s, process) => {
       if (s.status[process] !== "up") return s.status[process]
       if (process === BREAKER) return s.circuit.breaker
-      if (process === SERVICE) return s.isWell.service ? "well" : "not well"
-      return s.waits[process] ? "waiting" : "free"
+      if (process === SERVICE) return s.isWell.service ? "healthy" : "failing"
+      return s.waits[process] ? "waiting" : "idle"
     },
   },
   words: {
     start: "The breaker is closed.",
     call: ({ process }) => `${process} calls.`,
-    fail: "Something is wrong with the service.",
-    recover: "The service is well again.",
+    fail: "The service starts to fail.",
+    recover: "The service recovers.",
     Call: ({ after, before, from, message, process }) => {
       if (process === SERVICE) {
         return before.isWell.service
-          ? "The service answers."
-          : "The service answers with an error."
+          ? "The service responds."
+          : "The service returns an error."
       }
       const isPassedOn = after.state.breaker.underWay[from]?.id === message.id ||
         (after.passed.breaker.calls[from]?.length ?? 0) > (before.passed.breaker.calls[from]?.length ?? 0)
-      if (!isPassedOn) return `The breaker is ${before.circuit.breaker}, and refuses.`
+      if (!isPassedOn) return `The breaker is ${before.circuit.breaker} and rejects the call.`
       return before.circuit.breaker === "half-open"
-        ? "The breaker lets the call through as a probe."
-        : "The breaker passes the call on."
+        ? "The breaker admits the call as a probe."
+        : "The breaker forwards the call."
     },
     Answer: ({ after, before, process }) =>
       process !== BREAKER
-        ? `${process} has its answer.`
+        ? `${process} receives its response.`
         : before.circuit.breaker === after.circuit.breaker
-        ? "The breaker passes the answer on."
-        : "There is an answer, so the breaker closes.",
+        ? "The breaker forwards the response."
+        : "The call succeeds, so the breaker closes.",
     Failed: ({ after, before, process }) =>
       process !== BREAKER
-        ? `${process} is told that the call has failed.`
+        ? `${process} learns that the call has failed.`
         : before.circuit.breaker === after.circuit.breaker
         ? "The breaker counts a failure."
         : "The call has failed, so the breaker opens.",
-    Refused: ({ process }) => `${process} is told so at once.`,
+    Refused: ({ process }) => `${process} receives the rejection.`,
     timeout: ({ after, before, timer }) =>
       timer === "rest"
-        ? "The breaker has rested: the next call may pass."
+        ? "The cool-down ends, and the breaker is half-open."
         : before.circuit.breaker === after.circuit.breaker
-        ? "There is no answer for too long."
-        : "There is no answer for too long, so the breaker opens.",
+        ? "The call times out."
+        : "The call times out, so the breaker opens.",
     lose: "A message is lost.",
-    crash: "The service crashes.",
-    restart: "The service is back.",
+    crash: ({ process }) => `${process === SERVICE ? "The service" : process} crashes.`,
+    restart: ({ process }) => `${process === SERVICE ? "The service" : process} restarts.`,
   },
   claims: {
-    refusesWhileOpen: "while it is open, no call passes",
-    oneProbe: "while it is half-open, one call passes",
+    refusesWhileOpen: "no call passes while the breaker is open",
+    oneProbe: "at most one call passes while it is half-open",
     learnsFromThese:
-      "it opens after so many failures in a row, and closes after an answer: calls from before count for nothing",
-    waits: "it rests as long as it is open",
-    closes: "it is closed in the end, if the service is well",
-    callsEnd: "every caller is told what came of its call",
-    opensForAReason: "it opens only when something is wrong with the service",
+      "it opens after the threshold of consecutive failures and closes after a success; calls from an earlier state do not count",
+    waits: "the cool-down timer is set exactly while it is open",
+    closes: "it eventually closes if the service stays healthy",
+    callsEnd: "every call eventually gets an outcome",
+    opensForAReason: "it is open only while the service is failing",
+    ownAnswer: "a caller accepts only the answer to its current call",
+    answeredAfterRestart: "a restarted caller can complete a call",
   },
   configurations: {
-    "somebody-calls": { fails: "The service crashes again and again" },
-    "two-callers": { fails: "Any call may take too long" },
+    "somebody-calls": { fails: "The service crashes repeatedly" },
+    "two-callers": { fails: "Any call may time out" },
     "two-failures": {
-      fails:
-        "The service answers with errors for a while, and one message is lost; the breaker opens after two failures",
+      fails: "The service returns errors for a while, and a message is lost; the threshold is two failures",
     },
     "nobody-calls": {
-      fails: "Nobody calls any more",
+      fails: "The calls cease",
       story: {
         id: "nobody-calls",
-        title: "The service is back, and nobody finds out",
-        why: "The breaker learns only from calls. It would let one through, but there is none.",
-        end: "The breaker is half-open for ever. A dashboard shows it as a fault.",
-        helps: "This is meant so: the next call closes it. Where that is too late, let a health check call.",
+        title: "The service recovers, but the breaker stays half-open",
+        why: "The breaker learns only from calls. It would admit a probe, but no call arrives.",
+        end: "The breaker stays half-open forever, which a dashboard shows as a fault.",
+        helps: "This is by design: the next call closes it. If that is too late, let a health check send the probe.",
         troubles: ["Requests are refused although servers are up"],
       },
     },
     "only-slow": {
-      fails: "The service is only slow",
+      fails: "The service is healthy but slow",
       story: {
         id: "only-slow",
-        title: "The service is well, and calls are refused",
-        why: "One answer has taken too long. The breaker cannot tell a slow service from one that is down.",
-        end: "The breaker is open, and the service would answer.",
-        helps: "Let it open only after several failures in a row, and give calls enough time.",
+        title: "Calls to a healthy service are rejected",
+        why: "One response exceeded the timeout. The breaker cannot distinguish a slow service from a failed one.",
+        end: "The breaker is open, although the service would respond.",
+        helps: "Open only after several consecutive failures, and use a generous timeout.",
         troubles: ["Requests are refused although servers are up", "A server is taken for dead, and is not"],
       },
     },
     "sabotage-late-answer-counts": {
-      fails: "An answer from before counts",
+      fails: "A response to a call from an earlier state counts",
       story: {
         id: "late-answer",
-        title: "An old answer closes the breaker",
-        why: "The answer was slow. The breaker takes it for that of the probe.",
-        end: "The breaker is closed, and nobody has tried whether the service is back.",
-        rule: "Let a call count only if the breaker has not changed since it was passed on.",
+        title: "A late response closes the breaker",
+        why: "The response was delayed, and the breaker mistakes it for that of the probe.",
+        end: "The breaker is closed, although no probe has tested the service.",
+        rule: "Count a call only if the breaker has not changed state since forwarding it.",
         troubles: ["Requests go to servers that are down"],
       },
     },
     "sabotage-many-probes": {
-      fails: "Every call is a probe",
+      fails: "A half-open breaker admits every call",
       story: {
         id: "many-probes",
-        title: "All callers try whether the service is back",
-        why: "After the rest, the breaker lets every call through until one of them has ended.",
-        end: "Both calls reach a service that has barely started.",
-        rule: "Let one call through, and refuse all others until it has ended.",
+        title: "All callers probe the recovering service together",
+        why: "After the cool-down, the breaker admits every call until the first one ends.",
+        end: "Both calls reach a service that has only just restarted.",
+        rule: "Admit one probe, and reject other calls until it ends.",
         troubles: ["Everybody comes at the same moment"],
       },
     },
-    "sabotage-passes-while-open": { fails: "An open breaker passes calls on" },
-    "sabotage-no-second-rest": { fails: "The breaker does not rest again when the probe fails: it is open for ever" },
+    "sabotage-passes-while-open": { fails: "An open breaker forwards calls" },
+    "sabotage-no-second-rest": {
+      fails: "The cool-down does not restart after a failed probe, so the breaker stays open",
+    },
+    "caller-restarts": { fails: "A caller restarts with a call in flight" },
+    "sabotage-ids-reused": { fails: "A restarted caller reuses its call ids" },
+    "all-faults-5": { fails: "Three callers: two outages, two service crashes and a lost message" },
   },
   next: {
-    "balance/health-check": "when there are several servers, of which some are sick",
-    "replication/redundant-workers": "how to call again and be charged once",
+    "balance/health-check": "removing unhealthy servers from a pool",
+    "replication/redundant-workers": "how to retry without a duplicate effect",
   },
 }

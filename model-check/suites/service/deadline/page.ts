@@ -1,5 +1,5 @@
 /**
- * What the page of deadlines says first.
+ * The specification page of deadlines.
  *
  * @module
  */
@@ -15,20 +15,23 @@ const left = (s: any, process: string): string => {
   return timer === undefined ? "–" : `${timer.at - s.clock}`
 }
 
-/** The page of deadlines. */
+/** The summary and failure scenarios of deadlines. */
 export const deadlinePage: ProtocolPage = {
   group: "service",
-  purpose: "A caller waits only so long. Services that it needs must stop when it is gone.",
+  keywords: ["deadline propagation", "gRPC", "grpc-timeout", "timeout budget"],
+  usedIn: "gRPC's `grpc-timeout` header, and deadlines in Go's `context`.",
+  purpose:
+    "Deadline propagation stops downstream services from working on a request whose caller has already timed out.",
   idea:
-    "Each call says how much time is left. A service that calls another one passes on what is left of that, less the time on the way.",
-  surprise: "All have the same time-out, so the last service works for nobody.",
-  promises: "Nobody works for a caller that is gone.",
-  assumes: "Messages take no longer than is known, and clocks run equally fast. They need not show the same time.",
-  doesNotPromise: "An answer. Nor that nothing was done when there is none.",
-  costs: "A number in each call, and a timer.",
+    "Each call carries its remaining time. A service that calls another passes on what is left, minus the maximum message delay.",
+  surprise: "If every hop uses the same timeout, the last service keeps working after its caller has given up.",
+  promises: "No service works on a call after its caller has timed out.",
+  assumes: "Message delay has a known bound, and clocks run at the same rate. They need not be synchronised.",
+  doesNotPromise: "A call may get no response, and a call without a response may still have had effects.",
+  costs: "Each call carries one number and needs one timer.",
   good: {
     configuration: "two-services",
-    title: "Each has less time than who waits for it",
+    title: "Each service has less time than its caller",
     reaches: "answered",
   },
   look: (s, process) => {
@@ -41,54 +44,56 @@ export const deadlinePage: ProtocolPage = {
       ? "free"
       : "undone"
   },
-  looks: { waits: "works, or waits", done: "has its answer", undone: "has none" },
-  state: { "has time for": left },
+  looks: { waits: "working or waiting", done: "has a response", undone: "failed or timed out" },
+  state: { "ticks left": left },
   labels: { TimedCall: "Call" },
   words: {
-    start: "Nobody has called.",
-    call: ({ after }) => `c1 calls, and waits for ${left(after, CALLER)} ticks.`,
-    TimedCall: ({ message, process }) => `${process} begins. It has ${message.left} ticks.`,
+    start: "No call has been made yet.",
+    call: ({ after }) => `c1 calls and waits for ${left(after, CALLER)} ticks.`,
+    TimedCall: ({ message, process }) => `${process} starts the call with ${message.left} ticks left.`,
     work: ({ after, process }) =>
-      isWorking(after, process) ? `${process} has done its part, and calls the next service.` : `${process} is done.`,
-    Answer: ({ process }) => `${process} has its answer.`,
-    Failed: ({ process }) => `${process} is told that there is no answer.`,
-    timeout: ({ process }) =>
-      process === CALLER ? "c1 has waited long enough, and goes away." : `The time of ${process} is over: it stops.`,
+      isWorking(after, process)
+        ? `${process} finishes its work and calls the next service.`
+        : `${process} ends the call.`,
+    Answer: ({ process }) => `${process} receives the response.`,
+    Failed: ({ process }) => `${process} learns that the call has failed.`,
+    timeout: ({ process }) => process === CALLER ? "c1 times out." : `${process} reaches its deadline and stops.`,
     tick: "A tick passes.",
   },
   claims: {
-    notInVain: "nobody works for a caller that is gone",
-    answered: "there may be an answer",
+    notInVain: "no service works for a caller that has timed out",
+    answered: "a call can succeed",
   },
   configurations: {
-    "two-services": { fails: "Each service takes any time, and messages take up to a tick" },
-    "three-services": { fails: "The same in a longer chain" },
+    "two-services": { fails: "Services take any amount of time, and messages up to one tick" },
+    "three-services": { fails: "A chain of three services" },
     "just-in-time": { fails: "The second service has one tick" },
     "same-timeout": {
-      fails: "All have the same time-out",
+      fails: "Every hop uses the same timeout",
       story: {
         id: "same-timeout",
-        title: "The last service works for nobody",
-        why: "The first service has 2 ticks left, and gives the second one 4, as everybody does.",
-        end: "The first service has given up, and the second one works on.",
+        title: "The last service works after its caller has given up",
+        why: "The first service has 2 ticks left, but gives the second the standard timeout of 4.",
+        end: "The first service has timed out, and the second is still working.",
         rule: "Give the next service no more time than you have left.",
         troubles: ["Everybody comes at the same moment"],
       },
     },
     "way-not-counted": {
-      fails: "The time that a call is on its way is not taken off",
+      fails: "The message delay is not subtracted",
       story: {
         id: "way-not-counted",
-        title: "The service does not count the way",
-        why: "It counts from when it gets the call. Its caller has counted from when it sent it.",
-        end: "The caller is gone, and the service works on.",
-        rule: "Take off the longest time that a message takes.",
+        title: "The deadline ignores the time in transit",
+        why: "The service counts from the arrival of the call, but its caller counts from sending it.",
+        end: "The caller has timed out, and the service is still working.",
+        rule: "Subtract the maximum message delay from the remaining time.",
       },
     },
-    "sabotage-never-stops": { fails: "A service does not stop when its time is over" },
+    "sabotage-never-stops": { fails: "A service keeps working after its deadline" },
+    "chain-5": { fails: "A chain of four services" },
   },
   next: {
-    "service/retry-budget": "what happens when all try again",
-    "service/circuit-breaker": "does not even ask a service that is too slow",
+    "service/retry-budget": "the load that retries add along the same chain",
+    "service/circuit-breaker": "stops calling a service that is too slow",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of idempotency keys says first.
+ * The specification page of idempotency keys.
  *
  * @module
  */
@@ -8,9 +8,9 @@ import type { Happening, ProtocolPage } from "../../../suite-definition/protocol
 const SERVICE = "service"
 
 const ANSWERS: { readonly [tag: string]: string } = {
-  Completed: "it is done",
-  InProgress: "please wait",
-  KeyReused: "the key is in use",
+  Completed: "completed",
+  InProgress: "in progress",
+  KeyReused: "key reused",
 }
 
 /** How often the service has done something, for a client that asks for it. */
@@ -20,34 +20,37 @@ const times = (s: any): number => s.object.service.length
 const saysWhatItFinds = ({ after, before, from }: Happening): string => {
   const [working, known] = [after.state.service.working, before.state.service]
   if (working.length > known.working.length) {
-    if (after.status.service === "down") return `The service begins with the request of ${from}, and crashes.`
+    if (after.status.service === "down") return `The service starts the request of ${from} and crashes.`
     return known.working.length + known.done.length > 0
-      ? `The service does not find the key, and begins with the request of ${from} ${
+      ? `The service does not find the key and starts the request of ${from} ${
         known.working.length > 0 ? "too" : "again"
       }.`
-      : `The service has never seen the key, and begins with the request of ${from}.`
+      : `The service has not seen the key and starts the request of ${from}.`
   }
   return `The service finds the key of ${from}${after.status.service === "down" ? ", and crashes" : ""}.`
 }
 
-/** The page of idempotency keys. */
+/** The summary and failure scenarios of idempotency keys. */
 export const idempotencyKeyPage: ProtocolPage = {
   group: "service",
-  purpose: "A client that hears nothing asks again, and its card is charged only once.",
+  keywords: ["Idempotency-Key", "exactly-once", "deduplication", "Stripe"],
+  usedIn: "The `Idempotency-Key` header of Stripe's API, and the client tokens of AWS APIs.",
+  purpose:
+    "An idempotency key makes retries safe: a client that times out can resend its request, and its card is charged only once.",
   idea:
-    "The client makes a key before it asks, and sends it with each attempt. The service works once for each key, and then repeats its answer.",
-  surprise: "Two requests look for the key at the same moment. Neither finds it, and both charge the card.",
+    "The client generates a key before the first attempt and sends it with every retry. The service executes the request once per client and key, and replays the stored result afterwards.",
+  surprise: "Two concurrent requests look up the key, neither finds it, and both charge the card.",
   promises:
-    "Each request has its effect at most once, whatever crashes, and whatever is lost, late or repeated. In the end every client that goes on asking has its answer.",
+    "Each request takes effect at most once, despite crashes and lost, delayed or duplicated messages. No client receives another client's result. A client that keeps retrying eventually gets a result.",
   assumes:
-    "The effect and the key are written in one transaction. A client keeps its key, also in a crash, and stops asking before the key is forgotten.",
+    "The effect and the key are written in one transaction. A client keeps its key across crashes, and stops retrying before the key expires.",
   doesNotPromise:
-    "An order of the requests. Nor anything for an effect outside of the database, unless the key is passed on to where it happens.",
+    "Requests are not ordered. An effect outside the database is deduplicated only if the key is passed on to the system that performs it.",
   costs:
-    "2 messages, and a row for each request as long as its key lives. No write to disk that the effect does not need.",
+    "A request takes 2 messages, and one row until its key expires. There is no disk write beyond that of the effect.",
   good: {
     configuration: "asked-twice",
-    title: "Two requests with one key, and it happens once",
+    title: "Two instances of one client send the same key",
     reaches: ({ answer }) => answer.c1?._tag === "Completed" && answer.c2?._tag === "Completed",
   },
   lanes: ([service = "", first = "", ...others]) => [first, service, ...others],
@@ -55,54 +58,55 @@ export const idempotencyKeyPage: ProtocolPage = {
     if (process !== SERVICE) return s.answer[process]?._tag === "Completed" ? "done" : "free"
     return new Set(s.object.service).size < times(s) ? "undone" : times(s) > 0 ? "done" : "free"
   },
-  looks: { done: "done", undone: "done twice" },
+  looks: { done: "done", undone: "executed twice" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    "has done": (s, process) => process === SERVICE ? s.object.service.join(", ") || "nothing" : "–",
-    "was told": (s, process) => process === SERVICE ? "–" : ANSWERS[s.answer[process]?._tag] ?? "nothing",
+    executed: (s, process) => process === SERVICE ? s.object.service.join(", ") || "nothing" : "–",
+    response: (s, process) => process === SERVICE ? "–" : ANSWERS[s.answer[process]?._tag] ?? "nothing",
   },
-  labels: { KeyedRequest: "Order, key k", Completed: "Done", InProgress: "Wait", KeyReused: "Refused" },
+  labels: { KeyedRequest: "Order, key k", Completed: "Done", InProgress: "In progress", KeyReused: "Key reused" },
   words: {
-    start: "Each client sends its order, with the same key.",
+    start: "Each client sends its order with the same key.",
     KeyedRequest: saysWhatItFinds,
-    Completed: ({ process }) => `${process} hears that its order is done.`,
-    InProgress: ({ process }) => `${process} hears that the service is still at it.`,
-    KeyReused: ({ process }) => `${process} hears that another order has this key.`,
+    Completed: ({ process }) => `${process} learns that its order is completed.`,
+    InProgress: ({ process }) => `${process} learns that its order is still in progress.`,
+    KeyReused: ({ process }) => `${process} learns that the key belongs to another order.`,
     timeout: ({ after, before, process }) =>
       process !== SERVICE
-        ? `${process} has waited long enough, and asks again.`
+        ? `${process} times out and retries.`
         : times(after) > 1 && new Set(after.object.service).size === new Set(before.object.service).size
         ? "The service charges the card again."
         : `The service charges the card${after.status.service === "down" ? ", and crashes" : ""}.`,
     tick: "Time passes.",
     crash: ({ process }) => process === SERVICE ? "The service crashes." : `${process} crashes.`,
-    restart: ({ process }) => process === SERVICE ? "The service is back." : `${process} is back, and asks again.`,
+    restart: ({ process }) => process === SERVICE ? "The service restarts." : `${process} restarts and retries.`,
     lose: ({ from, message }) =>
-      message._tag === "KeyedRequest" ? `The request of ${from} is lost.` : "The answer is lost.",
+      message._tag === "KeyedRequest" ? `The request of ${from} is lost.` : "The response is lost.",
   },
   claims: {
-    once: "each order is done at most once",
-    mayAnswerAll: "every client may be answered",
-    toldIsDone: "an order of which a client hears that it is done is done",
-    worksAwake: "the service has an alarm as long as it works",
-    asksAgain: "a client has an alarm as long as it may ask again",
-    inTheEnd: "every client hears in the end what became of its order",
+    once: "each order takes effect at most once",
+    mayAnswerAll: "every client can get a result",
+    toldIsDone: "an order that is reported as completed has taken effect",
+    worksAwake: "the service's timer is set exactly while it has work",
+    asksAgain: "a client's timer is set exactly while it may retry",
+    inTheEnd: "every client eventually gets a result",
   },
   configurations: {
-    "asked-twice": { fails: "Nothing" },
-    crashes: { fails: "One crash, one message lost, one repeated" },
-    lossy: { fails: "Messages are lost or repeated again and again" },
-    "key-reused": { fails: "Two different orders have the same key, and one crash" },
-    "forgotten-in-time": { fails: "The key is forgotten when nobody asks any more" },
-    "forgotten-drifting": { fails: "The same, and the clock of the service is too fast" },
+    "asked-twice": { fails: "No faults; two instances of one client share a key" },
+    crashes: { fails: "One crash, one lost message and one duplicate" },
+    lossy: { fails: "Messages are lost and duplicated without limit" },
+    "key-reused": { fails: "Two different orders have the same key in one scope, and a process crashes" },
+    "forgotten-in-time": { fails: "The key expires after the last retry" },
+    "forgotten-drifting": { fails: "The key expires after the last retry, and the service's clock runs fast" },
     "sabotage-look-then-charge": {
-      fails: "The service looks for the key, and claims it only when it is done",
+      fails: "The service checks the key, but claims it only when the work is done",
       story: {
         id: "look-then-charge",
-        title: "Two requests look first, and both charge",
-        why: "The key is written when the card is charged. Until then, nobody can see that somebody is at it.",
-        end: "The card is charged twice, with one key.",
-        rule: "Claim the key first, in one step that only one can win, such as an insert into a unique column.",
+        title: "Check-then-act: two requests both charge the card",
+        why:
+          "The key is stored only with the charge. Until then, a second request cannot see that the first is in progress.",
+        end: "The card is charged twice under one key.",
+        rule: "Claim the key first and atomically, for example by inserting it into a unique column.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
@@ -110,41 +114,47 @@ export const idempotencyKeyPage: ProtocolPage = {
       fails: "A client is down for longer than its key lives",
       story: {
         id: "key-expired",
-        title: "A retry comes after the key has expired",
-        why: "The client was down, or its request lay in a queue. The service has forgotten the key by then.",
-        end: "The order is done for a second time.",
+        title: "A retry arrives after the key has expired",
+        why: "The client was down, or its request was queued. The service has deleted the key in the meantime.",
+        end: "The order is executed a second time.",
         rule:
-          "Look at the clock before you ask again. When the key may have expired, find out first what has happened.",
+          "Check the clock before retrying. If the key may have expired, first find out whether the request took effect.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
     "sabotage-not-compared": {
-      fails: "The service does not compare the order with the first one",
+      fails: "The service does not compare a request with the stored one",
       story: {
         id: "not-compared",
-        title: "The client hears that its order is done",
-        why: "Two clients have made the same key. The service repeats the answer to the first one.",
-        end: "c1 believes that its order is done. Nobody has ever looked at it.",
-        rule: "Keep the request with its key, and refuse another one.",
+        title: "An order is confirmed but never executed",
+        why: "Two different orders have the same key, and the service replays the result of the first.",
+        end: "c1 has a confirmation for an order that the service never executed.",
+        rule: "Store the request with its key, and reject a different one.",
       },
     },
     "sabotage-claim-outlives-crash": {
-      fails: "After a crash, the key is in use, and nobody is at it",
+      fails: "A claim on a key survives the crash of its worker",
       story: {
         id: "in-progress-for-ever",
-        title: "“Please wait”, for ever",
-        why: "The service has noted that it works on the order, and crashed. When it is back, it works on nothing.",
-        end: "The client asks again and again, and the order is never done.",
-        rule: "Let the claim end with the process that has it, as the lock of a session does.",
+        title: "A request stays in progress forever",
+        why: "The service recorded the order as in progress and crashed. After the restart, nothing resumes the work.",
+        end: "The client retries forever, and the order is never executed.",
+        rule: "Tie the claim to the life of the process, as a session-level database lock does.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "sabotage-key-forgotten": { fails: "The service forgets its keys in a crash" },
-    "forgotten-too-soon": { fails: "The key is forgotten one tick too soon" },
-    "forgotten-too-soon-drifting": { fails: "The same, and the clock of the service is too fast" },
+    "sabotage-key-forgotten": { fails: "The service loses its keys in a crash" },
+    "forgotten-too-soon": { kind: "flawed", fails: "The key expires one tick too early" },
+    "forgotten-too-soon-drifting": {
+      kind: "flawed",
+      fails: "The key expires one tick too early, and the service's clock runs fast",
+    },
+    "keys-per-client": { fails: "Two unrelated clients choose the same key, and a message is lost" },
+    "all-faults-5": { fails: "Four clients and expiring keys: a service crash, two lost messages and two duplicates" },
+    "sabotage-keys-not-scoped": { fails: "Unrelated clients share one namespace of keys" },
   },
   next: {
-    "replication/redundant-workers": "what the key must name",
-    "commit/two-phase-commit": "when the effect is in several databases",
+    "replication/redundant-workers": "what the key must identify",
+    "commit/two-phase-commit": "when the effect spans several databases",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of retries with a budget says first.
+ * The specification page of retries with a budget.
  *
  * @module
  */
@@ -9,21 +9,24 @@ const SERVICE = "service"
 
 const times = (count: number): string => count === 1 ? "once" : count === 2 ? "twice" : `${count} times`
 
-/** The page of retries with a budget. */
+/** The summary and failure scenarios of retries with a budget. */
 export const retryBudgetPage: ProtocolPage = {
   group: "service",
-  purpose: "A service is in trouble, and each one that needs it tries again. How many calls does it get?",
+  keywords: ["retry storm", "retry amplification", "Finagle", "retry throttling"],
+  usedIn: "Finagle's `RetryBudget`, Linkerd's retry budgets, and retry throttling in gRPC.",
+  purpose:
+    "A retry budget prevents retry storms: it bounds the load that a chain of retrying services puts on a failing dependency.",
   idea:
-    "In a chain of services, retries multiply. So each service has a budget: only one in ten calls may be a retry, and a few more in reserve.",
-  surprise: "Three services try three times each: one click becomes 27 calls.",
+    "Retries multiply along a call chain. Each service therefore keeps a token bucket that allows, say, one retry per ten calls, plus a small reserve.",
+  surprise: "Three services with three attempts each turn one request into 27 calls.",
   promises:
-    "With a budget, retries add up along the chain instead of multiplying. Every caller is told what came of its call.",
-  assumes: "A service says when a call has failed. A call may be carried out twice, so it needs a key.",
-  doesNotPromise: "That a call is tried again. Where many fail, most are not.",
-  costs: "One number in each service: what is left of its budget.",
+    "With a budget, retries add up along the chain instead of multiplying. Every call eventually gets an outcome.",
+  assumes: "A service reports failed calls. A call may be executed twice, so it needs an idempotency key.",
+  doesNotPromise: "A failed call may not be retried. When many calls fail, most are not.",
+  costs: "Each service keeps one counter for its remaining budget.",
   good: {
     configuration: "budget-grows",
-    title: "The service was in trouble for a moment: the second try succeeds",
+    title: "The service fails briefly, and the retry succeeds",
     reaches: ({ asked, state, waits }) => asked.service === 2 && state.c1.id === 1 && !waits.c1,
   },
   lanes: (
@@ -41,68 +44,70 @@ export const retryBudgetPage: ProtocolPage = {
       : Object.keys(s.state[process].underWay).length > 0
       ? "waits"
       : "free",
-  looks: { waits: "waits for an answer", undone: "not well" },
+  looks: { waits: "waiting for a response", undone: "failing" },
   state: {
-    "was asked": (s, process) => process === SERVICE ? s.asked.service === 0 ? "–" : times(s.asked.service) : "–",
-    tries: (s, process) => {
+    called: (s, process) => process === SERVICE ? s.asked.service === 0 ? "–" : times(s.asked.service) : "–",
+    attempt: (s, process) => {
       const tried: { readonly attempt: number } | undefined = Object.values<any>(s.state[process].underWay ?? {})[0]
       return tried?.attempt === undefined ? "–" : `${tried.attempt}`
     },
   },
   words: {
-    start: "Nobody has called.",
+    start: "No call has been made yet.",
     call: ({ process }) => `${process} calls.`,
-    fail: "Something is wrong with the service.",
-    recover: "The service is well again.",
+    fail: "The service starts to fail.",
+    recover: "The service recovers.",
     Call: ({ after, before, process }) =>
       process === SERVICE
-        ? `The service is asked ${
+        ? `The service is called ${
           after.asked.service === 1 ? "for the first time" : `again: ${times(after.asked.service)} now`
-        }, and ${before.isWell.service ? "answers" : "fails"}.`
-        : `${process} needs the next service, and calls it.`,
-    Answer: ({ process }) => `${process} has its answer.`,
-    Refused: ({ process }) => `${process} is told that the call was refused.`,
+        }, and ${before.isWell.service ? "responds" : "fails"}.`
+        : `${process} calls the next service.`,
+    Answer: ({ process }) => `${process} receives the response.`,
+    Refused: ({ process }) => `${process} learns that the call was rejected.`,
     Failed: ({ after, process }) =>
       process in after.waits
-        ? `${process} is told that its call has failed.`
+        ? `${process} learns that its call has failed.`
         : Object.keys(after.state[process].underWay).length > 0
-        ? `${process} will try again.`
+        ? `${process} schedules a retry.`
         : `${process} gives up.`,
-    timeout: ({ process }) => process === "breaker" ? "The breaker has waited long enough." : `${process} tries again.`,
+    timeout: ({ process }) => process === "breaker" ? "A timer of the breaker fires." : `${process} retries.`,
   },
   claims: {
-    bounded: "the last service gets no more calls than that",
-    reached: "it may get as many",
-    addUp: "retries add up, and do not multiply",
-    callsEnd: "every caller is told what came of its call",
+    bounded: "the last service receives at most the computed number of calls",
+    reached: "that bound is reached",
+    addUp: "retries add up instead of multiplying",
+    callsEnd: "every call eventually gets an outcome",
   },
   configurations: {
-    budget: { fails: "The last service fails; three services may try three times each, and have a budget" },
-    "budget-grows": { fails: "Two calls pay for one more retry" },
+    budget: { fails: "The last service fails; three services have three attempts each, and a budget" },
+    "budget-grows": { fails: "Every two calls earn one retry" },
     "two-callers": { fails: "Two callers share the budgets" },
-    breaker: { fails: "A circuit breaker stands before the last service" },
-    "breaker-two-callers": { fails: "The same with two callers" },
-    "answers-repeated": { fails: "An answer to an earlier call comes once more" },
+    breaker: { fails: "A circuit breaker guards the last service" },
+    "breaker-two-callers": { fails: "A circuit breaker, and two callers" },
+    "answers-repeated": { fails: "The response to an earlier call is duplicated" },
     "three-services": { fails: "No budget: one call becomes 27" },
     multiplied: {
       fails: "No budget",
       story: {
         id: "multiplied",
-        title: "Two services try twice: one call becomes four",
-        why: "Neither knows that the other one tries again, too. With three services and three attempts, it is 27.",
-        end: "The service is in trouble, and gets four calls instead of one.",
-        rule: "Give each service a budget for retries, or let only one of them try again.",
+        title: "Two services with two attempts turn one call into four",
+        why:
+          "Neither service knows that the other also retries. Three services with three attempts each make 27 calls.",
+        end: "The failing service receives four calls instead of one.",
+        rule: "Give each service a retry budget, or retry at only one layer.",
         troubles: ["Everybody comes at the same moment"],
       },
     },
-    "sabotage-retries-for-free": { fails: "Retries do not use up the budget" },
+    "sabotage-retries-for-free": { fails: "Retries do not consume the budget" },
     "sabotage-gives-up-in-silence": {
-      fails: "Who gives up tells nobody",
+      fails: "A service gives up without reporting the failure",
     },
+    "all-features-5": { fails: "Two callers, two services with budgets, and a circuit breaker" },
   },
   next: {
-    "service/circuit-breaker": "leaves a service alone that fails",
-    "service/idempotency-key": "what makes it safe to try again",
-    "balance/retrying": "a budget for retries that are at work at one moment",
+    "service/circuit-breaker": "stops calling a failing service",
+    "service/idempotency-key": "makes retries safe",
+    "balance/retrying": "a budget for concurrent retries",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the isolation of sagas says first.
+ * The specification page of the isolation of sagas.
  *
  * @module
  */
@@ -17,9 +17,9 @@ const valueAt = (s: any, service: string): number => {
 const changes = ({ after, before, process }: Happening): number => valueAt(after, process) - valueAt(before, process)
 
 const DID: { readonly [service: string]: readonly [more: string, less: string] } = {
-  stock: ["one more item", "one item less"],
-  payment: ["one payment more", "one payment less"],
-  shipping: ["one parcel more", "one parcel less"],
+  stock: ["one more item", "one item fewer"],
+  payment: ["one more payment", "one payment fewer"],
+  shipping: ["one more parcel", "one parcel fewer"],
 }
 
 /** What a service does with a request. */
@@ -28,31 +28,34 @@ const does = (happening: Happening): string => {
   const difference = changes(happening)
   const isDone = after.state[process].steps[`${message.saga}: ${message.step}`] === "done"
   if (difference !== 0) {
-    return `${message.saga}: the ${process} has ${DID[process]?.[difference > 0 ? 0 : 1]}, ${
+    return `${message.saga}: the ${process} service has ${DID[process]?.[difference > 0 ? 0 : 1]}, ${
       valueAt(after, process)
-    } in all.`
+    } in total.`
   }
   return isDone
-    ? `${message.saga}: the ${process} notes that.`
+    ? `${message.saga}: the ${process} service records the step.`
     : message._tag === "DoStep"
-    ? `The ${process} refuses ${message.saga}.`
-    : `${message.saga}: the ${process} is as it was.`
+    ? `The ${process} service rejects ${message.saga}.`
+    : `${message.saga}: the ${process} service changes nothing.`
 }
 
-/** The page of the isolation of sagas. */
+/** The summary and failure scenarios of the isolation of sagas. */
 export const sagaIsolationPage: ProtocolPage = {
   ...sagaPage,
-  purpose: "Several sagas run at the same time, and see what the others may still undo.",
+  keywords: ["semantic lock", "saga countermeasures", "commutative updates", "reread value"],
+  usedIn: "Any system with concurrent sagas. An order state such as `APPROVAL_PENDING` is a semantic lock.",
+  purpose:
+    "Sagas are not isolated, so concurrent sagas suffer dirty reads and lost updates. Four countermeasures restore serializability.",
   idea:
-    "A saga never locks anything. So write its steps in such a way that others can do no harm with what they see: here are four.",
-  surprise: "The last item is sold, although it is already in a parcel.",
-  promises: "With the right countermeasure, sagas do together only what they could do one after the other.",
-  assumes: "All sagas that use the same data have the same countermeasure.",
-  doesNotPromise: "That a saga succeeds that would do so alone: it may have to wait, or to begin again.",
-  costs: "A semantic lock costs one step more. The others cost nothing.",
+    "A saga holds no database locks between steps, so the steps themselves must prevent anomalies: with a semantic lock, a pessimistic view, commutative updates, or by rereading a value.",
+  surprise: "A dirty read sells the last item although it has already been shipped.",
+  promises: "With a suitable countermeasure, the completed sagas are serializable.",
+  assumes: "All sagas that access the same data use the same countermeasure.",
+  doesNotPromise: "A saga that would succeed alone may have to wait, or be rejected and start again.",
+  costs: "A semantic lock adds one step. The other countermeasures add none.",
   good: {
     configuration: "commutative-updates",
-    title: "One order is undone, the other is not",
+    title: "One order is compensated without affecting the other",
     reaches: (s) => s.state.order1.phase === "undone" && s.state.order2.phase === "done",
   },
   lanes: (all) => ["cancel1", "order1", ...SERVICES, "order2"].filter((name) => all.includes(name)),
@@ -61,77 +64,78 @@ export const sagaIsolationPage: ProtocolPage = {
     const { phase } = s.state[process]
     return phase === "done" || phase === "undone" ? phase : phase === "idle" ? "free" : "waits"
   },
-  looks: { waits: "not ended", done: "done", undone: "undone, or less than nothing" },
+  looks: { waits: "in progress", done: "done", undone: "compensated, or negative stock" },
   state: {
     saga: (s, process) => SERVICES.includes(process) ? "–" : s.state[process].phase,
-    has: (s, process) => SERVICES.includes(process) ? String(valueAt(s, process)) : "–",
+    count: (s, process) => SERVICES.includes(process) ? String(valueAt(s, process)) : "–",
   },
   words: {
     ...sagaPage.words,
     start: ({ after }) => `There are ${valueAt(after, "stock")} items.`,
-    begin: ({ process }) => `${process} begins.`,
+    begin: ({ process }) => `${process} starts.`,
     DoStep: does,
     UndoStep: does,
   },
   claims: {
-    isolated: "they could have come one after the other",
-    ends: "each saga ends",
+    isolated: "the completed sagas are serializable",
+    ends: "every saga eventually reports an outcome",
   },
   configurations: {
     "dirty-read": {
-      fails: "An order takes what a cancelled one has put back for a moment",
+      fails: "An order takes an item that a cancellation has returned only temporarily",
       story: {
         id: "sold-twice",
-        title: "An item is sold that was never there",
+        title: "A dirty read sells an item that does not exist",
         why:
-          "An order is cancelled, but its parcel has already left. The item was put back, and another customer has it.",
-        end: "The stock has one item less than none.",
+          "A cancellation returns the item to stock, and another order takes it. The cancellation then fails, because the parcel has already left.",
+        end: "The stock is −1.",
         rule:
-          "Mark what may still be undone, and let others wait. Or put it back last, when nothing can fail any more.",
+          "Mark data that may still be compensated, and make other sagas wait. Or return the item last, after every step that can fail.",
         troubles: ["A read shows old data"],
       },
     },
-    "semantic-lock": { fails: "The same, and the item is marked until the order has ended" },
-    "pessimistic-view": { fails: "The same, and the item is put back last" },
+    "semantic-lock": { fails: "A cancellation and an order, with a semantic lock on the item" },
+    "pessimistic-view": { fails: "A cancellation and an order, with the item returned last" },
     "old-value-restored": {
-      fails: "An order is undone, and writes back the number that it had found",
+      fails: "A compensation writes back the value that its step had read",
       story: {
         id: "restored",
-        title: "An order is undone, and another with it",
-        why: "The compensation writes back the old number. Somebody else has taken an item since.",
-        end: "The stock has an item that is sold.",
-        rule: "A compensation adds what was taken. Then the order does not matter.",
+        title: "A compensation overwrites another order's update",
+        why: "The compensation restores the old count, although another order has taken an item since.",
+        end: "The stock includes an item that was sold.",
+        rule: "Compensate with the inverse update, which commutes with the updates of other sagas.",
         troubles: ["Updates are lost"],
       },
     },
-    "commutative-updates": { fails: "The same, and it adds what it had taken" },
+    "commutative-updates": { fails: "A compensation adds back what its step took" },
     "stale-value": {
-      fails: "Two orders write a number that they have computed from an old one",
+      fails: "Two orders write a count computed from an earlier read",
       story: {
         id: "stale-value",
-        title: "Two orders, and only one item is missing",
-        why: "Both have read the same number, and write what is left then. The second takes the first away.",
-        end: "Two items are sold, and the stock has counted one.",
-        rule: "Read again before you write. Refuse if it has changed.",
+        title: "A lost update: two sales, one decrement",
+        why: "Both orders read the same count and write it back reduced by one. The second write overwrites the first.",
+        end: "Two items are sold, but the stock has dropped by one.",
+        rule: "Reread the value before writing, and reject the step if it has changed.",
         troubles: ["Updates are lost"],
       },
     },
-    "reread-value": { fails: "The same, and they read again before they write" },
+    "reread-value": { fails: "Two orders reread the count before they write" },
     deadlock: {
-      fails: "Two sagas mark two things in different orders",
+      fails: "Two sagas take two semantic locks in opposite orders",
       story: {
         id: "deadlock",
-        title: "Each order waits for the other",
-        why: "Both mark what they change, and each needs what the other has marked.",
-        end: "Neither ever ends.",
-        rule: "Mark things in the same order everywhere. Or give up after a deadline.",
+        title: "Semantic locks deadlock",
+        why: "Each saga holds one semantic lock and waits for the other's.",
+        end: "Neither saga ever ends.",
+        rule: "Take the locks in the same order everywhere, or abort after a deadline.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "deadlock-ends": { fails: "The same, and they give up after a while" },
+    "deadlock-ends": { fails: "Two sagas lock in opposite orders, and have deadlines" },
+    "all-faults-5": { fails: "Three sagas with semantic locks and deadlines: crashes, lost messages and duplicates" },
   },
   next: {
-    "service/saga": "how a saga is done or undone, whatever fails",
-    "lock/optimistic-lock": "the same for a single record",
+    "service/saga": "how a saga completes or compensates despite faults",
+    "lock/optimistic-lock": "the same technique for a single record",
   },
 }

@@ -1,12 +1,15 @@
 /**
- * What the page of the shop with a saga says first.
+ * The specification page of the shop with a saga.
  *
  * @module
  */
 import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const DATABASE = "outbox.service"
-const SERVICES: { readonly [process: string]: string } = { "saga.stock": "the stock", "saga.payment": "the payment" }
+const SERVICES: { readonly [process: string]: string } = {
+  "saga.stock": "the stock service",
+  "saga.payment": "the payment service",
+}
 
 const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
 const called = (process: string): string =>
@@ -15,11 +18,11 @@ const called = (process: string): string =>
 const left = (s: any, process: string): number => s.state[process].kept
 
 const PHASES: { readonly [phase: string]: string } = {
-  idle: "not begun",
-  doing: "goes on",
-  undoing: "goes back",
+  idle: "not started",
+  doing: "running",
+  undoing: "compensating",
   done: "done",
-  undone: "undone",
+  undone: "compensated",
 }
 
 const phaseOf = (s: any): string => s.state.orders["saga.phase"]
@@ -28,17 +31,17 @@ const phaseOf = (s: any): string => s.state.orders["saga.phase"]
 const goesOn = ({ after, before }: Happening): string => {
   const [was, is] = [before, after].map((s) => s.state.orders)
   if (is["saga.phase"] === was["saga.phase"] && is["saga.at"] === was["saga.at"]) {
-    return "The orchestrator knows that already."
+    return "The orchestrator has already handled this."
   }
   switch (phaseOf(after)) {
     case "done":
-      return "The customer is told that all is done."
+      return "The saga completes, and the customer is notified."
     case "undone":
-      return "The customer is told that nothing is left of the order."
+      return "The saga is compensated, and the customer is notified."
     case "undoing":
-      return "The orchestrator goes back a step."
+      return "The orchestrator compensates the previous step."
     default:
-      return "The orchestrator asks for the next step."
+      return "The orchestrator requests the next step."
   }
 }
 
@@ -47,21 +50,22 @@ const changes = ({ after, before, process }: Happening, does: string): string =>
     ? `${sentence(called(process))} changes nothing.`
     : `${sentence(called(process))} ${does}.`
 
-/** The page of the shop with a saga. */
+/** The summary and failure scenarios of the shop with a saga. */
 export const sagaShopPage: ProtocolPage = {
   group: "service",
-  purpose: "An order needs goods and money from two services, which have no transaction in common.",
+  purpose:
+    "A shop that combines a transactional outbox with an orchestrated saga to take goods and money from two services that share no transaction.",
   idea:
-    "The shop commits the order with an event in the same database. The event begins a saga, which takes the goods and the money, or gives the goods back.",
-  surprise: "The order is saved, the shop crashes, and nobody ever hears of it.",
+    "The shop commits the order and its event in one database. The event starts a saga, which takes the goods and then charges the card, or returns the goods.",
+  surprise: "Without a durable outbox, one crash leaves a committed order that no service ever processes.",
   promises:
-    "Nothing is taken twice. In the end an order has all that it needs, or nothing, and the customer is told which.",
-  assumes: "Whoever crashes comes back with what is on its disk.",
-  doesNotPromise: "Isolation: others see that the goods are taken, also if they are given back.",
-  costs: "2 messages for the event, and 2 for each step.",
+    "Nothing is taken twice. Every committed order eventually completes or is compensated, and the customer learns which.",
+  assumes: "Every process that crashes restarts with its disk intact.",
+  doesNotPromise: "Orders are not isolated: others see the goods as taken, even if they are returned later.",
+  costs: "The event takes 2 messages, and so does each step.",
   good: {
     configuration: "bought",
-    title: "The goods are there, and so is the money",
+    title: "The goods are in stock, and the card has funds",
     reaches: (s) => phaseOf(s) === "done",
   },
   lanes: (all) => [DATABASE, "orders", ...Object.keys(SERVICES)].filter((name) => all.includes(name)),
@@ -73,15 +77,15 @@ export const sagaShopPage: ProtocolPage = {
     if (process === DATABASE) return s.state[process].committed.length > 0 ? "done" : "free"
     return Object.values(s.state[process].steps).includes("done") ? "done" : "free"
   },
-  looks: { waits: "not ended", done: "done", undone: "undone" },
+  looks: { waits: "in progress", done: "done", undone: "compensated" },
   labels: {
     KeyedRequest: "Ordered",
-    Completed: "Heard",
+    Completed: "Ack",
     DoStep: "Take",
-    UndoStep: "Give back",
+    UndoStep: "Return",
     StepDone: "Done",
-    StepRefused: "No",
-    StepUndone: "Back",
+    StepRefused: "Rejected",
+    StepUndone: "Returned",
   },
   state: {
     process: (s, process) => s.status[process] ?? "up",
@@ -89,47 +93,48 @@ export const sagaShopPage: ProtocolPage = {
     left: (s, process) => process in SERVICES ? String(left(s, process)) : "–",
   },
   words: {
-    start: "Nobody has ordered yet.",
+    start: "No order has been placed yet.",
     begin: "A customer orders.",
-    commit: "The shop commits the order, and its event with it.",
+    commit: "The shop commits the order together with its event.",
     KeyedRequest: goesOn,
     Completed: "The shop marks the event as sent.",
-    DoStep: (happening) => changes(happening, "gives one"),
-    UndoStep: (happening) => changes(happening, "takes it back"),
+    DoStep: (happening) => changes(happening, "deducts one"),
+    UndoStep: (happening) => changes(happening, "restores it"),
     StepDone: goesOn,
     StepRefused: goesOn,
     StepUndone: goesOn,
     timeout: ({ process }) =>
-      process === DATABASE ? "The relay sends the events in the outbox." : "The orchestrator asks again.",
+      process === DATABASE ? "The relay sends the events in the outbox." : "The orchestrator retries.",
     crash: ({ process }) => `${sentence(called(process))} crashes.`,
-    restart: ({ process }) => `${sentence(called(process))} is back.`,
+    restart: ({ process }) => `${sentence(called(process))} restarts.`,
   },
   claims: {
     takenOnce: "nothing is taken twice",
-    onlyCommitted: "nothing is taken for an order that is not committed",
-    toldTheTruth: "the customer is told the truth",
-    ends: "every order ends",
+    onlyCommitted: "nothing is taken for an uncommitted order",
+    toldTheTruth: "the reported outcome is true",
+    ends: "every committed order eventually gets an outcome",
   },
   configurations: {
-    bought: { fails: "Messages are repeated again and again" },
-    "no-money": { fails: "There is no money" },
-    crashes: { fails: "There is no money, and somebody crashes" },
+    bought: { fails: "Messages are duplicated without limit" },
+    "no-money": { fails: "The card has no funds" },
+    crashes: { fails: "The card has no funds, and a process crashes" },
     "sabotage-outbox-forgotten": {
-      fails: "The events are not in the database",
+      fails: "The outbox is not durable",
       story: {
         id: "nobody-hears",
-        title: "The order is saved, and nobody knows it",
+        title: "The order is committed, but its event is lost",
         why: "The event was only in memory when the shop crashed.",
-        end: "The order waits for ever.",
-        rule: "Write the event into the database, in the transaction of the order.",
+        end: "The order is never processed.",
+        rule: "Write the event to the database in the order's transaction.",
       },
     },
     "sabotage-saga-forgotten": { fails: "The orchestrator keeps its log in memory" },
-    "sabotage-step-forgotten": { fails: "The payment does not remember what it has done" },
+    "sabotage-step-forgotten": { fails: "The payment service does not record its steps" },
+    "all-faults": { fails: "The card has no funds: two crashes, two lost messages and two duplicates" },
   },
   next: {
-    "service/shop": "the same order, in which goods and money go together at once",
-    "service/saga": "what can go wrong with a saga",
-    "service/transactional-outbox": "how events are published once",
+    "service/shop": "the same order with two-phase commit",
+    "service/saga": "the failure modes of a saga",
+    "service/transactional-outbox": "how events are published reliably",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of sagas says first.
+ * The specification page of sagas.
  *
  * @module
  */
@@ -7,24 +7,24 @@ import type { Happening, ProtocolPage } from "../../../suite-definition/protocol
 
 const isOrder = (process: string): boolean => process.startsWith("order")
 
-const called = (process: string): string => isOrder(process) ? process : `The ${process}`
+const called = (process: string): string => isOrder(process) ? process : `The ${process} service`
 
 /** What is left at a service of all orders. */
 export const leftAt = (s: any, service: string): number => s.kept[service].value
 
 const PHASES: { readonly [phase: string]: string } = {
-  idle: "not begun",
-  doing: "goes on",
-  undoing: "goes back",
+  idle: "not started",
+  doing: "running",
+  undoing: "compensating",
   done: "done",
-  undone: "undone",
+  undone: "compensated",
 }
 
 /** What each service does, how it undoes that, and what it says if there is nothing to undo. */
 const STEPS: { readonly [service: string]: readonly [does: string, undoes: string, nothing: string] } = {
-  payment: ["charges the card", "pays the money back", "There is no money to pay back."],
+  payment: ["charges the card", "refunds the payment", "There is no payment to refund."],
   stock: ["takes an item", "puts the item back", "There is no item to put back."],
-  shipping: ["sends the parcel", "calls the parcel back", "There is no parcel to call back."],
+  shipping: ["sends the parcel", "recalls the parcel", "There is no parcel to recall."],
 }
 
 const changes = ({ after, before, process }: Happening): boolean => leftAt(after, process) !== leftAt(before, process)
@@ -32,43 +32,49 @@ const changes = ({ after, before, process }: Happening): boolean => leftAt(after
 /** A service is to do its step of an order. */
 export const saysWhatIsDone = (happening: Happening): string => {
   const { after, before, message, process } = happening
-  if (changes(happening)) return `The ${process} ${STEPS[process]?.[0]}${leftAt(after, process) > 1 ? " again" : ""}.`
+  if (changes(happening)) {
+    return `The ${process} service ${STEPS[process]?.[0]}${leftAt(after, process) > 1 ? " again" : ""}.`
+  }
   const isKnown = Object.keys(before.state[process].steps).some((step) => step.startsWith(`${message.saga}:`))
-  return isKnown ? `The ${process} knows that already.` : `The ${process} refuses.`
+  return isKnown ? `The ${process} service has already handled this step.` : `The ${process} service rejects the step.`
 }
 
 /** A service is to undo its step of an order. */
 export const saysWhatIsUndone = (happening: Happening): string => {
   const { process } = happening
-  return changes(happening) ? `The ${process} ${STEPS[process]?.[1]}.` : STEPS[process]?.[2] ?? ""
+  return changes(happening) ? `The ${process} service ${STEPS[process]?.[1]}.` : STEPS[process]?.[2] ?? ""
 }
 
 /** What an orchestrator does when it is answered. */
 const goesOn = ({ after, before, process }: Happening): string => {
   const [{ at: earlier }, { at, phase }] = [before.state[process], after.state[process]]
-  if (after.status[process] === "down") return `${process} hears of it, and crashes.`
-  if (at === earlier) return `${process} knows that already.`
-  if (phase === "done") return "All is done, and the customer is told."
-  if (phase === "undone") return "The customer is told that nothing is left of it."
-  return phase === "doing" ? `${process} goes on with the next step.` : `${process} goes back a step.`
+  if (after.status[process] === "down") return `${process} receives the response and crashes.`
+  if (at === earlier) return `${process} has already handled this response.`
+  if (phase === "done") return "The saga completes, and the customer is notified."
+  if (phase === "undone") return "The saga is compensated, and the customer is notified."
+  return phase === "doing" ? `${process} requests the next step.` : `${process} compensates the previous step.`
 }
 
-/** The page of sagas. */
+/** The summary and failure scenarios of sagas. */
 export const sagaPage: ProtocolPage = {
   group: "service",
-  purpose: "An order needs several services. All of it happens, or nothing is left of it.",
+  keywords: ["saga pattern", "orchestration", "compensating transaction", "Seata", "Temporal"],
+  usedIn: "Apache Seata's saga mode, and workflows in Temporal or AWS Step Functions.",
+  purpose:
+    "An orchestrated saga runs a transaction across several services without distributed locks: either every step commits, or the committed steps are compensated.",
   idea:
-    "An orchestrator asks one service after the other. If one refuses, it asks those before it to undo what they have done, the last one first.",
-  surprise: "The refund overtakes the payment, and the customer pays for nothing.",
+    "An orchestrator with a durable log requests one local transaction after another. If a step is rejected, it runs the compensations of the earlier steps in reverse order.",
+  surprise: "A refund can overtake its payment, and the customer then pays for nothing.",
   promises:
-    "Each order is done or undone in the end, and the customer is told which. No step happens twice, and none is undone twice.",
+    "Every saga eventually completes or is fully compensated, and the client learns which. Each step and each compensation takes effect at most once.",
   assumes:
-    "Each service changes its data and remembers the step in one transaction. Whatever must be undone can be undone at some time.",
-  doesNotPromise: "Isolation. Others see each step at once, also if it is undone later.",
-  costs: "2 messages for each step, and 2 for each that is undone.",
+    "A service updates its data and records the step in one local transaction. Every compensation eventually succeeds.",
+  doesNotPromise:
+    "Sagas are not isolated: other transactions see each step immediately, even if it is compensated later.",
+  costs: "Each step and each compensation takes 2 messages.",
   good: {
     configuration: "all-done",
-    title: "All services say yes",
+    title: "Every step succeeds",
     reaches: (s) => s.state.order1.phase === "done",
   },
   lanes: (all) => ["order1", "order2", "payment", "stock", "shipping"].filter((name) => all.includes(name)),
@@ -77,57 +83,58 @@ export const sagaPage: ProtocolPage = {
     const { phase } = s.state[process]
     return phase === "done" || phase === "undone" ? phase : phase === "idle" ? "free" : "waits"
   },
-  looks: { waits: "not ended", done: "done", undone: "undone" },
-  labels: { DoStep: "Do", UndoStep: "Undo", StepDone: "Done", StepRefused: "No", StepUndone: "Undone" },
+  looks: { waits: "in progress", done: "done", undone: "compensated" },
+  labels: { DoStep: "Do", UndoStep: "Undo", StepDone: "Done", StepRefused: "Rejected", StepUndone: "Undone" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
     order: (s, process) => isOrder(process) ? PHASES[s.state[process].phase] ?? "" : "–",
     "in effect": (s, process) => isOrder(process) ? "–" : String(leftAt(s, process)),
   },
   words: {
-    start: "Nobody has ordered yet.",
-    begin: ({ process }) => `A customer orders. ${process} asks the first service.`,
+    start: "No order has been placed yet.",
+    begin: ({ process }) => `A customer orders. ${process} requests the first step.`,
     DoStep: saysWhatIsDone,
     UndoStep: saysWhatIsUndone,
     StepDone: goesOn,
     StepRefused: goesOn,
     StepUndone: goesOn,
     timeout: ({ process, timer }) =>
-      `${process} has waited ${timer === "retry" ? "long, and asks again" : "too long, and gives up"}.`,
+      `${process} ${timer === "retry" ? "times out and retries" : "reaches its deadline and aborts"}.`,
     crash: ({ process }) => `${called(process)} crashes.`,
     restart: ({ after, process }) =>
       isOrder(process) && after.state[process].phase === "idle"
-        ? `${process} is back, and knows of no order.`
-        : `${called(process)} is back.`,
-    lose: ({ from }) => `A message of ${from} is lost.`,
+        ? `${process} restarts with no record of the order.`
+        : `${called(process)} restarts.`,
+    lose: ({ from }) => `A message from ${from} is lost.`,
   },
   claims: {
-    once: "nothing is done or undone twice",
-    inOrder: "the steps come in their order, and are undone the other way round",
-    whole: "the customer is told the truth, and no order is half done then",
-    orchestratorsWait: "an orchestrator has an alarm exactly while it needs one",
-    ends: "each order ends",
+    once: "no step or compensation takes effect twice",
+    inOrder: "steps take effect in order and are compensated in reverse order",
+    whole: "the reported outcome is true: all steps are in effect, or none",
+    orchestratorsWait: "an orchestrator's timers are set exactly while it needs them",
+    ends: "every saga eventually reports an outcome",
   },
   configurations: {
-    "all-done": { fails: "Nothing" },
-    refused: { fails: "The last service refuses, and messages are repeated" },
-    "refused-at-once": { fails: "The first service refuses" },
-    lossy: { fails: "A service refuses, and messages are lost again and again" },
-    crashes: { fails: "A service refuses, and somebody crashes again and again" },
-    "crashes-3": { fails: "The same with three services, and the orchestrator gives up at any time" },
-    deadline: { fails: "The same with two" },
-    "deadline-pivot": { fails: "Messages are lost, and the orchestrator gives up while it still can" },
-    "in-time": { fails: "Messages take up to a tick" },
-    "item-comes-back": { fails: "One order waits for an item that the other one gives back" },
-    "two-orders": { fails: "Two orders, crashes, and orchestrators that give up" },
+    "all-done": { fails: "No faults" },
+    refused: { fails: "The last step is rejected, and messages are duplicated" },
+    "refused-at-once": { fails: "The first step is rejected" },
+    lossy: { fails: "A step is rejected, and messages are lost without limit" },
+    crashes: { fails: "A step is rejected, and processes crash repeatedly" },
+    "crashes-3": { fails: "Three services, repeated crashes, and a deadline that may expire at any time" },
+    deadline: { fails: "Two services, repeated crashes, and a deadline that may expire at any time" },
+    "deadline-pivot": { fails: "Messages are lost, and the deadline may expire before the pivot step" },
+    "in-time": { fails: "Messages take up to one tick" },
+    "item-comes-back": { fails: "One order waits for an item that another order releases" },
+    "two-orders": { fails: "Two orders, with deadlines" },
     "sabotage-hanging": {
-      fails: "A service forgets what it was told to undo",
+      fails: "A service does not record a compensation that arrives before its step",
       story: {
         id: "refund-overtakes-payment",
-        title: "The refund comes first, and then the payment",
-        why: "The request to pay was slow. So the order was given up, and the refund had nothing to do.",
-        end: "The customer pays, and gets nothing.",
-        rule: "Remember what was undone, even if it was never done. Refuse it when it comes later.",
+        title: "The refund overtakes the payment",
+        why:
+          "The payment request is delayed, so the saga is aborted and the refund finds nothing to undo. The payment arrives afterwards.",
+        end: "The customer pays and receives nothing.",
+        rule: "Record a compensation even if its step never ran, and reject the step if it arrives later.",
         helps: "Seata calls this *hanging*.",
         troubles: ["Half of a transaction has happened", "Something happens twice, such as a payment"],
       },
@@ -136,42 +143,43 @@ export const sagaPage: ProtocolPage = {
       fails: "The orchestrator keeps its log in memory",
       story: {
         id: "nobody-knows",
-        title: "The orchestrator restarts, and forgets the order",
-        why: "Only the orchestrator knows which steps are missing. It kept that in memory.",
-        end: "The customer has paid, and never gets anything.",
-        rule: "Write down each step before you ask for it. Go on from there after a crash.",
+        title: "The orchestrator restarts and forgets the order",
+        why: "Only the orchestrator knows which steps remain, and it kept that in memory.",
+        end: "The customer has paid and never receives anything.",
+        rule: "Log each step before requesting it, and resume from the log after a crash.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-undone-twice": {
-      fails: "A service undoes a step each time it is asked",
+      fails: "A compensation is not idempotent",
       story: {
         id: "refunded-twice",
-        title: "The money is paid back twice",
-        why: "The orchestrator must ask until it is answered. So a compensation may be asked for again.",
+        title: "The payment is refunded twice",
+        why: "The orchestrator retries until it gets a response, so a compensation can be requested more than once.",
         end: "The customer has more money than before.",
-        rule: "Remember in the same transaction that the step is undone.",
+        rule: "Record the compensation in the same transaction as its effect.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
     "cannot-be-undone": {
-      fails: "A step cannot be undone",
+      fails: "A compensation never succeeds",
       story: {
         id: "cannot-be-undone",
-        title: "An order that never ends",
-        why: "The orchestrator can only ask again. It cannot go forwards either, because a service has refused.",
-        end: "The order stays half undone, until a person helps.",
-        rule: "What cannot be undone comes last, when nothing can fail any more.",
+        title: "A failing compensation blocks the saga forever",
+        why: "The orchestrator can only retry. It cannot move forward either, because a later step was rejected.",
+        end: "The order stays partly compensated until an operator intervenes.",
+        rule: "Put steps that cannot be compensated last, after every step that can fail.",
         troubles: ["Half of a transaction has happened"],
       },
     },
-    "last-item": { fails: "Two customers order the last item, and one of them gives it back" },
-    "sabotage-refusal-forgotten": { fails: "The same, and the stock forgets that it has refused" },
-    "sabotage-never-undone": { fails: "The orchestrator undoes only the last step" },
-    "sabotage-asks-once": { fails: "The orchestrator does not ask again" },
+    "last-item": { fails: "Two customers order the last item, and one order is compensated" },
+    "sabotage-refusal-forgotten": { fails: "The stock service does not record that it rejected a step" },
+    "sabotage-never-undone": { fails: "The orchestrator compensates only the last step" },
+    "sabotage-asks-once": { fails: "The orchestrator does not retry" },
+    "all-faults-5": { fails: "Two orders on three services: deadlines, crashes, lost messages and duplicates" },
   },
   next: {
-    "commit/two-phase-commit": "nobody sees a half, but all wait for each other",
-    "replication/redundant-workers": "a single step that happens once",
+    "commit/two-phase-commit": "no partial state is visible, but participants block",
+    "replication/redundant-workers": "a single step that takes effect once",
   },
 }

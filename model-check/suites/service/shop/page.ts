@@ -1,5 +1,5 @@
 /**
- * What the page of the shop says first.
+ * The specification page of the shop.
  *
  * @module
  */
@@ -32,62 +32,64 @@ const told = (s: any, process: string): string | undefined => {
 
 /** What the stores do when they reserve something, and when they take it. */
 const RESERVES: { readonly [store: string]: readonly [reserves: string, takes: string] } = {
-  inventory: ["reserves a book", "hands the book out"],
-  payment: ["reserves the money", "takes the money from the card"],
+  inventory: ["reserves a book", "commits the sale"],
+  payment: ["reserves the money", "commits the charge"],
 }
 
 /** A store is asked by a service. */
 const asked = ({ after, before, message, process }: Happening): string => {
   const { operation } = message
   const store = called(process)
-  if (operation._tag === "Look") return `${store} says what is left.`
+  if (operation._tag === "Look") return `${store} reports the stock and its version.`
   const stateIn = (s: any) => kept(s, process)?.transactions[operation.transaction]?.state
   const [reserves, takes] = RESERVES[process.split(".")[0] ?? ""] ?? []
-  if (stateIn(before) === stateIn(after)) return `${store} has decided that already.`
+  if (stateIn(before) === stateIn(after)) return `${store} repeats its earlier result.`
   switch (stateIn(after)) {
     case "prepared":
       return `${store} ${reserves}.`
     case "committed":
       return `${store} ${takes}.`
     default:
-      return `${store} ${operation._tag === "Abort" ? "keeps what was reserved" : "refuses"}.`
+      return `${store} ${operation._tag === "Abort" ? "aborts the order" : "votes no"}.`
   }
 }
 
 /** A service hears from a store, or is given an order. */
 const goesOn = ({ after, before, process }: Happening): string => {
   const [was, is] = [before.state[process]["orders.working"], after.state[process]["orders.working"]]
-  if (was === is) return `${process} knows that already.`
-  if (is === null) return `${process} tells the customer.`
+  if (was === is) return `${process} has already handled this.`
+  if (is === null) return `${process} sends the result to the customer.`
   switch (is.step) {
     case "look":
-      return `${process} takes the order, and asks what is left.`
+      return `${process} starts the order and reads the stock.`
     case "reserveGoods":
-      return `${process} wants to reserve a book.`
+      return `${process} asks the inventory to prepare.`
     case "reserveMoney":
-      return `${process} wants to reserve the money.`
+      return `${process} asks the payment store to prepare.`
     case "takeGoods":
-      return `${process} takes the book.`
+      return `${process} asks the inventory to commit.`
     case "takeMoney":
-      return `${process} takes the money.`
+      return `${process} asks the payment store to commit.`
     default:
-      return `${process} gives the book back.`
+      return `${process} asks the inventory to abort.`
   }
 }
 
-/** The page of the shop. */
+/** The summary and failure scenarios of the shop. */
 export const shopPage: ProtocolPage = {
   group: "service",
-  purpose: "Customers order goods from many small services, any one of which may stop.",
+  keywords: ["microservices", "distributed transaction", "order service"],
+  purpose:
+    "A microservice shop that commits orders across replicated inventory and payment stores with two-phase commit, and survives the failure of any one server.",
   idea:
-    "A balancer passes each order on to one of several services. That one reserves the goods and the money, and takes both when both are reserved.",
-  surprise: "Leave out any one part, and a customer pays twice, pays for nothing, or waits for ever.",
+    "A load balancer routes each order to a stateless order service, which reserves the goods and the money and then commits both. If that service fails, a retry or the balancer's recovery lets another one finish the order.",
+  surprise: "Remove any one component, and a customer pays twice, pays for nothing, or waits forever.",
   promises:
-    "Nobody pays twice, or for nothing. No more is sold than there is. What a customer was told stays true when any one server stops.",
-  assumes: "Each store goes on while one of its servers is up. The balancer does not stop.",
+    "No customer pays twice or for nothing, and nothing is oversold. A confirmed order survives the failure of any one server. Every reservation is eventually committed or released, even if its customer gives up.",
+  assumes: "One order service and one server of each store stay up. The load balancer does not stop.",
   doesNotPromise:
-    "That an order is accepted while there are goods: two that come at once may both be too late for the version that they saw.",
-  costs: "13 messages for an order, with stores of one server each.",
+    "An order may be rejected although goods are in stock, because a concurrent order has changed the version that it read. The two stores commit one after the other, so a reader can see one commit first.",
+  costs: "With single-server stores, an order takes 13 messages, and one more to report it to the balancer.",
   good: {
     configuration: "one-order",
     title: "A customer orders the only book",
@@ -106,103 +108,112 @@ export const shopPage: ProtocolPage = {
     const states = new Set(Object.values(kept(s, process)?.transactions ?? {}).map(({ state }) => state))
     return states.has("committed") ? "done" : states.has("prepared") ? "waits" : "free"
   },
-  looks: { waits: "not ended", done: "bought", undone: "refused" },
-  labels: { KeyedRequest: "Order", Routed: "Order", Request: "Ask", Response: "Answer", Completed: "Result" },
+  looks: { waits: "in progress", done: "bought", undone: "rejected" },
+  labels: { KeyedRequest: "Order", Routed: "Order", Request: "Request", Response: "Response", Completed: "Result" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    "what is left": (s, process) => kept(s, process) === undefined ? "–" : leftAt(s, process),
-    "was told": (s, process) => isCustomer(process) ? told(s, process) ?? "nothing" : "–",
+    balance: (s, process) => kept(s, process) === undefined ? "–" : leftAt(s, process),
+    result: (s, process) => isCustomer(process) ? told(s, process) ?? "nothing" : "–",
   },
   words: {
     start: "Each customer orders a book.",
-    KeyedRequest: ({ from }) => `The balancer passes the order of ${from} on.`,
+    KeyedRequest: ({ from }) => `The balancer routes the order of ${from}.`,
+    Finished: ({ message }) => `The balancer learns that the order of ${message.client} is finished.`,
     Routed: goesOn,
     Request: asked,
     Response: goesOn,
     Completed: ({ message, process }) =>
       message.result === "ordered"
-        ? `${process} hears that the book is bought.`
-        : `${process} hears that there is no book.`,
-    Copy: ({ process }) => `${called(process)} has a copy of the request.`,
-    Copied: ({ process }) => `${called(process)} hears that the copy is there.`,
-    NewView: ({ process }) => `${called(process)} hears who serves from now on.`,
+        ? `${process} receives the confirmation of its order.`
+        : `${process} learns that its order is rejected.`,
+    Copy: ({ process }) => `${called(process)} applies the replicated request.`,
+    Copied: ({ process }) => `${called(process)} receives the confirmation of its backup.`,
+    NewView: ({ process }) => `${called(process)} receives the new view.`,
     timeout: ({ process }) =>
       isCustomer(process)
-        ? `${process} has waited long, and asks again.`
-        : `${called(process)} takes a server for failed.`,
-    stop: ({ process }) => `${called(process)} stops for good.`,
+        ? `${process} times out and retries.`
+        : process === "balancer" ?
+        "The balancer sends the unfinished orders to the next service."
+        : `${called(process)} suspects a server.`,
+    stop: ({ process }) => `${called(process)} stops permanently.`,
   },
   claims: {
-    chargedOnce: "nobody pays twice",
-    neverNegative: "no more is sold than there is",
-    agree: "goods and money go together",
-    keepsOrders: "what was bought stays bought",
-    refusedIsFree: "who was refused does not pay",
-    answered: "every order is answered in the end",
+    chargedOnce: "no customer is charged twice",
+    neverNegative: "nothing is oversold",
+    agree: "no order is committed in one store and aborted in the other",
+    keepsOrders: "a confirmed order stays committed",
+    refusedIsFree: "a rejected order is not charged",
+    answered: "every order eventually gets a result",
   },
   configurations: {
-    "one-order": { fails: "Nothing; the customer may ask again too early" },
-    "last-book": { fails: "Two customers want the last book, and ask again" },
-    "no-money": { fails: "There is no money on the cards" },
-    "service-stops": { fails: "The same two customers, and a service stops" },
-    "answered-in-the-end": { fails: "A service stops, and messages are repeated again and again" },
+    "one-order": { fails: "No faults; the customer may retry prematurely" },
+    "last-book": { fails: "Two customers compete for the last book, with retries" },
+    "no-money": { fails: "The cards have no funds" },
+    "service-stops": { fails: "Two customers compete for the last book, and an order service stops" },
+    "answered-in-the-end": { fails: "An order service stops, and messages are duplicated without limit" },
     "stores-fail-over": { fails: "A server of each store stops" },
-    "payment-fails-over": { fails: "A server of the payments stops, and the customer asks again" },
-    "any-requests": { fails: "A store is asked for anything, in any order" },
+    "payment-fails-over": { fails: "A payment server stops, and the customer retries" },
+    "any-requests": { fails: "A store receives arbitrary requests in any order" },
     "key-of-attempt": {
-      fails: "Each service makes a key of its own for the stores",
+      fails: "Each order service generates its own transaction id",
       story: {
         id: "paid-twice",
-        title: "The customer asks again, and pays twice",
-        why: "Two services work at the same order. For the stores these are two orders.",
-        end: "The customer has two books, and has paid for both.",
-        rule: "Pass the key of the customer on to every store.",
+        title: "The customer retries and pays twice",
+        why: "Two services process the same order under different transaction ids, so the stores see two orders.",
+        end: "The customer has two books and has paid for both.",
+        rule: "Pass the customer's idempotency key on to every store.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
     "no-version": {
-      fails: "A service takes the book, whatever has happened since it looked",
+      fails: "A service reserves the book without checking the version that it read",
       story: {
         id: "sold-twice",
         title: "The last book is sold twice",
-        why: "Both services have looked before either of them has taken it.",
-        end: "There is one book less than none.",
-        rule: "Take a thing only in the version that you have seen.",
+        why: "Both services read the stock before either of them reserves the book.",
+        end: "The stock is −1.",
+        rule: "Make the reservation conditional on the version that was read.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
-    "one-phase-paid": { fails: "Each store takes what it has at once, and there is money" },
+    "one-phase-paid": { fails: "Each store commits without a prepare phase, and the card has funds" },
     "one-phase": {
-      fails: "Each store takes what it has at once",
+      fails: "Each store commits without a prepare phase",
       story: {
         id: "not-paid",
-        title: "The book is gone, and nobody has paid",
-        why: "The book was given away before the card was looked at.",
-        end: "There is no money on the card, and no way to get the book back.",
-        rule: "Reserve everything first. Take it when all is reserved.",
+        title: "The book is shipped but never paid for",
+        why: "The inventory committed before the payment store had voted.",
+        end: "The card has no funds, and the sale cannot be rolled back.",
+        rule: "Prepare in all stores before committing in any.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-answers-early": {
-      fails: "A store answers before its second server has a copy",
+      fails: "A store acknowledges before replicating",
       story: {
         id: "order-lost",
-        title: "The order was confirmed, and is lost",
-        why: "Only one server knew of it, and that one has stopped.",
-        end: "The customer was told that the book is bought. The store knows nothing of it.",
-        rule: "Answer when another server has a copy.",
+        title: "A confirmed order is lost",
+        why: "Only one server had the order, and that server has stopped.",
+        end: "The customer has a confirmation, but the store has no record of the order.",
+        rule: "Acknowledge only after the backup has confirmed the request.",
       },
     },
-    "one-server": { fails: "The inventory has one server, which stops" },
-    "one-service": { fails: "There is one order service, which stops" },
-    "sticky-balancer": { fails: "The balancer always chooses the same service, which stops" },
+    "one-server": { kind: "flawed", fails: "The inventory has a single server, which stops" },
+    "one-service": { kind: "flawed", fails: "The only order service stops" },
+    "sticky-balancer": { kind: "flawed", fails: "The balancer always picks the same service, which stops" },
     "sabotage-refuses-alone": {
-      fails: "A service that sees no book aborts the order, which another one has reserved it for",
+      fails: "A service that sees no stock aborts an order that another service has already prepared",
     },
-    "sabotage-asks-once": { fails: "Customers do not ask again" },
+    "sabotage-asks-once": { fails: "Customers do not retry" },
+    "customer-gives-up": { fails: "An order service stops, and the customer does not retry" },
+    "all-faults-5": {
+      fails: "Five order services: one stops, one restarts, both stores fail over, and messages are duplicated",
+    },
+    "service-faults-5": { fails: "Five order services: one stops, one restarts, and messages are duplicated" },
+    "sabotage-no-recovery": { fails: "An order service stops, the customer does not retry, and recovery is off" },
   },
   next: {
-    "commit/two-phase-commit": "when the coordinator keeps the decision",
-    "replication/primary-backup": "how a store goes on when a server stops",
+    "commit/two-phase-commit": "the classic form, in which the coordinator logs the decision",
+    "replication/primary-backup": "how a store survives the failure of a server",
   },
 }

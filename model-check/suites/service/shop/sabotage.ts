@@ -1,5 +1,5 @@
 /**
- * A way to break the order services of the shop: the suite says what a model does then, and a conformance test what real services do.
+ * Seeded bugs in the order services, shared by the suite and by the conformance test that runs real services.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What the page of the transactional outbox says first.
+ * The specification page of the transactional outbox.
  *
  * @module
  */
@@ -10,21 +10,24 @@ const SERVICE = "service"
 /** How often the consumer has done something for an order. */
 const times = (s: any, order: string): number => s.object.consumer.filter((done: unknown) => done === order).length
 
-/** The page of the transactional outbox. */
+/** The summary and failure scenarios of the transactional outbox. */
 export const transactionalOutboxPage: ProtocolPage = {
   group: "service",
-  purpose: "A service writes an order into its database, and another service hears of it: always, and only then.",
+  keywords: ["dual write", "outbox pattern", "idempotent consumer", "Debezium"],
+  usedIn: "Debezium's outbox event router, and the outboxes of MassTransit and NServiceBus.",
+  purpose:
+    "The transactional outbox solves the dual write problem: a service publishes an event if and only if its database transaction commits.",
   idea:
-    "The service writes the event into its own database too, in the same transaction. A relay sends it from there until the consumer answers.",
-  surprise: "The order is saved, the server crashes, and nobody else ever hears of the order.",
+    "The service writes the event to an outbox table in the same transaction as the order. A polling relay sends it until an idempotent consumer acknowledges it.",
+  surprise: "With a dual write, one crash leaves a committed order whose event is never published.",
   promises:
-    "The consumer hears of each committed order, and of no other. It acts on each once, whatever crashes, and whatever is lost, late or repeated.",
-  assumes: "The consumer writes the number of the event and what it does about it in one transaction.",
-  doesNotPromise: "That events come in the order in which they were committed, or at once.",
-  costs: "2 messages for each event, and a table that the relay looks through again and again.",
+    "The consumer processes the event of every committed order exactly once, and no other event, despite crashes and lost, delayed or duplicated messages.",
+  assumes: "The consumer stores the event's id in the same transaction as its effect.",
+  doesNotPromise: "Events may arrive late, and not in commit order.",
+  costs: "Each event takes 2 messages, and the relay polls one table.",
   good: {
     configuration: "two-orders",
-    title: "The order is committed, and the consumer hears of it",
+    title: "The order commits, and the consumer processes its event",
     reaches: ({ object, state }) =>
       object.consumer.length === 1 && state.service.outbox.some(({ isSent }: any) => isSent),
   },
@@ -37,100 +40,104 @@ export const transactionalOutboxPage: ProtocolPage = {
       ? "done"
       : "free"
   },
-  looks: { done: "has the order", undone: "has done what it should not" },
+  looks: { done: "has the order", undone: "has processed an event wrongly" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    "has committed": (s, process) => process === SERVICE ? s.committed.service.join(", ") || "nothing" : "–",
-    "has acted on": (s, process) => process === SERVICE ? "–" : s.object.consumer.join(", ") || "nothing",
+    committed: (s, process) => process === SERVICE ? s.committed.service.join(", ") || "nothing" : "–",
+    processed: (s, process) => process === SERVICE ? "–" : s.object.consumer.join(", ") || "nothing",
   },
-  labels: { KeyedRequest: "Event", Completed: "Done" },
+  labels: { KeyedRequest: "Event", Completed: "Ack" },
   words: {
     start: "The outbox is empty.",
     begin: ({ after, args: { order } }) => {
       const number = after.state.service.lastId
       return after.status.service === "down"
-        ? `The service begins the transaction of ${order}, and crashes.`
-        : `The service begins the transaction of ${order}: its event gets the number ${number}.`
+        ? `The service starts the transaction of ${order} and crashes.`
+        : `The service starts the transaction of ${order}; its event gets id ${number}.`
     },
     commit: ({ after, args: { order } }) =>
       after.status.service === "down"
-        ? `The service commits ${order}, and crashes.`
+        ? `The service commits ${order} and crashes.`
         : `The service commits ${order}.`,
     KeyedRequest: ({ after, before, message: { request } }) =>
       times(after, request.value) === times(before, request.value)
-        ? "The consumer knows the event, and only answers."
+        ? "The consumer recognises the duplicate and only acknowledges it."
         : times(after, request.value) > 1
-        ? `The consumer acts on ${request.value} again.`
-        : `The consumer acts on ${request.value}${after.status.consumer === "down" ? ", and crashes" : ""}.`,
-    Completed: "The relay marks the event: it is sent.",
+        ? `The consumer processes ${request.value} again.`
+        : `The consumer processes ${request.value}${after.status.consumer === "down" ? ", and crashes" : ""}.`,
+    Completed: "The relay marks the event as sent.",
     timeout: ({ after, before }) =>
       after.network.length > before.network.length
-        ? "The relay looks into the outbox, and sends what it finds."
-        : "The relay looks into the outbox, and sends nothing new.",
+        ? "The relay polls the outbox and sends the unmarked events."
+        : "The relay polls the outbox and sends nothing new.",
     crash: ({ process }) => process === SERVICE ? "The service crashes." : "The consumer crashes.",
-    restart: ({ process }) => process === SERVICE ? "The service is back." : "The consumer is back.",
-    lose: ({ message }) => message._tag === "KeyedRequest" ? "The event is lost on its way." : "The answer is lost.",
+    restart: ({ process }) => process === SERVICE ? "The service restarts." : "The consumer restarts.",
+    lose: ({ message }) => message._tag === "KeyedRequest" ? "The event is lost." : "The acknowledgement is lost.",
   },
   claims: {
-    onlyCommitted: "the consumer acts on committed orders only",
-    once: "it acts on each at most once",
-    allMarked: "the relay has nothing left to send, again and again",
-    inTheEnd: "in the end it has acted on every committed order",
+    onlyCommitted: "the consumer processes only events of committed orders",
+    once: "each event takes effect at most once",
+    allMarked: "the outbox is drained infinitely often",
+    inTheEnd: "the event of every committed order eventually takes effect",
   },
   configurations: {
-    "two-orders": { fails: "Messages are lost or repeated again and again" },
-    "every-tick": { fails: "The same, while the relay looks every tick" },
-    crashes: { fails: "The same, and one crash" },
+    "two-orders": { fails: "Messages are lost and duplicated without limit" },
+    "every-tick": { fails: "Messages are lost and duplicated, and the relay polls on every tick" },
+    crashes: { fails: "Messages are lost and duplicated, and a process crashes" },
     "sabotage-order-then-event": {
-      fails: "No outbox: first the order, then the event",
+      fails: "Dual write: commit first, then publish",
       story: {
         id: "order-then-event",
-        title: "The order is saved, and nobody knows",
-        why: "The event was to be sent after the transaction. When the service is back, it does not know that.",
+        title: "The order commits, but its event is never published",
+        why:
+          "The service crashes between the commit and the publication. After the restart, it has no record of the pending event.",
         end: "The customer has an order that is never shipped.",
-        rule: "Write the event in the transaction of the order, and send it from there.",
+        rule: "Write the event in the order's transaction, and publish it from there.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-event-then-order": {
-      fails: "No outbox: first the event, then the order",
+      fails: "Dual write: publish first, then commit",
       story: {
         id: "event-then-order",
-        title: "An order is shipped that does not exist",
-        why: "The event is sent while the transaction is open. It may still fail, and the event cannot be taken back.",
-        end: "The consumer has acted on an order that is not in the database.",
-        rule: "Send nothing before the order is committed.",
+        title: "An order that does not exist is shipped",
+        why:
+          "The event is published while the transaction is open. The transaction can still roll back, but the event cannot.",
+        end: "The consumer has processed an order that is not in the database.",
+        rule: "Publish nothing before the transaction commits.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-above-the-last": {
-      fails: "The relay asks for numbers above the last one that it has sent",
+      fails: "The relay polls for ids above the last one that it sent",
       story: {
         id: "above-the-last",
-        title: "The relay skips an event, for ever",
+        title: "The relay skips an event forever",
         why:
-          "Numbers are given when transactions begin. The relay has sent number 2 when the transaction with number 1 commits.",
-        end: "The event of o1 stays in the outbox. The relay never looks below number 2 again.",
-        rule: "Mark each event that was sent, and ask for those without a mark.",
+          "Ids are assigned when transactions start. The relay has already sent event 2 when the transaction of event 1 commits.",
+        end: "The event of o1 stays in the outbox, because the relay never looks below id 2 again.",
+        rule: "Mark each event when it is acknowledged, and poll for unmarked events.",
         troubles: ["Half of a transaction has happened"],
       },
     },
     "sabotage-mark-apart": {
-      fails: "The consumer writes the number of the event in a transaction of its own",
+      fails: "The consumer stores the event's id in a separate transaction",
       story: {
         id: "mark-apart",
-        title: "The consumer crashes, and ships twice",
-        why: "It has shipped the order, and not yet noted the event. So the relay sends that again.",
-        end: "The customer gets two parcels.",
-        rule: "Write the number of the event in the transaction of its effect.",
+        title: "The consumer crashes and ships twice",
+        why:
+          "The consumer shipped the order but crashed before storing the event's id, so it does not recognise the redelivery.",
+        end: "The customer receives two parcels.",
+        rule: "Store the event's id in the same transaction as its effect.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
-    "sabotage-marked-too-early": { fails: "The relay marks an event when it sends it, and not when it is answered" },
-    "sabotage-not-idempotent": { fails: "The consumer does not look for the number of the event" },
+    "sabotage-marked-too-early": { fails: "The relay marks an event when it is sent, not when it is acknowledged" },
+    "sabotage-not-idempotent": { fails: "The consumer does not deduplicate events" },
+    "all-faults": { fails: "Five orders: two crashes, two lost messages and two duplicates" },
   },
   next: {
-    "service/idempotency-key": "how the consumer knows what it has done",
-    "commit/two-phase-commit": "when both must commit at the same time",
+    "service/idempotency-key": "how the consumer deduplicates",
+    "commit/two-phase-commit": "when both services must commit atomically",
   },
 }

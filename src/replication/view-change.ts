@@ -1,0 +1,78 @@
+/**
+ * View changes that the view service and the failover manager share: joins, and the replacement of a leader whose
+ * successors are not known to have the state.
+ *
+ * @module
+ */
+import { Schema } from "effect"
+import { machine, type MachineState } from "../system/machine.ts"
+import { andThen, ignore, type MessageContext, type Reaction } from "../system/process.ts"
+import { nextView, ReplicaView, ViewMessage } from "./view.ts"
+
+/** The durable state of a process that decides views. */
+export const viewKeeperFields = {
+  view: ReplicaView,
+  /** Present while the first member must be replaced, and the others have been asked whether they have the state. */
+  vacancy: Schema.optionalKey(Schema.Struct({
+    /** The first member's `Join`, if it has restarted. It is served as soon as another member can lead. */
+    join: Schema.NullOr(ViewMessage.cases.Join),
+  })),
+}
+
+const keeper = machine({ durable: viewKeeperFields, messages: ViewMessage })
+type State = MachineState<typeof keeper>
+type Message<Tag extends keyof typeof ViewMessage.cases> = (typeof ViewMessage.cases)[Tag]["Type"]
+
+/**
+ * The handlers for `Join`, `Complete` and `HasState`.
+ *
+ * @param successors - the members that may take over from the first one.
+ * @param install - makes a view the current one and announces it.
+ */
+export const viewChanges = ({ install, successors }: {
+  readonly successors: (view: ReplicaView) => ReadonlyArray<string>
+  readonly install: (view: ReplicaView, joined: string, previous: ReplicaView) => Reaction<State>
+}) => {
+  const { broadcast, next } = keeper
+
+  /** No successor is known to have the state. One may have it anyway: the leader's crash can lose the `Complete`. */
+  const inquire = (state: State, join: Message<"Join"> | null) => {
+    const candidates = successors(state.view)
+    if (candidates.length === 0) return next(state)
+    return next(
+      { ...state, vacancy: { join: join ?? state.vacancy?.join ?? null } },
+      state.vacancy === undefined ? broadcast(candidates, { _tag: "StateQuery", view: state.view.number }) : [],
+    )
+  }
+
+  /** A member that asks to join has crashed and lost its state, so it moves to the end. */
+  const admit = (state: State, server: string, join: Message<"Join">) => {
+    const view = nextView(state.view, server, [server])
+    if (view === undefined) return successors(state.view).length === 0 ? ignore : inquire(state, join)
+    const { incarnation } = join
+    const known = incarnation !== undefined && { incarnations: { ...view.incarnations, [server]: incarnation } }
+    return install({ ...view, ...known }, server, state.view)
+  }
+
+  const completed = ({ vacancy, view }: State, complete: ReadonlyArray<string>) =>
+    andThen<State>(
+      next({ view: { ...view, complete } }),
+      (state) => vacancy?.join ? admit(state, view.members[0]!, vacancy.join) : ignore,
+    )
+
+  return {
+    inquire,
+    receive: {
+      // A server that asks in an earlier view learns of the current one, and asks again.
+      Join: (state: State, join: Message<"Join">, { from }: MessageContext) =>
+        join.view === state.view.number ? admit(state, from, join) : ignore,
+      Complete: (state: State, { view }: Message<"Complete">) =>
+        view === state.view.number ? completed(state, state.view.members) : ignore,
+      HasState: (state: State, { view }: Message<"HasState">, { from }: MessageContext) => {
+        const { complete, members, number } = state.view
+        if (view !== number || complete.includes(from)) return ignore
+        return completed(state, members.filter((name) => name === from || complete.includes(name)))
+      },
+    },
+  }
+}
