@@ -59,7 +59,7 @@ export interface CheckpointOptions {
  * @category Checking
  */
 export interface CheckOptions
-  extends Omit<SearchOptions, "memory" | "search">, Pick<WalkOptions, "walks" | "depth" | "replay">
+  extends Omit<SearchOptions, "memory" | "search">, Pick<WalkOptions, "walks" | "depth" | "replay" | "scheduler">
 {
   /**
    * The search strategy:
@@ -134,6 +134,7 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
   "walks",
   "depth",
   "replay",
+  "scheduler",
   "signal",
   "slice",
   "onProgress",
@@ -144,7 +145,7 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
 ]
 
 /** What is only for walks, and what is for none. */
-const OF_WALKS = ["walks", "depth", "replay"] as const
+const OF_WALKS = ["walks", "depth", "replay", "scheduler"] as const
 const NOT_OF_WALKS = ["maxDepth", "maxStates", "exact"] as const
 
 /** A search by several threads, or by several processes one after the other. */
@@ -201,13 +202,13 @@ const refuseUnkept = (
 /** Validates the options and creates the search that they select. */
 export const searchOf = (
   model: Model<any>,
-  { checkpoint, cluster, depth, replay, search = "bfs", threads, walks, ...options }:
+  { checkpoint, cluster, depth, replay, scheduler, search = "bfs", threads, walks, ...options }:
     & Omit<CheckOptions, "signal" | "onProgress" | "slice">
     & {
       readonly memory: number
     },
 ): Search => {
-  const given: { readonly [option: string]: unknown } = { ...options, depth, replay, walks }
+  const given: { readonly [option: string]: unknown } = { ...options, depth, replay, scheduler, walks }
   const refused = (search === "walk" ? NOT_OF_WALKS : OF_WALKS).find((option) =>
     ![undefined, false].includes(given[option] as undefined)
   )
@@ -232,6 +233,7 @@ export const searchOf = (
         ...options,
         ...(walks !== undefined && { walks }),
         ...(depth !== undefined && { depth }),
+        ...(scheduler !== undefined && { scheduler }),
         ...(replay !== undefined && { replay }),
       })
     case "dfid":

@@ -58,6 +58,8 @@ export interface PropertyResult<S = PlainState> {
   readonly fairness?: ReadonlyArray<KeptFairness>
   /** For random walks: the choices that reproduce the trace, as in `walks(model)(replay)`. */
   readonly replay?: ReadonlyArray<number>
+  /** For random walks and a `reachable` property: the number of walks that reached it. */
+  readonly reachedBy?: number
 }
 
 /**

@@ -63,7 +63,7 @@ export const renderProperty = <Values, Step>(
   model: Model<any>,
   renderer: Renderer<Values, Step>,
 ): RenderedProperty<Values, Step> => {
-  const { fairness, kind, name, parameters, replay, trace, verdict } = result
+  const { fairness, kind, name, parameters, reachedBy, replay, trace, verdict } = result
   const reason = renderer.reason?.(model, result)
   const { texts = asTheyAre } = renderer
   return texts({
@@ -77,6 +77,7 @@ export const renderProperty = <Values, Step>(
     }),
     ...(reason !== undefined && { reason }),
     ...(replay !== undefined && { replay }),
+    ...(reachedBy !== undefined && { reachedBy }),
   })
 }
 

@@ -86,6 +86,9 @@ export const CheckResult = Schema.Struct({
     replay: Schema.optionalKey(Schema.Array(Count)).annotate({
       description: "for random walks: the value of --replay that reproduces the trace",
     }),
+    reachedBy: Schema.optionalKey(Count).annotate({
+      description: "for random walks and a reachable property: the number of walks that reached it",
+    }),
   })),
   coverage: Schema.Array(
     Schema.Struct({

@@ -23,7 +23,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     expected: expected.verdict,
     asExpected: isAsExpected(outcome),
     ...(differing.length > 0 && { differences: differing }),
-    properties: report.properties.map(({ fairness, kind, name, parameters, replay, trace, verdict }) => ({
+    properties: report.properties.map(({ fairness, kind, name, parameters, reachedBy, replay, trace, verdict }) => ({
       name,
       kind,
       verdict,
@@ -31,6 +31,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
       ...(trace !== undefined && { trace }),
       ...(fairness !== undefined && { fairness }),
       ...(replay !== undefined && { replay }),
+      ...(reachedBy !== undefined && { reachedBy }),
     })),
     coverage: report.coverage,
     stuttering: report.stuttering,

@@ -275,6 +275,15 @@ export const belowTrace = (
   ...(property.replay === undefined ? [] : [`reproduce with: --search walk --replay ${property.replay.join()}`]),
 ]
 
+const walksWords = (walks: number): string => `${count(walks)} ${walks === 1 ? "walk" : "walks"}`
+
+/** Warns of the `reachable` properties that no walk reached, unless a violation ended the run early. */
+const unreachedLines = ({ properties, verdict }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
+  const names = properties.filter(({ reachedBy }) => reachedBy === 0).map(({ name }) => name)
+  if (names.length === 0 || verdict === "violated") return []
+  return [`  ${paint("yellow", `warning: no walk reached ${names.join(", ")}; try more --walks or a larger --depth`)}`]
+}
+
 /** Formats the verdict of a property, with its trace. */
 export const propertyLines = (
   property: PropertyInWords,
@@ -282,14 +291,15 @@ export const propertyLines = (
   paint: Paint,
   telling: Telling = {},
 ): ReadonlyArray<string> => {
-  const { kind, name, parameters: args = "", trace, verdict } = property
+  const { kind, name, parameters: args = "", reachedBy, trace, verdict } = property
   const { longest = Infinity } = telling
   const wanted = expected.verdict === "violated" && expected.property === name
   const style = verdict === "incomplete" ? "yellow" : (verdict === "violated") === wanted ? "green" : "red"
   const length = trace === undefined ? "" : `, ${steps(trace.steps.length - 1)}`
+  const reached = reachedBy === undefined ? "" : `, reached by ${count(reachedBy)} of ${walksWords(report.walks ?? 0)}`
   const shown = shownSteps(property, telling).map((line) => shortened(line, longest))
   return [
-    `  ${paint(style, verdict.padEnd(10))} ${name} (${kind}${args && ` for ${args}`}${length})`,
+    `  ${paint(style, verdict.padEnd(10))} ${name} (${kind}${args && ` for ${args}`}${length}${reached})`,
     ...indented(shown, 4).map((line) => line.startsWith("     ") ? paint("dim", line) : line),
     ...(shown.length > 0 || trace === undefined ? indented(belowTrace(property, report), 4) : []),
   ]
@@ -360,7 +370,7 @@ const exploredWords = ({ depth, distinct, generated, symmetric, walks }: ReportI
     ? `${count(distinct)} distinct ${distinct === 1 ? "state" : "states"}${upToWords(symmetric)}, ${
       count(generated)
     } generated, depth ${depth}`
-    : `${count(walks)} ${walks === 1 ? "walk" : "walks"}, ${count(generated)} steps in total, longest ${depth - 1}`
+    : `${walksWords(walks)}, ${count(generated)} steps in total, longest ${depth - 1}`
 
 /** The level of detail of a text report. */
 export interface Telling {
@@ -399,6 +409,7 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
     ...outsideLines(report, paint),
     ...stutteringLines(outcome, paint),
     ...vacuousLines(report, paint),
+    ...unreachedLines(report, paint),
     ...remarkLines(report),
     ...assumptionLines(report),
     ...(error === undefined ? differences(report, expected) : [])
@@ -417,6 +428,7 @@ export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string 
   const lines = [
     ...(outcome.allowStutters.length > 0 ? stutteringLines(outcome, paint) : []),
     ...vacuousLines(outcome.report, paint),
+    ...unreachedLines(outcome.report, paint),
     ...remarkLines(outcome.report),
     // The bounds of a system alone are no reason to single it out: its definition states them.
     ...(outcome.report.assumptions?.some(({ kind }) => kind !== "bound") ? assumptionLines(outcome.report) : []),

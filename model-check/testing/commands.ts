@@ -6,16 +6,15 @@
  *
  * @module
  */
-import { Effect } from "effect"
 import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
 import type { Variables } from "../../src/model/variable.ts"
 import { key } from "../engine/state/fingerprint.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
-import { traceLines } from "../report/trace.ts"
 import { showAction } from "../report/value.ts"
-import { NotAsExpected } from "./not-as-expected.ts"
-import { type SeenState, unlike } from "./observation.ts"
+import { type Acting, performStep } from "./perform-step.ts"
+
+export type { Acting }
 
 /** The `cloneMethod` of fast-check, which is an optional dependency and cannot be imported here. */
 const CLONE = Symbol.for("fast-check/cloneMethod")
@@ -38,22 +37,10 @@ export interface ModelRun {
 export interface ModelCommand<S> {
   /** Whether any action of the model is enabled. */
   readonly check: (run: Readonly<ModelRun>) => boolean
-  /** @throws {@link NotAsExpected} if the system diverges from the model. */
+  /** @throws {@link touchstone/testing!NotAsExpected | NotAsExpected} if the system diverges from the model. */
   readonly run: (run: ModelRun, system: S) => Promise<void>
   /** The command's label in fast-check's output. */
   readonly toString: () => string
-}
-
-/**
- * The implementation of each action on a system `S`. Each returns the part of the state that it observed, or `{}`.
- *
- * @category Model-based testing
- */
-export type Acting<V extends Variables, A, S> = {
-  readonly [action in keyof A]: (
-    system: S,
-    parameters: A[action],
-  ) => SeenState<V> | PromiseLike<SeenState<V>> | Effect.Effect<SeenState<V>, unknown>
 }
 
 /**
@@ -122,14 +109,14 @@ export const commandsOf = <V extends Variables, A, S>(
         run.steps.push(step)
         const { action, parameters } = step
         text = showAction(action, parameters)
-        const given = await actions[action as keyof A](system, parameters as A[keyof A])
-        const seen = Effect.isEffect(given) ? await Effect.runPromise(given as Effect.Effect<SeenState<V>>) : given
-        const lines = [...unlike(model.variables, compiled.plain(step.state), seen)]
-        if (lines.length === 0) return
-        const trace = traceLines(model, compiled.trace(run.start, run.steps))
-        throw new NotAsExpected({
-          message: [`${model.name}: the system diverges from the model`, ...trace, ...lines].join("\n  "),
-        })
+        const state = compiled.plain(step.state)
+        await performStep(
+          model,
+          actions,
+          system,
+          { action, parameters, state },
+          () => compiled.trace(run.start, run.steps),
+        )
       },
       toString: () => text,
     }

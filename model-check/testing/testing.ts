@@ -25,7 +25,6 @@ import { show } from "../../src/model/show.ts"
 import { check, type CheckOptions } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
 import type { Report } from "../engine/report.ts"
-import { isDecidedByWalks } from "../engine/walk/walk.ts"
 import { drawnIn } from "../report/failure-page.ts"
 import { differences, type Outcome } from "../report/judgement.ts"
 import { inWords } from "../report/outcome-text.ts"
@@ -58,7 +57,7 @@ export { assertRefines, type LoggedTrace, type TraceAssertionOptions } from "./t
  *
  * @category Model checking
  */
-export interface TestOptions extends Omit<CheckOptions, "search" | "walks" | "depth" | "replay"> {
+export interface TestOptions extends Omit<CheckOptions, "search" | "walks" | "depth" | "replay" | "scheduler"> {
   readonly search?: "bfs" | "dfs" | "dfid"
 }
 
@@ -249,11 +248,12 @@ export const violates = <M extends Model<any>>(
  *
  * @category Fuzzing
  */
-export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "seed" | "replay"> {}
+export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "seed" | "replay" | "scheduler"> {}
 
 /**
  * Fuzzes a model that is too large to check exhaustively, by random simulation: 10,000 walks of at most 100 steps by
- * default. A violating walk is shrunk before it is reported. Unlike {@link holds}, a pass proves nothing.
+ * default. A violating walk is shrunk before it is reported. It also fails if no walk reaches one of the
+ * `reachable` properties. Unlike {@link holds}, a pass proves nothing.
  *
  * @param model - the model, which may have infinitely many states.
  * @param options - the number of `walks`, their `depth` in steps and the `seed`; or `replay`, the numbers that a
@@ -281,9 +281,13 @@ export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "see
  */
 export const fuzz = (model: Model<any>, options: FuzzOptions = {}): Effect.Effect<Report, NotAsExpected> =>
   Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
-    // One walk says nothing of the whole state graph.
-    const isClaimed = Object.values(model.properties).some(isDecidedByWalks)
-    return reportOf(outcome, isClaimed ? [] : ["it has no property that a walk can violate, so the check is vacuous"])
+    const isClaimed = Object.values(model.properties).some(({ about }) => about !== "graph")
+    if (!isClaimed) return reportOf(outcome, ["it has no property that a walk can violate, so the check is vacuous"])
+    const { properties, stopped } = outcome.report
+    const unreached = stopped === "max-walks" && options.replay === undefined
+      ? properties.filter(({ reachedBy }) => reachedBy === 0)
+      : []
+    return reportOf(outcome, unreached.map(({ name }) => `no walk reached ${name}; try more walks or a larger depth`))
   })
 
 /**

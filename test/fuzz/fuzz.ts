@@ -1,64 +1,37 @@
 /**
- * Fuzzing by guided walks: fast-check chooses the numbers of a walk, and shrinks those of one that fails.
+ * Fuzzing for the project's own tests, through `touchstone/fast-check`.
  *
  * @module
  */
 import * as fc from "fast-check"
-import { guidedWalks } from "../../model-check/engine/walk/guided-walk.ts"
-import { type Segments, walks } from "../../model-check/engine/walk/walk.ts"
-import { traceLines } from "../../model-check/report/trace.ts"
-import { showArguments } from "../../model-check/report/value.ts"
+import { type Behaviour, behaviours } from "../../model-check/testing/fast-check/index.ts"
 import type { Model } from "../../src/index.ts"
 
-/** A walk that violates a property. */
-export interface Failing {
-  readonly segments: Segments
-  /** The number of walks made, this one included. */
+/** How long to fuzz. */
+export interface Effort {
   readonly walks: number
+  readonly depth: number
+  readonly seed: number
+  /** Whether a counterexample is shrunk. Default: false. */
+  readonly shrinks?: boolean
 }
 
-/** Looks for a violation: makes at most so many walks of at most so many steps, in which something is slow, unless they go in `bursts`. */
-export const search = (
-  model: Model<any>,
-  most: number,
-  steps: number,
-  seed: number,
-  bursts = false,
-): Failing | undefined => {
-  const walk = guidedWalks(model, bursts ? { bursts } : { slows: true })
-  let failing: Segments = []
-  // Small numbers mean nothing in particular, and short walks find less.
-  const numbers = fc.noBias(fc.array(fc.nat(), { minLength: steps + 1, maxLength: steps + 1, size: "max" }))
-  const { failed, numRuns } = fc.check(
-    fc.property(numbers, (choices) => {
-      const walked = walk(choices)
-      if (walked.violation !== undefined) failing = walked.segments
-      return walked.violation === undefined
-    }),
-    { seed, numRuns: most, endOnFailure: true },
+/** The result of fuzzing a model. */
+export interface Fuzzed {
+  /** The number of walks, including the one that failed. */
+  readonly walks: number
+  readonly counterexample: Behaviour | undefined
+  /** The `reachable` properties that no walk reached. */
+  readonly unreached: ReadonlyArray<string>
+}
+
+/** Searches for a violation with guided walks. */
+export const search = (model: Model<any>, { depth, seed, shrinks = false, walks }: Effort): Fuzzed => {
+  const arbitrary = behaviours(model, { depth, guided: true })
+  const { counterexample, numRuns } = fc.check(
+    fc.property(arbitrary, ({ violation }) => violation === undefined),
+    { seed, numRuns: walks, endOnFailure: !shrinks },
   )
-  return failed ? { segments: failing, walks: numRuns } : undefined
+  const unreached = Object.keys(arbitrary.reachedBy).filter((name) => arbitrary.reachedBy[name] === 0)
+  return { walks: numRuns, counterexample: counterexample?.[0], unreached }
 }
-
-/**
- * That the walk of these numbers violates no property. A failure is told as the trace of the walk, and how to make it again.
- * A walk shrinks to fewer numbers and to smaller ones: each smaller one is a chance to go a shorter way.
- */
-export const noViolation = (model: Model<any>): fc.IProperty<[Segments]> => {
-  const walk = walks(model)
-  return fc.property(fc.array(fc.array(fc.nat())), (segments) => {
-    const walked = walk(...segments)
-    if (walked.violation === undefined) return
-    const { parameters, property } = walked.violation
-    const args = showArguments(parameters)
-    const lines = [
-      `${property} is violated${args && ` for ${args}`} (TOUCHSTONE_WALK=${JSON.stringify(segments)}):`,
-      ...traceLines(model, walked.trace),
-    ]
-    throw new Error(lines.join("\n"))
-  })
-}
-
-/** Shrinks a walk that fails. */
-export const shrink = (model: Model<any>, segments: Segments): fc.RunDetails<[Segments]> =>
-  fc.check(noViolation(model), { examples: [[segments]], numRuns: 1 })

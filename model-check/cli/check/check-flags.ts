@@ -65,6 +65,12 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     Flag.withDescription("with --search walk: maximum steps per walk (default: 100)"),
     Flag.optional,
   ),
+  scheduler: Flag.Literals("scheduler", ["swarm", "uniform"]).pipe(
+    Flag.withDescription(
+      "with --search walk: swarm (default), or uniform, which repeats the seeds of earlier releases",
+    ),
+    Flag.optional,
+  ),
   replay: Flag.String("replay").pipe(
     Flag.filterMap(
       (text) => /^\d+(,\d+)*$/.test(text) ? Option.some(text.split(",").map(Number)) : Option.none(),

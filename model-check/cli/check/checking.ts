@@ -44,7 +44,7 @@ const GUESSED_MEMORY =
   "The JavaScript heap has its own limit, in MiB: NODE_OPTIONS=--max-old-space-size=8000"
 
 /** The flags that are only for walks, and those that are for none. */
-const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay" } as const
+const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay", scheduler: "scheduler" } as const
 const NOT_OF_WALKS = { maxDepth: "max-depth", maxStates: "max-states", exact: "exact" } as const
 
 /** Depth-first search promises neither the depth nor, unless it is iterative, shortest counterexamples. */
@@ -231,6 +231,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     keepGoing,
     signal: stopping,
     ...(Option.isSome(flags.symmetry) && { symmetry: flags.symmetry.value }),
+    ...(Option.isSome(flags.scheduler) && { scheduler: flags.scheduler.value }),
     ...(Option.isSome(flags.walks) && { walks: flags.walks.value }),
     ...(Option.isSome(flags.depth) && { depth: flags.depth.value }),
     ...(Option.isSome(flags.replay) && { replay: flags.replay.value }),

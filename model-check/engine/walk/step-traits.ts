@@ -39,7 +39,7 @@ export interface Traits {
   /** Whether its action is declared a fault. Others may be faults in some states, such as a wrong suspicion. */
   readonly isFault: boolean
   readonly isFair: boolean
-  /** Whether it exists only while an element is in a set, as the delivery of a message does. */
+  /** Whether it exists only while one element is in a set, as the delivery of a message does. */
   readonly isGated: boolean
   /** The instances that are alternatives of one choice, such as the arguments of an input. Shared among them. */
   readonly alternatives: { count: number }
@@ -58,7 +58,9 @@ export class StepTraits {
   }
 
   of(instance: number): Traits {
-    while (this.#traits.length <= instance) this.#traits.push(this.#read(this.#traits.length))
+    // All instances are read, so that the count of alternatives does not depend on which were asked for before.
+    const { length } = this.#transitions.instances
+    while (this.#traits.length < length) this.#traits.push(this.#read(this.#traits.length))
     return this.#traits[instance]!
   }
 
@@ -70,10 +72,10 @@ export class StepTraits {
       : Object.values(parameters).find((one) => typeof one === "string")
     const actor = hashOf("actor", fieldOf(parameters, "to", "process") ?? owner ?? name)
     const from = fieldOf(parameters, "from")
-    const isGated = members.length > 0
+    const isAlternative = members.length === 0 && from === undefined
     const choice = `${action} ${actor}`
-    const alternatives = isGated || from !== undefined ? { count: 0 } : this.#alternatives.get(choice) ?? { count: 0 }
-    if (!isGated && from === undefined) this.#alternatives.set(choice, alternatives)
+    const alternatives = (isAlternative ? this.#alternatives.get(choice) : undefined) ?? { count: 0 }
+    if (isAlternative) this.#alternatives.set(choice, alternatives)
     alternatives.count++
     return {
       action,
@@ -83,7 +85,7 @@ export class StepTraits {
       isTimeout: /^tick$|timeout/i.test(name),
       isFault: this.#model.actions[name]?.fault !== undefined,
       isFair,
-      isGated,
+      isGated: members.length === 1,
       alternatives,
     }
   }

@@ -32,7 +32,7 @@ export interface WalkOptions {
   readonly seed?: number
   /**
    * `swarm`, the default, varies the rates of faults and timeouts, and ends walks with a fair schedule. `uniform` makes
-   * the walks of `guidedWalks`, which treat faults like other steps. Use it to repeat a seed of version 0.4 or earlier.
+   * the walks of `guidedWalks`, which treat faults like other steps. Use it to repeat a seed of an earlier release.
    */
   readonly scheduler?: "swarm" | "uniform"
   /** Makes only one walk, the one that these numbers stand for: see `replay` of {@link PropertyResult}. */
@@ -257,8 +257,7 @@ export class WalkSearch implements Search {
       verdict: isExample ? "holds" : "violated",
       parameters: walker.decidedFor(property),
       trace,
-      // Where nothing is enabled is seen when a number asks for one step more.
-      replay: [...walker.numbers(course), ...(about === "ends" ? [0] : [])],
+      replay: walker.replayOf(course, about === "ends"),
     })
   }
 

@@ -316,6 +316,11 @@ export class Walker {
     return [swarmSeed, ...choices]
   }
 
+  /** The numbers that reproduce a walk. A deadlock shows only when one more number asks for a step. */
+  replayOf(course: Course, isDeadlock: boolean): ReadonlyArray<number> {
+    return [...this.numbers(course), ...isDeadlock ? [0] : []]
+  }
+
   /** Lets the next steps be these instances; then it is seen whether something could go on. */
   #take(taken: Course["taken"], visit?: (junction: Junction, position: number) => void): void {
     let next = 0

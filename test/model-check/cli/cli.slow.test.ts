@@ -174,6 +174,17 @@ describe.concurrent("touchstone check", () => {
     expect(results(again.stdout)[0]?.properties).toContainEqual(violated)
   })
 
+  it("repeats a seed and a replay of release 0.3.0", async () => {
+    const about = ["check", "two-phase/sabotage-one-missing-3-rms", "--search", "walk", "--json"]
+    const replay = [0, 1, 0, 2, 6, 1, 1, 2]
+    const [seeded] = results(
+      (await touchstone(...about, "--scheduler", "uniform", "--depth", "30", "--seed", "4")).stdout,
+    )
+    expect(seeded).toMatchObject({ walks: 8, generated: 55, properties: [{ name: "consistent", replay }] })
+    const [replayed] = results((await touchstone(...about, "--replay", replay.join())).stdout)
+    expect(replayed?.properties).toEqual(seeded?.properties)
+  })
+
   it("says of walks that found nothing that they prove nothing", async () => {
     const { status, stderr, stdout } = await touchstone("check", "two-phase/3-rms", "--search", "walk", "--walks", "20")
     expect([status, stderr]).toEqual([0, ""])

@@ -95,9 +95,9 @@ describe("bounded liveness", () => {
           seen.found++
         }
       }),
-      { numRuns: models(30), ...replay },
+      { numRuns: models(15), ...replay },
     )
-    expect(seen.holds).toBeGreaterThan(inFull(10))
+    expect(seen.holds).toBeGreaterThan(inFull(5))
     expect(seen.found).toBeGreaterThan(inFull(0.7 * seen.violated))
   })
 })

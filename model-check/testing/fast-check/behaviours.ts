@@ -1,0 +1,211 @@
+/**
+ * The behaviours of a model as a fast-check arbitrary. The fuzzer generates them from one seed each, and they shrink by
+ * removing steps, so a counterexample is always a behaviour of the model.
+ *
+ * @module
+ */
+import * as fc from "fast-check"
+import { withKnownKeys } from "../../../src/model/definition.ts"
+import { InvalidDefinition } from "../../../src/model/errors.ts"
+import { isModel, type Model, type PlainStateOf } from "../../../src/model/model.ts"
+import { show } from "../../../src/model/show.ts"
+import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import { Fuzzer } from "../../engine/walk/fuzzer.ts"
+import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
+import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
+import { validateWalks } from "../../engine/walk/walk-search.ts"
+import type { Course, Violation, Walk, Walker } from "../../engine/walk/walk.ts"
+import { showAction, showArguments } from "../../report/value.ts"
+
+/**
+ * A trace of a model, with the verdicts of the model's properties on it. It prints as a list of its steps.
+ *
+ * @typeParam S - the type of the states.
+ * @category Fuzzing
+ */
+export interface Behaviour<S = PlainState> extends Trace<S> {
+  /** The violation with which it ends, if any. For a liveness property it is a fair lasso, and has a `loop`. */
+  readonly violation: Violation | undefined
+  /** The `reachable` properties that it reaches. */
+  readonly reached: ReadonlySet<string>
+  /** The numbers that reproduce it, as the `replay` option of `fuzz` or as `--replay`. */
+  readonly replay: ReadonlyArray<number>
+}
+
+/**
+ * The options of {@link behaviours} and {@link commands}.
+ *
+ * @category Fuzzing
+ */
+export interface BehaviourOptions {
+  /** The maximum number of steps. Default: 100 for `behaviours`, 20 for `commands`. */
+  readonly depth?: number
+  /**
+   * Whether a behaviour may continue an earlier one from a state that was new. This finds deeper bugs, but a value then
+   * depends on those generated before it: fast-check's `seed` repeats a run on a new arbitrary, and its `path` does not.
+   * Default: false.
+   */
+  readonly guided?: boolean
+}
+
+/**
+ * An arbitrary of behaviours that counts what they reach.
+ *
+ * @category Fuzzing
+ */
+export interface Behaviours<S = PlainState> extends fc.Arbitrary<Behaviour<S>> {
+  /** Per `reachable` property: how many of the behaviours generated so far reached it. */
+  readonly reachedBy: { readonly [property: string]: number }
+}
+
+/** The context of a value: its walk, and the chunk of steps whose removal is tried next. */
+interface Origin {
+  /** Instance numbers are valid only for the walker that gave them out. */
+  readonly walker: Walker
+  readonly course: Course
+  readonly size: number
+  readonly at: number
+}
+
+/** The chunks to remove from a list, as in delta debugging: from a given one on, down to single steps everywhere. */
+function* chunks(length: number, first: Pick<Origin, "at" | "size">): Generator<Pick<Origin, "at" | "size">> {
+  let from = first.at
+  for (let size = first.size; size > 1; size = Math.ceil(size / 2), from = 0) {
+    for (let at = from; at < length; at += size) yield { at, size }
+  }
+  for (let tried = 0; tried < length; tried++) yield { at: (from + tried) % length, size: 1 }
+}
+
+const textOf = ({ loop, replay, steps, violation }: Behaviour): string => {
+  const last = steps.length - 1
+  const args = showArguments(violation?.parameters ?? {})
+  return [
+    "",
+    ...steps.map(({ action, parameters }, at) =>
+      `${at} ${action === null ? "initial state" : showAction(action, parameters)}`
+    ),
+    ...loop === undefined
+      ? []
+      : [loop === last ? "then it stutters forever" : `then it repeats from step ${loop + 1} forever`],
+    ...violation === undefined ? [] : [
+      `violates ${violation.property}${args && ` for ${args}`}`,
+      `reproduce with: { replay: [${replay.join(", ")}] }`,
+    ],
+  ].join("\n  ") + "\n"
+}
+
+/** The arbitrary behind {@link behaviours}. */
+export class BehaviourArbitrary extends fc.Arbitrary<Behaviour> implements Behaviours {
+  readonly reachedBy: { [property: string]: number }
+  readonly #model: Model<any>
+  readonly #walkers: RenewingWalker
+  readonly #walk: (seed: number) => Walk
+  readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
+
+  /** @param stutters - whether steps that change nothing are taken. */
+  constructor(model: Model<any>, options: BehaviourOptions, stutters: boolean) {
+    super()
+    const { depth = 100, guided = false } = options
+    validateWalks({ depth })
+    this.#model = model
+    this.#walkers = new RenewingWalker(model, { stutters })
+    const fuzzer = new Fuzzer(model, this.#walkers)
+    this.#walk = (seed) => guided ? fuzzer.guided(seed, depth) : fuzzer.independent(seed, depth)
+    this.#lassosOf = lassoFinders(model)
+    this.reachedBy = Object.fromEntries(
+      Object.entries(model.properties).flatMap(([name, { sought }]) => sought === "example" ? [[name, 0]] : []),
+    )
+  }
+
+  /** The bias is ignored: it favours small numbers, and a small seed is no simpler than another. */
+  generate(random: fc.Random): fc.Value<Behaviour> {
+    const walk = this.#walk(random.nextInt(0, 2 ** 32 - 1))
+    const walker = this.#walkers.current
+    const value = this.#valueOf(walker, walk, { at: 0, size: Math.ceil(walk.length / 2) })
+    for (const property of value.value.reached) this.reachedBy[property]!++
+    return value
+  }
+
+  canShrinkWithoutContext(_: unknown): _ is Behaviour {
+    return false
+  }
+
+  shrink(_: Behaviour, context: unknown): fc.Stream<fc.Value<Behaviour>> {
+    if (context === undefined) return fc.Stream.nil()
+    const { course: { start, taken }, walker, ...next } = context as Origin
+    return fc.stream(chunks(taken.length, next)).map((chunk) =>
+      this.#valueOf(walker, walker.follow({ start, taken: taken.toSpliced(chunk.at, chunk.size) }), chunk)
+    )
+  }
+
+  /** @param walk - the walker's last walk. */
+  #valueOf(walker: Walker, walk: Walk, next: Pick<Origin, "at" | "size">): fc.Value<Behaviour> {
+    const walked = walker.went
+    const lasso = walk.violation === undefined ? this.#lassosOf?.(walker).find(walked) : undefined
+    const course = lasso?.course ?? walked
+    const violation = lasso?.violation ?? walk.violation
+    const isDeadlock = violation !== undefined && this.#model.properties[violation.property]?.about === "ends"
+    // The states and the numbers cost more than the walk, and most predicates need neither.
+    let trace = lasso?.trace
+    const behaviour: Behaviour = {
+      violation,
+      reached: lasso === undefined ? walk.reached : walker.follow(course).reached,
+      get steps() {
+        return (trace ??= walk.trace).steps
+      },
+      ...lasso?.trace.loop !== undefined && { loop: lasso.trace.loop },
+      get replay() {
+        return walker.replayOf(course, isDeadlock)
+      },
+    }
+    const toString = { value: () => textOf(behaviour) }
+    Object.defineProperties(behaviour, { toString, [fc.toStringMethod]: toString })
+    return new fc.Value(behaviour, { walker, course, ...next } satisfies Origin)
+  }
+}
+
+/** Rejects arguments that the compiler would, for callers without one. */
+export const validateArguments = (caller: string, model: unknown, options: BehaviourOptions): void => {
+  if (!isModel(model)) {
+    throw new InvalidDefinition({ reason: `${caller}(…) takes a model; for a system, pass system.model(properties)` })
+  }
+  withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided"])
+  if (typeof (options.guided ?? false) !== "boolean") {
+    throw new InvalidDefinition({ reason: `guided must be true or false, but is ${show(options.guided)}` })
+  }
+}
+
+/**
+ * Generates random behaviours of a model, with varying rates of faults and timeouts. A behaviour ends at the first
+ * violation of one of the model's properties. It shrinks to one from which no single step can be removed.
+ *
+ * @param model - the model, which may have infinitely many states.
+ * @throws a ModelError if the model or an option is invalid.
+ *
+ * @example
+ * ```ts
+ * import * as fc from "fast-check"
+ * import { behaviours } from "touchstone/fast-check"
+ * import { variables } from "touchstone"
+ * import { Schema } from "effect"
+ *
+ * const { action, always, model } = variables({ n: Schema.Int })
+ * const counter = model({
+ *   name: "counter",
+ *   initial: { n: 0 },
+ *   actions: { up: action((s) => ({ n: s.n + 1 })), down: action((s) => ({ n: s.n - 1 })) },
+ *   properties: { low: always((s) => s.n < 2) },
+ * })
+ * const { counterexample } = fc.check(fc.property(behaviours(counter), ({ violation }) => violation === undefined))
+ * counterexample?.[0].steps.map(({ action }) => action) // => [null, "up", "up"]
+ * ```
+ *
+ * @category Fuzzing
+ */
+export const behaviours = <M extends Model<any>>(
+  model: M,
+  options: BehaviourOptions = {},
+): Behaviours<PlainStateOf<M>> => {
+  validateArguments("behaviours", model, options)
+  return new BehaviourArbitrary(model, options, false) as Behaviours<any>
+}

@@ -1,0 +1,8 @@
+/**
+ * Arbitraries for [fast-check](https://fast-check.dev): the behaviours of a model, and commands that drive a real
+ * system through them. fast-check is an optional peer dependency; install it to use this entry point.
+ *
+ * @module touchstone/fast-check
+ */
+export { type Behaviour, type BehaviourOptions, type Behaviours, behaviours } from "./behaviours.ts"
+export { commands, type CommandSequence } from "./commands.ts"
