@@ -1,10 +1,8 @@
-import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Segments } from "../../model-check/engine/walk/walk.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { type Model, range, variant } from "../../src/index.ts"
 import { models, replay } from "../replay.ts"
-import { noViolation, search } from "./fuzz.ts"
+import { search } from "./fuzz.ts"
 
 /** Configurations of the suites with constants that make too many states to explore, and the length of the walks. */
 const large: ReadonlyArray<readonly [suite: string, configuration: string, constants: object, most: number]> = [
@@ -95,13 +93,10 @@ const modelOf = (suite: string, configuration: string, constants: object): Model
   return found.model({ ...found.constants, ...constants })
 }
 
-/** Fails if one of so many walks violates a property; with TOUCHSTONE_WALK in the environment, if that walk does. */
-const fuzz = (model: Model<any>, walks: number, steps: number): void => {
-  const given = process.env["TOUCHSTONE_WALK"]
-  const segments = given === undefined
-    ? search(model, walks, steps, replay.seed)?.segments
-    : JSON.parse(given) as Segments
-  if (segments !== undefined) fc.assert(noViolation(model), { examples: [[segments]], numRuns: 1 })
+/** Fails with a shrunk counterexample if a walk violates a property. */
+const fuzz = (model: Model<any>, walks: number, depth: number): void => {
+  const { counterexample } = search(model, { walks, depth, seed: replay.seed, shrinks: true })
+  expect(counterexample?.toString()).toBeUndefined()
 }
 
 describe("no walk violates a property", () => {

@@ -1,7 +1,7 @@
 /**
- * How many walks the fuzzer needs to find what is wrong with each sabotaged variant: `npm run fuzz-report` measures it for hours, and writes it
- * to `measured/fuzzing.md`. With names of configurations, or of suites (`npm run fuzz-report -- lock/redlock/paused`), only those are
- * measured, and nothing is written.
+ * `npm run fuzz-report` measures how many walks the fuzzer needs for each seeded bug, and writes `measured/fuzzing.md`.
+ * That takes hours. Given names of suites or configurations (`npm run fuzz-report -- lock/redlock/paused`), it measures
+ * only these, and only prints.
  *
  * @module
  */
@@ -10,9 +10,9 @@ import { find, type Sabotage, sabotages } from "./runs-to-find.ts"
 
 /** The seeds are 1 to this. */
 const SEEDS = 20
-/** With each seed, no more walks are made than this. */
+/** The maximum number of walks per seed. */
 const BOUND = 50_000
-/** Shrinking takes longer than finding: it is done with so many of the seeds. */
+/** The number of seeds whose counterexample is shrunk, which takes longer than finding it. */
 const SHRUNK = 5
 
 const HEAD = `| configuration | walks, median | most | found with | steps, shrunk | shortest |
@@ -24,7 +24,7 @@ const medianOf = (numbers: ReadonlyArray<number>): number | undefined =>
 const walks = (number = Infinity): string =>
   Number.isFinite(number) ? number.toLocaleString("en") : `more than ${BOUND.toLocaleString("en")}`
 
-/** The row of one sabotaged variant. */
+/** The row of one seeded bug. */
 const measure = ({ model, name, shortest }: Sabotage): string => {
   const all = Array.from({ length: SEEDS }, (_, index) => find(model, index + 1, BOUND, index < SHRUNK))
   const runs = all.map((found) => found?.runs ?? Infinity)
@@ -40,7 +40,7 @@ const all = sabotages()
 const isMeant = (one: string) => ({ name }: Sabotage): boolean => name === one || name.startsWith(`${one}/`)
 const unknown = named.find((one) => !all.some(isMeant(one)))
 if (unknown !== undefined) {
-  console.error(`there is no sabotaged variant ${unknown}; name a configuration that must be violated, or its suite`)
+  console.error(`unknown seeded bug ${unknown}; name a configuration that is expected to be violated, or its suite`)
   process.exitCode = 2
 } else {
   const chosen = named.length === 0 ? all : all.filter((sabotage) => named.some((one) => isMeant(one)(sabotage)))
@@ -51,6 +51,6 @@ if (unknown !== undefined) {
     return row
   })
   if (named.length === 0) {
-    writeMeasured("fuzzing.md", ["# Walks that find what is wrong", "", HEAD, ...rows, ""].join("\n"))
+    writeMeasured("fuzzing.md", ["# Walks to find each seeded bug", "", HEAD, ...rows, ""].join("\n"))
   }
 }

@@ -1,19 +1,18 @@
 /**
- * How many walks it takes to find what is wrong with the sabotaged variants of all suites.
+ * The number of walks that it takes to find the seeded bugs of all suites.
  *
  * @module
  */
-import { walks } from "../../model-check/engine/walk/walk.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import type { Model } from "../../src/index.ts"
-import { search, shrink } from "./fuzz.ts"
+import { search } from "./fuzz.ts"
 
-/** The steps of a walk: many more than the longest counterexample has. */
+/** The depth of a walk: well above the length of the longest counterexample. */
 const STEPS = 59
-/** Among five replicas some take more, for each round does; and others are found sooner by short walks. */
+/** With five replicas some bugs need longer walks, and short walks find others sooner. */
 export const STEPS_AMONG_FIVE = [STEPS, 100]
 
-/** A configuration that must be found wrong. */
+/** A configuration that is expected to violate a property. */
 export interface Sabotage {
   readonly name: string
   readonly model: Model<any>
@@ -21,10 +20,7 @@ export interface Sabotage {
   readonly shortest: number | undefined
 }
 
-/**
- * Constants by which there are five replicas, and as many faults and requests as it takes to go wrong among so many: of a suite, and of those of its configurations that
- * need others.
- */
+/** Per suite or configuration: five replicas, and the faults and requests that its bug needs at that size. */
 const FIVE: { readonly [suiteOrConfiguration: string]: { readonly [constant: string]: number } } = {
   "replication/abd-register": { replicas: 5 },
   "replication/abd-register/sabotage-late-answer-counts": { writes: 4 },
@@ -39,7 +35,7 @@ const FIVE: { readonly [suiteOrConfiguration: string]: { readonly [constant: str
   "replication/primary-backup": { servers: 5, failures: 4 },
   "replication/primary-backup/sabotage-reads-alone-slow": { failures: 2, reads: 2 },
   "replication/primary-backup/sabotage-not-fenced": { failures: 1 },
-  // All five must be taken for failed, and one of them has joined again.
+  // All five must be suspected, and one of them must have rejoined.
   "replication/primary-backup/sabotage-promoted-without-state": { failures: 8 },
   "replication/chain-replication": { servers: 5 },
   "replication/chain-replication/only-slow": { failures: 4 },
@@ -48,10 +44,9 @@ const FIVE: { readonly [suiteOrConfiguration: string]: { readonly [constant: str
 }
 
 /**
- * All configurations that are expected to violate a property, apart from those in which something is not reachable, or never happens in
- * the end: of that, no walk is a counterexample.
+ * All configurations that are expected to violate a safety property or to deadlock.
  *
- * @param constantsOf - the constants of a configuration, given its name and its own; those unless given. None leaves it out.
+ * @param constantsOf - maps the name and the constants of a configuration to other constants, or to `undefined` to skip it.
  */
 export const sabotages = (
   constantsOf: (name: string, own: object) => object | undefined = (_, own) => own,
@@ -67,35 +62,27 @@ export const sabotages = (
     })
   )
 
-/** Where a configuration has as many servers as it names terms, it has five: the others never become candidates. */
+/** Extends a list with one term per server to five servers. The added ones never become candidates. */
 const termsOfFive = (own: object): object =>
   "terms" in own && Array.isArray(own.terms) ? { terms: [...own.terms, 0, 0, 0, 0].slice(0, 5) } : {}
 
-/** Those of replication, with five replicas. */
+/** The seeded bugs of the replication protocols, with five replicas. */
 export const amongFive = (): ReadonlyArray<Sabotage> =>
   sabotages((name, own) => {
     const { [name.slice(0, name.lastIndexOf("/"))]: five, [name]: more } = FIVE
     return five && { ...own, ...termsOfFive(own), ...five, ...more }
   })
 
-/** What came of looking for a violation. */
+/** A violation that was found. */
 export interface Found {
   /** The number of walks made, the failing one included. */
   readonly runs: number
-  /** The steps of the failing walk when it has been shrunk, if that was asked for. */
+  /** The length of the shrunk counterexample, if shrinking was requested. */
   readonly steps: number | undefined
 }
 
-/** Looks for a violation in at most so many walks. */
-export const find = (
-  model: Model<any>,
-  seed: number,
-  bound: number,
-  shrinks: boolean,
-  steps = STEPS,
-): Found | undefined => {
-  const failing = search(model, bound, steps, seed)
-  if (failing === undefined) return undefined
-  const { counterexample } = shrinks ? shrink(model, failing.segments) : { counterexample: null }
-  return { runs: failing.walks, steps: counterexample === null ? undefined : walks(model)(...counterexample[0]).length }
+/** Searches for a violation in at most `bound` walks. */
+export const find = (model: Model<any>, seed: number, bound: number, shrinks: boolean): Found | undefined => {
+  const { counterexample, walks } = search(model, { walks: bound, depth: STEPS, seed, shrinks })
+  return counterexample && { runs: walks, steps: shrinks ? counterexample.steps.length - 1 : undefined }
 }

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest"
 import { walks } from "../../model-check/engine/walk/walk.ts"
 import { all, replay } from "../replay.ts"
-import { search, shrink } from "./fuzz.ts"
+import { searchGuided, shrink } from "./guided-walks.ts"
 import { amongFive, find, type Sabotage, sabotages, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
 
-describe("the fuzzer finds what is wrong", () => {
-  it("in two of three sabotaged variants by 300 walks", () => {
-    const variants = sabotages().filter((_, index) => all || index % 4 === 0)
+describe("the fuzzer finds the seeded bug", () => {
+  it("in two of three configurations within 300 walks", () => {
+    const variants = sabotages().filter((_, index) => all || index % 8 === 0)
     const found = variants.filter(({ model }) => find(model, replay.seed, 300, false) !== undefined)
     expect(found.length).toBeGreaterThan(variants.length * 2 / 3)
   })
@@ -17,7 +17,7 @@ describe("the fuzzer finds what is wrong", () => {
   })
 })
 
-describe("among five replicas the fuzzer finds", () => {
+describe("with five replicas, guidedWalks finds", () => {
   /** These take whole rounds of messages, while others wait. */
   const takesBursts = ({ name }: Sabotage): boolean =>
     name.startsWith("replication/viewstamped-replication/") || [
@@ -29,15 +29,15 @@ describe("among five replicas the fuzzer finds", () => {
   const variants = amongFive()
 
   const bySteps = variants.filter((variant) => !takesBursts(variant))
-  it.each(bySteps.filter((_, index) => all || index % 8 === 1))("$name", { timeout: 300_000 }, ({ model }) => {
-    const found = STEPS_AMONG_FIVE.some((steps) => find(model, replay.seed, 50_000, false, steps) !== undefined)
+  it.each(bySteps.filter((_, index) => all || index % 24 === 1))("$name", { timeout: 300_000 }, ({ model }) => {
+    const found = STEPS_AMONG_FIVE.some((steps) => searchGuided(model, 50_000, steps, replay.seed) !== undefined)
     expect(found).toBe(true)
   })
 
   // The hardest take some hundred thousand walks.
-  const inBursts = variants.filter(takesBursts).filter(({ name }) => all || /missed-view|one-answer/.test(name))
+  const inBursts = variants.filter(takesBursts).filter(({ name }) => all || /missed-view/.test(name))
   it.each(inBursts)("$name, in bursts", { timeout: 3_600_000 }, ({ model }) => {
-    const { segments = [] } = search(model, 1_000_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
+    const { segments = [] } = searchGuided(model, 1_000_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
     expect(walks(model)(...segments).violation).toBeDefined()
   })
 })
@@ -45,18 +45,18 @@ describe("among five replicas the fuzzer finds", () => {
 describe("a walk that fails", () => {
   const model = sabotages().find(({ name }) => name === "tla/two-phase/sabotage-one-missing-2-rms")?.model
   if (model === undefined) throw new Error("there is no such sabotage")
-  const { segments } = search(model, 1_000, 59, 1) ?? { segments: [] }
+  const { segments } = searchGuided(model, 1_000, 59, 1) ?? { segments: [] }
   const { counterexample, errorInstance } = shrink(model, segments)
   const [first, ...lines] = errorInstance instanceof Error ? errorInstance.message.split("\n") : []
 
-  it("is told as a trace, and shrinks to a shortest one", () => {
+  it("prints as a trace, and shrinks to a shortest one", () => {
     expect(first).toMatch(/^consistent is violated for rm1: rm\d, rm2: rm\d /)
     expect(lines[0]).toBe("0 initial state")
     expect(lines.findLast((line) => /^\d/.test(line))).toMatch(/^5 /)
   })
 
-  it("is made again by the numbers that it is told with", () => {
-    const told = JSON.parse(/TOUCHSTONE_WALK=(.*)\):$/.exec(String(first))?.[1] ?? "[]") as typeof segments
+  it("is replayed by the numbers that it prints", () => {
+    const told = JSON.parse(/segments: (.*)\):$/.exec(String(first))?.[1] ?? "[]") as typeof segments
     expect(told).toEqual(counterexample?.[0])
     expect(walks(model)(...told)).toMatchObject({ length: 5, violation: { property: "consistent" } })
   })

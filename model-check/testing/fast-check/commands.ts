@@ -64,9 +64,9 @@ export const commands = <V extends Variables, A, S>(
   options: BehaviourOptions = {},
 ): fc.Arbitrary<CommandSequence<V, S>> => {
   validateArguments("commands", model, options)
-  const names = Object.keys(model.actions)
+  const names = Object.keys(model.actions) as ReadonlyArray<keyof A & string>
   withKnownKeys(`the actions of commands(…) for ${model.name}`, actions, names)
-  const missing = names.find((name) => typeof actions[name as keyof A] !== "function")
+  const missing = names.find((name) => typeof actions[name] !== "function")
   if (missing !== undefined) {
     throw new InvalidDefinition({ reason: `commands(…) needs a function for the action ${missing} of ${model.name}` })
   }

@@ -174,7 +174,7 @@ describe.concurrent("touchstone check", () => {
     expect(results(again.stdout)[0]?.properties).toContainEqual(violated)
   })
 
-  it("repeats a seed and a replay of release 0.3.0", async () => {
+  it("repeats a seed and a replay of an earlier release", async () => {
     const about = ["check", "two-phase/sabotage-one-missing-3-rms", "--search", "walk", "--json"]
     const replay = [0, 1, 0, 2, 6, 1, 1, 2]
     const [seeded] = results(

@@ -58,9 +58,9 @@ describe("behaviours", () => {
 
   it("are replayed by the seed and the path of fast-check", () => {
     const isSmall = ({ steps }: Behaviour<{ readonly n: number }>) => steps.every(({ state }) => state.n > -30)
-    const first = fc.check(fc.property(behaviours(counter), isSmall), { seed: 3 })
+    const first = fc.check(fc.property(behaviours(counter), isSmall), { seed: 1 })
     expect(first.numRuns).toBeGreaterThan(1)
-    const again = fc.check(fc.property(behaviours(counter), isSmall), { seed: 3, path: first.counterexamplePath! })
+    const again = fc.check(fc.property(behaviours(counter), isSmall), { seed: 1, path: first.counterexamplePath! })
     expect([again.numRuns, String(again.counterexample)]).toEqual([1, String(first.counterexample)])
   })
 
@@ -76,7 +76,7 @@ describe("behaviours", () => {
     let steps = 0
     fc.assert(
       fc.property(systemDescription, fc.nat(), (description, seed) => {
-        const random = randomSystem(description)
+        const random = { ...randomSystem(description), properties: {} }
         const used = behaviours(random, { depth: 15 })
         const last = fc.sample(used, { numRuns: 4, seed }).at(-1)!
         const [alone] = fc.sample(behaviours(random, { depth: 15 }), { numRuns: 1, seed, path: "3" })

@@ -52,7 +52,7 @@ describe("the walks that reach a property", () => {
   })
 
   it("are printed, with a warning if there are none", () => {
-    const text = outcomeText(outcome)
+    const text = outcomeText(outcome, (_, text) => text)
     expect(text).toContain("zero (reachable, 0 steps, reached by 7 of 7 walks)")
     expect(text).toContain("warning: no walk reached far; try more --walks or a larger --depth")
   })

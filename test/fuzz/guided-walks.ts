@@ -1,0 +1,64 @@
+/**
+ * Fuzzing with the lower-level `guidedWalks` and `walks`: fast-check generates the numbers of a walk, and shrinks them.
+ *
+ * @module
+ */
+import * as fc from "fast-check"
+import { guidedWalks } from "../../model-check/engine/walk/guided-walk.ts"
+import { type Segments, walks } from "../../model-check/engine/walk/walk.ts"
+import { traceLines } from "../../model-check/report/trace.ts"
+import { showArguments } from "../../model-check/report/value.ts"
+import type { Model } from "../../src/index.ts"
+
+/** A walk that violates a property. */
+export interface Failing {
+  readonly segments: Segments
+  /** The number of walks made, this one included. */
+  readonly walks: number
+}
+
+/** Searches for a violation in at most `most` walks of at most `steps` steps, with slow steps or in `bursts`. */
+export const searchGuided = (
+  model: Model<any>,
+  most: number,
+  steps: number,
+  seed: number,
+  bursts = false,
+): Failing | undefined => {
+  const walk = guidedWalks(model, bursts ? { bursts } : { slows: true })
+  let failing: Segments = []
+  // Small numbers mean nothing in particular, and short walks find less.
+  const numbers = fc.noBias(fc.array(fc.nat(), { minLength: steps + 1, maxLength: steps + 1, size: "max" }))
+  const { failed, numRuns } = fc.check(
+    fc.property(numbers, (choices) => {
+      const walked = walk(choices)
+      if (walked.violation !== undefined) failing = walked.segments
+      return walked.violation === undefined
+    }),
+    { seed, numRuns: most, endOnFailure: true },
+  )
+  return failed ? { segments: failing, walks: numRuns } : undefined
+}
+
+/**
+ * The property that a walk violates nothing. A failure shows the trace and its numbers. These shrink in length and in
+ * value, since each smaller number may choose a shorter path.
+ */
+const noViolation = (model: Model<any>): fc.IProperty<[Segments]> => {
+  const walk = walks(model)
+  return fc.property(fc.array(fc.array(fc.nat())), (segments) => {
+    const walked = walk(...segments)
+    if (walked.violation === undefined) return
+    const { parameters, property } = walked.violation
+    const args = showArguments(parameters)
+    const lines = [
+      `${property} is violated${args && ` for ${args}`} (segments: ${JSON.stringify(segments)}):`,
+      ...traceLines(model, walked.trace),
+    ]
+    throw new Error(lines.join("\n"))
+  })
+}
+
+/** Shrinks a walk that fails. */
+export const shrink = (model: Model<any>, segments: Segments): fc.RunDetails<[Segments]> =>
+  fc.check(noViolation(model), { examples: [[segments]], numRuns: 1 })
