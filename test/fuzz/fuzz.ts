@@ -4,7 +4,7 @@
  * @module
  */
 import * as fc from "fast-check"
-import { type Behaviour, behaviours } from "../../model-check/testing/fast-check/index.ts"
+import { behaviours, type FuzzedBehaviour } from "../../model-check/testing/fast-check/index.ts"
 import type { Model } from "../../src/index.ts"
 
 /** How long to fuzz. */
@@ -20,7 +20,7 @@ export interface Effort {
 export interface Fuzzed {
   /** The number of walks, including the one that failed. */
   readonly walks: number
-  readonly counterexample: Behaviour | undefined
+  readonly counterexample: FuzzedBehaviour | undefined
   /** The `reachable` properties that no walk reached. */
   readonly unreached: ReadonlyArray<string>
 }

@@ -23,7 +23,7 @@ import { showAction, showArguments } from "../../report/value.ts"
  * @typeParam S - the type of the states.
  * @category Fuzzing
  */
-export interface Behaviour<S = PlainState> extends Trace<S> {
+export interface FuzzedBehaviour<S = PlainState> extends Trace<S> {
   /** The violation with which it ends, if any. For a liveness property it is a fair lasso, and has a `loop`. */
   readonly violation: Violation | undefined
   /** The `reachable` properties that it reaches. */
@@ -53,7 +53,7 @@ export interface BehaviourOptions {
  *
  * @category Fuzzing
  */
-export interface Behaviours<S = PlainState> extends fc.Arbitrary<Behaviour<S>> {
+export interface FuzzedBehaviours<S = PlainState> extends fc.Arbitrary<FuzzedBehaviour<S>> {
   /** Per `reachable` property: how many of the behaviours generated so far reached it. */
   readonly reachedBy: { readonly [property: string]: number }
 }
@@ -76,7 +76,7 @@ function* chunks(length: number, first: Pick<Origin, "at" | "size">): Generator<
   for (let tried = 0; tried < length; tried++) yield { at: (from + tried) % length, size: 1 }
 }
 
-const textOf = ({ loop, replay, steps, violation }: Behaviour): string => {
+const textOf = ({ loop, replay, steps, violation }: FuzzedBehaviour): string => {
   const last = steps.length - 1
   const args = showArguments(violation?.parameters ?? {})
   return [
@@ -95,7 +95,7 @@ const textOf = ({ loop, replay, steps, violation }: Behaviour): string => {
 }
 
 /** The arbitrary behind {@link behaviours}. */
-export class BehaviourArbitrary extends fc.Arbitrary<Behaviour> implements Behaviours {
+export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements FuzzedBehaviours {
   readonly reachedBy: { [property: string]: number }
   readonly #model: Model<any>
   readonly #walkers: RenewingWalker
@@ -118,7 +118,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<Behaviour> implements Behav
   }
 
   /** The bias is ignored: it favours small numbers, and a small seed is no simpler than another. */
-  generate(random: fc.Random): fc.Value<Behaviour> {
+  generate(random: fc.Random): fc.Value<FuzzedBehaviour> {
     const walk = this.#walk(random.nextInt(0, 2 ** 32 - 1))
     const walker = this.#walkers.current
     const value = this.#valueOf(walker, walk, { at: 0, size: Math.ceil(walk.length / 2) })
@@ -126,11 +126,11 @@ export class BehaviourArbitrary extends fc.Arbitrary<Behaviour> implements Behav
     return value
   }
 
-  canShrinkWithoutContext(_: unknown): _ is Behaviour {
+  canShrinkWithoutContext(_: unknown): _ is FuzzedBehaviour {
     return false
   }
 
-  shrink(_: Behaviour, context: unknown): fc.Stream<fc.Value<Behaviour>> {
+  shrink(_: FuzzedBehaviour, context: unknown): fc.Stream<fc.Value<FuzzedBehaviour>> {
     if (context === undefined) return fc.Stream.nil()
     const { course: { start, taken }, walker, ...next } = context as Origin
     return fc.stream(chunks(taken.length, next)).map((chunk) =>
@@ -139,7 +139,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<Behaviour> implements Behav
   }
 
   /** @param walk - the walker's last walk. */
-  #valueOf(walker: Walker, walk: Walk, next: Pick<Origin, "at" | "size">): fc.Value<Behaviour> {
+  #valueOf(walker: Walker, walk: Walk, next: Pick<Origin, "at" | "size">): fc.Value<FuzzedBehaviour> {
     const walked = walker.went
     const lasso = walk.violation === undefined ? this.#lassosOf?.(walker).find(walked) : undefined
     const course = lasso?.course ?? walked
@@ -147,7 +147,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<Behaviour> implements Behav
     const isDeadlock = violation !== undefined && this.#model.properties[violation.property]?.about === "ends"
     // The states and the numbers cost more than the walk, and most predicates need neither.
     let trace = lasso?.trace
-    const behaviour: Behaviour = {
+    const behaviour: FuzzedBehaviour = {
       violation,
       reached: lasso === undefined ? walk.reached : walker.follow(course).reached,
       get steps() {
@@ -205,7 +205,7 @@ export const validateArguments = (caller: string, model: unknown, options: Behav
 export const behaviours = <M extends Model<any>>(
   model: M,
   options: BehaviourOptions = {},
-): Behaviours<PlainStateOf<M>> => {
+): FuzzedBehaviours<PlainStateOf<M>> => {
   validateArguments("behaviours", model, options)
-  return new BehaviourArbitrary(model, options, false) as Behaviours<any>
+  return new BehaviourArbitrary(model, options, false) as FuzzedBehaviours<any>
 }

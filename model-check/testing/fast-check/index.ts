@@ -4,5 +4,5 @@
  *
  * @module touchstone/fast-check
  */
-export { type Behaviour, type BehaviourOptions, type Behaviours, behaviours } from "./behaviours.ts"
+export { type BehaviourOptions, behaviours, type FuzzedBehaviour, type FuzzedBehaviours } from "./behaviours.ts"
 export { commands, type CommandSequence } from "./commands.ts"

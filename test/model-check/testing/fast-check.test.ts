@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Behaviour, behaviours, commands } from "../../../model-check/testing/fast-check/index.ts"
+import { behaviours, commands, type FuzzedBehaviour } from "../../../model-check/testing/fast-check/index.ts"
 import { fuzz } from "../../../model-check/testing/testing.ts"
 import { encode, fair, type Model, range, variables } from "../../../src/index.ts"
 import { naiveReplay } from "../../naive-twin.ts"
@@ -20,7 +20,7 @@ const counter = model({
   actions,
   properties: { low: always((s) => s.n < 3), negative: reachable((s) => s.n < 0), far: reachable((s) => s.n > 3) },
 })
-const isCorrect = ({ violation }: Behaviour<unknown>): boolean => violation === undefined
+const isCorrect = ({ violation }: FuzzedBehaviour<unknown>): boolean => violation === undefined
 const failureOf = (checked: Model<any>, guided = false) =>
   fc.check(fc.property(behaviours(checked, { guided }), isCorrect), { seed: 1 }).counterexample![0]
 
@@ -57,10 +57,13 @@ describe("behaviours", () => {
   })
 
   it("are replayed by the seed and the path of fast-check", () => {
-    const isSmall = ({ steps }: Behaviour<{ readonly n: number }>) => steps.every(({ state }) => state.n > -30)
-    const first = fc.check(fc.property(behaviours(counter), isSmall), { seed: 1 })
+    const endsElsewhere = ({ steps }: FuzzedBehaviour<{ readonly n: number }>) => steps.at(-1)!.state.n !== -2
+    const first = fc.check(fc.property(behaviours(counter), endsElsewhere), { seed: 1 })
     expect(first.numRuns).toBeGreaterThan(1)
-    const again = fc.check(fc.property(behaviours(counter), isSmall), { seed: 1, path: first.counterexamplePath! })
+    const again = fc.check(fc.property(behaviours(counter), endsElsewhere), {
+      seed: 1,
+      path: first.counterexamplePath!,
+    })
     expect([again.numRuns, String(again.counterexample)]).toEqual([1, String(first.counterexample)])
   })
 
