@@ -64,9 +64,10 @@ export const commands = <V extends Variables, A, S>(
   options: BehaviourOptions = {},
 ): fc.Arbitrary<CommandSequence<V, S>> => {
   validateArguments("commands", model, options)
-  const names = Object.keys(model.actions) as ReadonlyArray<keyof A & string>
-  withKnownKeys(`the actions of commands(…) for ${model.name}`, actions, names)
-  const missing = names.find((name) => typeof actions[name] !== "function")
+  const names = Object.keys(model.actions)
+  const given: { readonly [action: string]: unknown } = actions
+  withKnownKeys(`the actions of commands(…) for ${model.name}`, given, names)
+  const missing = names.find((name) => typeof given[name] !== "function")
   if (missing !== undefined) {
     throw new InvalidDefinition({ reason: `commands(…) needs a function for the action ${missing} of ${model.name}` })
   }
