@@ -168,7 +168,7 @@ describe("a function that does not answer as it should is refused by name", () =
     })
 
   it.each([
-    ["a promise", always(untyped(async (s: { n: number }) => s.n < 1)), /property p returns Promise/],
+    ["a promise", always(untyped(async (s: { n: number }) => s.n < 1)), /property p is async/],
     [
       "a generator",
       always(untyped(function*(s: { n: number }) {
@@ -183,11 +183,15 @@ describe("a function that does not answer as it should is refused by name", () =
     for (const refusal of refusals(with_({ p }))) expect(refusal).toMatch(message)
   })
 
-  it.each([["null", () => null], ["true", () => true], ["a promise", async () => ({ n: 1 })]])(
+  it.each([
+    ["null", () => null, /action count returns null where an object with some of/],
+    ["true", () => true, /action count returns true where an object with some of/],
+    ["a promise", async () => ({ n: 1 }), /action count is async/],
+  ])(
     "%s for an action",
-    (_, run) => {
+    (_, run, message) => {
       for (const refusal of refusals(with_({}, run))) {
-        expect(refusal).toMatch(/action count returns .* where an object with some of/)
+        expect(refusal).toMatch(message)
       }
     },
   )

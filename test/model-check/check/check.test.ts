@@ -450,7 +450,7 @@ describe("a model at fault", () => {
     ["what is no object", 7, /^action act returns 7 where an object with some of value, list, by is expected$/],
     ["true", true, /returns true where/],
     ["an array", [], /returns \[\] where/],
-    ["a promise", Promise.resolve({}), /returns .*Promise.* where an object with some of/],
+    ["a promise", Promise.resolve({}), /action act is async/],
     ["a map", new Map([["value", 1]]), /returns Map/],
     ["one value for a record", { by: 7 }, /sets by to 7, .*: an object with some of a, 1$/],
     ["undefined for a record", { by: undefined }, /sets by to undefined/],

@@ -45,7 +45,7 @@ it("cannot blame a state that nobody has found", () => {
   for (const state of [7, -1, 0.5]) {
     const { followers, words } = following(() => state)
     followers.label(0, words, 0)
-    expect(() => followers.violated()).toThrow(`the property followed is violated in ${state}, which is no state`)
+    expect(() => followers.violated()).toThrow(`the property followed is violated in ${state}, which is not a state`)
   }
 })
 
