@@ -136,6 +136,17 @@ export const raftClusterSuite: Suite = suite({
     ),
     "s1 receives InstallSnapshot": "s1 is the leader wherever a follower needs a snapshot",
     ...Object.fromEntries(
+      [
+        "s1 receives SnapshotChunk",
+        "s3 receives SnapshotChunk",
+        "s2 receives ChunkReceived",
+        "s3 receives ChunkReceived",
+      ]
+        .map((event) => [event, "in the exhaustive configurations, chunks go from s1 to s2"]),
+    ),
+    "s3 receives PreVote": "wherever s3 requests pre-votes, it must get none: it is removed, or its log is outdated",
+    "c2 receives NotLeader": "the exhaustive configuration with leader hints has one client",
+    ...Object.fromEntries(
       ["Confirm is sent", "Confirmed is sent", ...["s1", "s2", "s3"].map((server) => `${server}: timer lease`)]
         .map((event) => [event, "replication/raft-reads checks the reads that bypass the log"]),
     ),
@@ -377,9 +388,9 @@ export const raftClusterSuite: Suite = suite({
         "leader-crashes",
         { ...changing, crashes: 1 },
         claiming(crashing({ of: ["s1"], timers: afterCrash }), safe, achieves),
-        23059,
-        67160,
-        38,
+        23198,
+        67497,
+        39,
       ),
       "leaderChange + crashRecovery",
     ),
@@ -458,7 +469,7 @@ export const raftClusterSuite: Suite = suite({
       328,
       28,
     ),
-    holds("check-quorum", changing, claiming(deafLeader, safe, served), 659, 1741, 32),
+    holds("check-quorum", changing, claiming(deafLeader, safe, served), 664, 1750, 33),
     holds(
       "random-timeouts",
       { ...undisturbed, terms: [3, 3] },
@@ -532,9 +543,9 @@ export const raftClusterSuite: Suite = suite({
         "automatic-snapshots",
         { ...base, terms: [2, 0], requests: 2, crashes: 1 },
         claiming(crashing({ isWatched: true, options: { limits: { snapshotEntries: 1 } } }), safe, lemmas, achieves),
-        896,
-        1851,
-        29,
+        902,
+        1861,
+        30,
       ),
       "snapshots + crashRecovery + leaderChange",
     ),

@@ -289,8 +289,12 @@ export const raftReadsSuite: Suite = suite({
   constants,
   page: raftReadsPage,
   unreachable: {
-    "InstallSnapshot is sent": "replication/raft-cluster checks snapshots",
-    ...Object.fromEntries(["s1", "s2", "s3"].map((s) => [`${s}: timer heartbeat`, "periodic heartbeats are left out"])),
+    ...Object.fromEntries(
+      ["InstallSnapshot", "SnapshotChunk", "ChunkReceived", "RequestPreVote", "PreVote"]
+        .map((message) => [`${message} is sent`, "replication/raft-cluster checks snapshots and pre-vote"]),
+    ),
+    "s2.change": "s2 never leads in the exhaustive configuration with a membership change",
+    ...Object.fromEntries(["s2", "s3"].map((s) => [`${s}: timer heartbeat`, "periodic heartbeats are left out"])),
     ...Object.fromEntries(
       ["s3 receives Vote", "s3 receives Appended", "s3 receives Confirmed", "s3 receives Request", "s3: timer lease"]
         .map((event) => [event, "s3 never leads"]),

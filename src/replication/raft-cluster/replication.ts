@@ -30,14 +30,14 @@ const commitTo = (settings: Settings, state: State, index: number): Step => {
   if (index <= state.commitIndex) return next(state)
   const requests = entriesAfter(state, state.commitIndex, index).flatMap(({ request }) => request ?? [])
   let applied: State = { ...state, commitIndex: index }
-  const responses = new Map<string, ReturnType<typeof respond>>()
-  for (const request of requests) {
+  const responses = requests.map((request) => {
     applied = applyRequest(settings, applied, request)
-    // The response is taken now, since a later request may expire the session. A client needs only its last one.
-    const response = state.role._tag === "Leader" ? respond(applied, request) : []
-    if (response.length > 0) responses.set(request.client, response)
-  }
-  return next(compactIfDue(settings, applied), ...responses.values())
+    // The response is taken now, since a later request of another client may expire the session.
+    return { request, response: state.role._tag === "Leader" ? respond(applied, request) : [] }
+  })
+  // A client with a later request no longer waits for an earlier one.
+  const awaited = responses.filter(({ request }) => responseTo(applied.sessions, request) !== undefined)
+  return next(compactIfDue(settings, applied), ...awaited.map(({ response }) => response))
 }
 
 /** The leader commits the entries that a majority stores. */

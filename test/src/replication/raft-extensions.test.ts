@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type KeyValueOperation, keyValueStore } from "../../../src/history/objects/key-value-store.ts"
 import { type Envelope, fifo, names, range, react } from "../../../src/index.ts"

@@ -1,5 +1,5 @@
 import { Schema } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { validChange } from "../../../src/system/valid-change.ts"
 import { inFull, models, replay } from "../../replay.ts"
