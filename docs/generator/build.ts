@@ -1,177 +1,99 @@
 /**
- * Checks all suites, and writes the pages of the specifications; and the Markdown of which typedoc makes the rest of the site: the first page, and the
- * documents.
+ * Builds the site into `docs/site`, and fails on a dead link or an unexpected verdict.
  *
- * `node docs/generator/build.ts commit/two-phase-commit …` writes the pages of these alone, to look at them while they are written. With `--quick` large
- * configurations are shown as what takes longer, and not checked.
+ * `node docs/generator/build.ts commit/two-phase-commit …` rewrites only these specification pages, the guides and the
+ * assets. `--quick` does not check configurations of more than 10,000 states.
  *
  * @module
  */
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { basename, join } from "node:path"
-import { isAsExpected, type Suite, suites } from "../../model-check/index.ts"
-import { type DocumentedFile, readDocumented } from "./doc-comment.ts"
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { parseArgs } from "node:util"
+import { isAsExpected } from "../../model-check/index.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
+import { apiReference } from "./api-pages.ts"
+import { assets } from "./assets.ts"
+import { comparisonPage } from "./balancer-comparison.ts"
+import { deadLinks } from "./dead-links.ts"
+import { tryPage } from "./explorer-page.ts"
+import { guidePages, MEASURED } from "./guides.ts"
 import { homePage } from "./home-page.ts"
-import { movedDocument } from "./moved-document.ts"
-import { sourcePage, sourcePageOf } from "./source-page.ts"
-import { specificationIndex, specificationSearch } from "./specification-index.ts"
+import { guidePath, navigation } from "./navigation.ts"
+import { sitePage } from "./site-page.ts"
+import { sourcePage } from "./source-page.ts"
+import { specificationIndex, specificationLinks } from "./specification-index.ts"
 import { specificationPage } from "./specification-page.ts"
-import { beside, typedocStyle } from "./style-and-script.ts"
-import { type Checked, type Links, pageOf, type Subject, titleOf } from "./subject.ts"
-import { checked } from "./suite-results.ts"
+import type { Subject } from "./subject.ts"
+import { checkedOf, linksOf, readSubjects } from "./subjects.ts"
 
 process.chdir(new URL("../..", import.meta.url).pathname)
-const folder = "docs/generated"
-// Typedoc copies whatever its documents lead to, so these are not where they will be.
-const specifications = join(folder, "pages")
-const isQuick = process.argv.includes("--quick")
-const wanted = process.argv.slice(2).filter((argument) => !argument.startsWith("--"))
+const SITE = "docs/site"
+const QUICK_STATES = 10_000
 
-/** With `--quick`, nothing with more states is checked. */
-const QUICK = 10_000
+/** A specification page is complete without further requests, so its size is its loading time. */
+const MOST_BYTES = 120_000
 
-const isLeftOut = ({ expected, long = false }: Suite["configurations"][number]): boolean =>
-  long || (isQuick && "distinct" in expected && (expected.distinct ?? Infinity) > QUICK)
+const { positionals: wanted, values: { quick } } = parseArgs({
+  options: { quick: { type: "boolean" } },
+  allowPositionals: true,
+})
+const isWhole = wanted.length === 0
 
-/**
- * `tla/two-phase` of `spec/tla/two-phase.ts`: a file is named as the suite that it belongs to, in whatever folder it is. The parts
- * of a long protocol stand in a folder of its name: `consensus/multi-paxos` of `src/consensus/multi-paxos/leader.ts`.
- */
-const nameOf = (path: string): string => path.slice(0, -".ts".length).split("/").slice(1, 3).join("/")
+const isChecked = ({ expected, long = false }: Configuration): boolean =>
+  !long && !(quick && expected.verdict === "holds" && (expected.distinct ?? Infinity) > QUICK_STATES)
 
-const checkedOf = async (suite: Suite): Promise<ReadonlyArray<Checked>> => {
-  const all: Array<Checked> = []
-  for (const configuration of suite.configurations.filter((configuration) => !isLeftOut(configuration))) {
-    const { constants, expected, name } = configuration
-    const model = configuration.model(constants)
-    const report = await checked(suite, configuration)
-    all.push({
-      outcome: { suite: suite.name, configuration: name, constants, expected, model, report },
-      model: configuration.model,
-    })
-  }
-  return all
-}
+const all = readSubjects()
+const unknown = wanted.filter((name) => !all.some((subject) => subject.name === name))
+if (unknown.length > 0) throw new Error(`unknown suite ${unknown.join(", ")}; give full names such as ${all[0]?.name}`)
 
-const files = globSync(["spec/*/*.ts", "src/*/**/*.ts"], { exclude: ["src/{model,history,system,runtime,oracle}/**"] })
-  .toSorted().map(readDocumented)
-
-/** The file of a suite, with what stands in a folder of its name. */
-const suiteFile = (name: string): DocumentedFile => {
-  const file = readDocumented(join("model-check/suites", `${name}.ts`))
-  const all = [file, ...globSync(join("model-check/suites", name, "*.ts")).toSorted().map(readDocumented)]
-  return {
-    ...file,
-    functions: all.flatMap(({ functions }) => functions),
-    rows: all.flatMap(({ rows }) => rows),
-    imported: all.flatMap(({ imported }) => imported),
-  }
-}
-
-const suiteFiles = new Map(suites.map(({ name }) => [name, suiteFile(name)] as const))
-
-/** The suite that a file belongs to: the one of its name, or the only one that uses it. */
-const ownerOf = ({ exported, path }: DocumentedFile): string | undefined => {
-  if (suiteFiles.has(nameOf(path))) return nameOf(path)
-  const users = suites.map(({ name }) => name)
-    .filter((name) => suiteFiles.get(name)?.imported.some((imported) => exported.includes(imported)))
-  return users.length === 1 ? users[0] : undefined
-}
-
-const filesOf = Map.groupBy(files, ownerOf)
-
-/** The suites that use a file, themselves or in one of their files. */
-const usersOf = ({ exported }: DocumentedFile): ReadonlyArray<string> =>
-  suites.map(({ name }) => name).filter((name) =>
-    [suiteFiles.get(name), ...filesOf.get(name) ?? []]
-      .some((file) => file?.imported.some((imported) => exported.includes(imported)))
-  )
-
-/** The suites in their order, then what belongs to none of them and has a title. */
 const subjects: Array<Subject> = []
-for (const suite of suites) {
-  const isWanted = wanted.length === 0 || wanted.includes(suite.name)
-  subjects.push({
-    name: suite.name,
-    files: filesOf.get(suite.name) ?? [],
-    suite,
-    suiteFile: suiteFiles.get(suite.name),
-    checked: isWanted ? await checkedOf(suite) : [],
-  })
-  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${subjects.length} of ${suites.length}: ${suite.name}`)
+for (const subject of all.filter(({ name }) => isWhole || wanted.includes(name))) {
+  const { name, suite } = subject
+  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[Kchecking ${name}`)
+  subjects.push({ ...subject, checked: suite ? await checkedOf(suite, suite.configurations.filter(isChecked)) : [] })
 }
 if (process.stderr.isTTY) process.stderr.write("\r\x1b[K")
-subjects.push(
-  ...(filesOf.get(undefined) ?? []).filter(({ title }) => title !== undefined).map((file) => ({
-    name: nameOf(file.path),
-    files: [file],
-    suite: undefined,
-    suiteFile: undefined,
-    checked: [],
-    users: usersOf(file),
-  })),
-)
 
-for (const [title, { length }] of Map.groupBy(subjects, titleOf)) {
-  if (length > 1) throw new Error(`${length} pages are called ${title}; give each a title of its own`)
-}
-
-const exported = ({ functions }: DocumentedFile) => functions.filter(({ exported }) => exported)
-const links: Links = {
-  titles: new Map(subjects.map((subject) => [subject.name, titleOf(subject)])),
-  functions: new Map(
-    subjects.flatMap(({ files, name }) =>
-      files.flatMap(exported).map((described) => [described.name, pageOf({ name })] as const)
-    ),
-  ),
-}
-
-if (wanted.length === 0) rmSync(folder, { recursive: true, force: true })
-mkdirSync(specifications, { recursive: true })
-for (const subject of subjects.filter(({ name }) => wanted.length === 0 || wanted.includes(name))) {
-  writeFileSync(join(specifications, `${pageOf(subject)}.html`), specificationPage(subject, links))
-  if (subject.files.length > 0) {
-    writeFileSync(join(specifications, `${sourcePageOf(subject)}.html`), sourcePage(subject, links))
-  }
-}
-writeFileSync(join(specifications, "index.html"), specificationIndex(subjects))
-writeFileSync(join(specifications, "search.js"), specificationSearch(subjects))
-for (const [file, text] of Object.entries(beside())) writeFileSync(join(specifications, file), text)
-if (wanted.length > 0) process.exit()
-writeFileSync(join(folder, "home.md"), homePage(subjects))
-writeFileSync(join(folder, "site.css"), typedocStyle())
-
-/** The documents, and the sources, by their paths: each has its page. */
-const documents = new Map([
-  ["README.md", "manual.md"],
-  ...globSync("docs/*.md").map((path) => [path, basename(path)] as const),
+const api = apiReference(isWhole ? await (await import("./api-model.ts")).readApi() : [])
+const links = linksOf(all, api.urls)
+const specifications = subjects.map((subject) => specificationPage(subject, links))
+const pages = [
+  ...guidePages(all),
+  ...specifications,
+  ...subjects.filter(({ files }) => files.length > 0).map((subject) => sourcePage(subject, links)),
+  comparisonPage(),
+  ...isWhole ? [homePage(subjects, readFileSync("README.md", "utf8")), specificationIndex(subjects), ...api.pages] : [],
+]
+const measured = pages.filter(({ path }) => path === guidePath(MEASURED.file)).map(({ path, title }) => ({
+  path,
+  title,
+}))
+const sidebar = navigation({ Protocols: specificationLinks(all), Reference: [api.link], Contributing: measured })
+const files = new Map([
+  ...pages.map((page) => [page.path, sitePage(page, sidebar)] as const),
+  ...Object.entries(await assets(pages.flatMap(({ search = [] }) => search))),
 ])
-const places = new Map([
-  ...subjects.flatMap((subject) =>
-    subject.files.map(({ path }) => [path, `../specifications/${pageOf(subject)}.html`] as const)
-  ),
-  ...documents,
-])
-for (const [path, name] of documents) {
-  const text = readFileSync(path, "utf8").replace(/^# Touchstone$/m, "---\ntitle: Manual\n---\n\n# Manual")
-  writeFileSync(join(folder, name), movedDocument(text, path, folder, places))
+if (isWhole) files.set("explore.html", await tryPage())
+else if (existsSync(join(SITE, "assets/search-index.js"))) files.delete("assets/search-index.js")
+if (pages.some(({ body }) => body.includes(`class="mermaid"`))) {
+  files.set("assets/mermaid.min.js", readFileSync("node_modules/mermaid/dist/mermaid.min.js", "utf8"))
 }
 
-// What takes hours to measure is shown where it has been measured.
-const measured = globSync("measured/*.md").toSorted().map((path) => readFileSync(path, "utf8").replaceAll(/^#/gm, "##"))
-writeFileSync(
-  join(folder, "measured.md"),
-  [
-    "---\ntitle: What finds mistakes\n---\n\n# What finds mistakes",
-    `\`npm run mutate\`, \`npm run mutate:engine\` and \`npm run fuzz-report\` measure it${
-      measured.length === 0 ? "; none of them was run before this site was built" : ""
-    }.`,
-    ...measured,
-  ].join("\n\n"),
-)
+if (isWhole) rmSync(SITE, { recursive: true, force: true })
+for (const [path, text] of files) {
+  mkdirSync(dirname(join(SITE, path)), { recursive: true })
+  writeFileSync(join(SITE, path), text)
+}
 
 const outcomes = subjects.flatMap(({ checked }) => checked.map(({ outcome }) => outcome))
-const wrong = outcomes.filter((outcome) => !isAsExpected(outcome))
-for (const { configuration, suite } of wrong) console.error(`not as expected: ${suite}/${configuration}`)
-console.log(`${subjects.length} specifications, ${outcomes.length} configurations checked`)
-process.exitCode = wrong.length === 0 ? 0 : 1
+const problems = [
+  ...outcomes.filter((outcome) => !isAsExpected(outcome)).map((one) =>
+    `not as expected: ${one.suite}/${one.configuration}`
+  ),
+  ...specifications.filter(({ path }) => Buffer.byteLength(files.get(path)!) > MOST_BYTES)
+    .map(({ path }) => `${path} is larger than ${MOST_BYTES} bytes; shorten its stories, or remove one`),
+  ...isWhole ? deadLinks(files) : [],
+]
+for (const problem of problems) console.error(problem)
+console.log(`${pages.length} pages in ${SITE}; ${outcomes.length} configurations checked`)
+process.exitCode = problems.length === 0 ? 0 : 1

@@ -1,5 +1,5 @@
 /**
- * What a source file says of itself: its module's doc comment, and those of its functions.
+ * Reads the doc comments of a source file: those of the module and its functions, and their tables of properties.
  *
  * @module
  */
@@ -19,6 +19,15 @@ export interface DocumentedFunction {
 /** A row of a suite, `holds("crash", …)` say, and what is said of it. */
 export type DocumentedRow = Omit<DocumentedFunction, "exported">
 
+/** A row of a `| property | meaning | formula |` table in a doc comment. The cells are Markdown. */
+export interface DocumentedProperty {
+  readonly name: string
+  /** The declaration that the comment documents. */
+  readonly owner: string
+  readonly meaning: string | undefined
+  readonly formula: string | undefined
+}
+
 /** A source file. */
 export interface DocumentedFile {
   readonly path: string
@@ -30,6 +39,7 @@ export interface DocumentedFile {
   readonly functions: ReadonlyArray<DocumentedFunction>
   /** What is made in lists by calls that begin with a name. */
   readonly rows: ReadonlyArray<DocumentedRow>
+  readonly properties: ReadonlyArray<DocumentedProperty>
   /** The names of the values that it exports. */
   readonly exported: ReadonlyArray<string>
   /** The names that it imports, from wherever. */
@@ -96,8 +106,19 @@ const rowsOf = (source: ts.SourceFile): ReadonlyArray<DocumentedRow> => {
   return rows
 }
 
-/** Reads a file. A module's doc comment is the first in the file; the tag `@module` is what makes it one. */
-export const readDocumented = (path: string): DocumentedFile => {
+/** The rows of the property tables in a file's text. A row may name several properties. */
+export const propertiesOf = (text: string): ReadonlyArray<DocumentedProperty> =>
+  Array.from(text.matchAll(/^ +\* \| property \|.*\n(?: +\* \|.*\n)+/gm)).flatMap(({ 0: table, index }) => {
+    const [head = [], , ...rows] = table.trimEnd().split("\n")
+      .map((line) => line.split(/(?<!\\)\|/).slice(1, -1).map((cell) => cell.trim().replaceAll("\\|", "|")))
+    const [, owner = ""] = /^(?:export )?const (\w+)/.exec(text.slice(text.indexOf("*/\n", index) + 3)) ?? []
+    return rows.flatMap((cells) => {
+      const [meaning, formula] = ["meaning", "formula"].map((column) => cells[head.indexOf(column)] || undefined)
+      return Array.from(cells[0]?.matchAll(/`(\w+)`/g) ?? [], ([, name = ""]) => ({ name, owner, meaning, formula }))
+    })
+  })
+
+const parsed = (path: string): DocumentedFile => {
   const text = readFileSync(path, "utf8")
   const source = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true)
   const { statements } = source
@@ -111,7 +132,16 @@ export const readDocumented = (path: string): DocumentedFile => {
     prose: rest ?? prose,
     functions: statements.flatMap(functionsOf),
     rows: rowsOf(source),
+    properties: propertiesOf(text),
     exported: statements.flatMap(exportedBy),
     imported: statements.flatMap(importedBy),
   }
+}
+
+const files = new Map<string, DocumentedFile>()
+
+/** Reads a file, once. Its module comment is the first doc comment, and has the tag `@module`. */
+export const readDocumented = (path: string): DocumentedFile => {
+  if (!files.has(path)) files.set(path, parsed(path))
+  return files.get(path)!
 }

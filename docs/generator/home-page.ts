@@ -1,56 +1,91 @@
 /**
- * The first page of the site: what Touchstone is for, a picture of a counterexample, and where to begin.
+ * The home page: what Touchstone is, how to install it, a model with its counterexample, and where to go next.
  *
  * @module
  */
+import { lexer, type Tokens } from "marked"
 import { toldInRounds } from "../../model-check/explorer/story-order.ts"
-import { ARROWS, traceMarkup } from "../../model-check/report/space-time-drawing.ts"
+import { traceMarkup } from "../../model-check/report/space-time-drawing.ts"
 import { spaceTimeOf } from "../../model-check/report/space-time.ts"
 import { tellingOf } from "../../model-check/report/telling.ts"
+import { codeMarkup } from "./markup.ts"
+import type { Page } from "./site-page.ts"
 import { pageOf, type Subject } from "./subject.ts"
 
-/** The counterexample of the picture: short, and of something that many have in production. */
-const SHOWN = { suite: "lock/replicated-lock", configuration: "lost-in-failover-2" }
+/** The counterexample in the diagram: short, and common in production. */
+export const SHOWN = { suite: "lock/replicated-lock", configuration: "lost-in-failover-2" } as const
 
-const picture = (subjects: ReadonlyArray<Subject>): string => {
+const diagram = (subjects: ReadonlyArray<Subject>): string => {
   const { checked = [], suite } = subjects.find(({ name }) => name === SHOWN.suite) ?? {}
   const { model, report } = checked.find(({ outcome }) => outcome.configuration === SHOWN.configuration)?.outcome ?? {}
   const trace = report?.properties.find(({ verdict }) => verdict === "violated")?.trace
-  if (model === undefined || trace === undefined) {
-    throw new Error(
-      `the first page shows the counterexample of ${SHOWN.suite}/${SHOWN.configuration}, and there is none`,
-    )
+  if (model === undefined || trace === undefined || suite?.page === undefined) {
+    throw new Error(`the home page needs the counterexample of ${SHOWN.suite}/${SHOWN.configuration}`)
   }
-  const telling = suite?.page === undefined ? { says: () => undefined } : tellingOf(suite.page, model.processes)
-  return `${ARROWS}${traceMarkup(spaceTimeOf(model, toldInRounds(model, trace, false), telling))}`
+  return traceMarkup(spaceTimeOf(model, toldInRounds(model, trace, false), tellingOf(suite.page, model.processes)))
 }
 
-/** The first page, as Markdown. */
-export const homePage = (subjects: ReadonlyArray<Subject>): string =>
+/** The README's installation commands, its first model and that model's output. Tests run these, so they stay true. */
+const quoted = (readme: string): ReadonlyArray<string> => {
+  const blocks = lexer(readme).filter((token): token is Tokens.Code => token.type === "code")
+  const find = (language: string, from = 0): number => {
+    const index = blocks.findIndex(({ lang = "" }, at) => at >= from && lang.split(" ")[0] === language)
+    if (index < 0) throw new Error(`the home page quotes a ${language} block of README.md, but there is none`)
+    return index
+  }
+  return [find("sh"), find("ts"), find("console", find("ts"))]
+    .map((index) => codeMarkup(blocks[index]!.text, blocks[index]!.lang?.split(" ")[0]))
+}
+
+const FEATURES = [
+  ["models", "Model checking", "Check invariants, deadlock freedom and refinement in every reachable state."],
   [
-    "# Touchstone",
-    `**Find the order of events that breaks your protocol, before your users do.**`,
-    `Locks, transactions, caches and failovers go wrong in some order of events that nobody thought of. Touchstone goes through all of
-them. You write down, in TypeScript, what may happen next; it explores everything that this can lead to, millions of states in seconds.
-Either your claim holds in every one of them, or you get a shortest sequence of events that breaks it.`,
-    `**[Which trouble do you have?](specifications/index.html)** Two clients hold the lock, everybody waits, updates are lost: ${
+    "systems",
+    "Networks and faults",
+    "Write processes; add message loss, partitions, crashes and clock skew as options.",
+  ],
+  ["liveness", "Liveness and fairness", "Find livelocks and starvation under weak and strong fairness."],
+  [
+    "simulation",
+    "Deterministic simulation",
+    "Run async code under every interleaving, with virtual time, to find race conditions.",
+  ],
+  [
+    "linearizability",
+    "Linearizability checking",
+    "Check recorded histories of registers, locks, queues and transactions.",
+  ],
+  ["fault-injection", "Fault injection", "Kill, pause and partition real processes, and check what their clients saw."],
+] as const
+
+/** The home page. */
+export const homePage = (subjects: ReadonlyArray<Subject>, readme: string): Page => {
+  const [installation, model, output] = quoted(readme)
+  const description =
+    "Touchstone explores every interleaving of a protocol written in TypeScript. Either your invariants hold in every reachable state, or you get a shortest counterexample."
+  return {
+    path: "index.html",
+    title: "Touchstone: model checking for distributed protocols in TypeScript",
+    description,
+    body: `<h1 class="hero">Model checking for distributed protocols, in TypeScript</h1>
+<p class="lead">${description} It ships with checked implementations of Raft, Paxos, two-phase commit, distributed locks and load balancers.</p>
+<div class="actions"><a href="guides/tutorial.html">Tutorial</a> <a href="specifications/index.html">${
       subjects.filter(({ suite }) => suite !== undefined).length
-    }
-protocols and specifications come with Touchstone, each with the stories of how it breaks.`,
-    `This is one. A server grants a lock and fails before it has told its replica, and so two clients hold the lock
-([all about it](specifications/${pageOf({ name: SHOWN.suite })}.html)):`,
-    picture(subjects),
-    "## Where to begin",
-    `- [The tutorial](../tutorial.md) finds a bug in a cache in front of a database, in a quarter of an hour.
-- [Processes, networks and faults](../systems.md): a protocol whose messages get lost and whose processes crash.
-- [In your tests](../in-your-tests.md): models in vitest, or in any other test runner.
-- [Simulation](../simulation.md): your own async code under every schedule, with virtual time and faults.
-- [Judging what a real system did](../judging.md), from a record of its clients' requests and answers;
-  and [judging traces](../traces.md), by a model of its protocol.
-- [Which replication to take](../replication.md): who may fail, what a request costs, what a wrong suspicion does.
-- [Microservices](../microservices.md): which pattern an application lacks, by what happens to it.
-- [What tutorials get wrong](../tutorials-wrong.md): code that is copied from page to page, and how it breaks.
-- [Lock packages on npm](../findings.md): what they promise, what held, and what did not.
-- [The manual](./manual.md): how to install it, and all pages.`,
-    "",
-  ].join("\n\n")
+    } protocols and specifications</a> <a href="guides/overview.html">Comparison with TLA+ and Jepsen</a></div>
+<h2 id="install">Install</h2>
+<p>In a checkout of the repository:</p>
+<div class="example">${installation}</div>
+<p>The <a href="guides/installation.html">installation guide</a> covers Node versions and adding Touchstone to a project.</p>
+<h2 id="example">Find a bug</h2>
+<p>A model has variables, actions and properties. The checker tries every order of the actions.</p>
+<div class="example">${model}${output}</div>
+<h2 id="protocols">See how protocols fail</h2>
+<p>Each specification page shows counterexamples as sequence diagrams. Here a lock server fails before it has replicated a
+grant, and <a href="specifications/${pageOf({ name: SHOWN.suite })}.html">two clients hold the lock</a>.</p>
+<div class="shown">${diagram(subjects)}</div>
+<h2 id="features">Features</h2>
+<ul class="cards">${
+      FEATURES.map(([guide, title, text]) => `<li><a href="guides/${guide}.html">${title}</a>${text}</li>`).join("\n")
+    }</ul>`,
+  }
+}

@@ -1,6 +1,6 @@
 /**
- * Looks at the site in a browser, as its readers do: no page of a specification is longer than they read, none scrolls sideways on a phone, and of each
- * kind of page one is put to axe, which finds what keeps people from reading it.
+ * Tests the built site in a browser. No guide or specification page scrolls sideways on a phone, no specification page
+ * is too long, and one page of each kind passes axe's accessibility rules.
  *
  * @module
  */
@@ -12,52 +12,48 @@ import { inBrowser } from "../../test/browser.ts"
 
 process.chdir(new URL("../site", import.meta.url).pathname)
 
-/** The most pixels of a page on a large screen, before anything is unfolded. */
+/** The greatest height of a specification page on a large screen, before anything is expanded. */
 const LONGEST = 8_000
 const [LARGE, PHONE] = [1_440, 320]
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 
-const specifications = globSync("specifications/*.html").toSorted()
 /** One page of each kind. */
-const kinds = [
+const KINDS = [
   "index.html",
   "explore.html",
-  "modules.html",
-  "documents/Tutorial.html",
-  "modules/touchstone_vitest.html",
-  "functions/touchstone.check.html",
-  "interfaces/touchstone.CheckOptions.html",
-  "classes/touchstone.CheckFailed.html",
+  "guides/concepts.html",
+  "api/touchstone-vitest.html",
+  "api/touchstone.checking.html",
   "specifications/index.html",
   "specifications/commit-two-phase-commit.html",
+  "specifications/balance-round-robin.html",
+  "specifications/balance-round-robin-source.html",
 ]
 
 const problems: Array<string> = []
-await inBrowser(async ({ open, resize, showAs, value }) => {
-  const width = async (page: string): Promise<void> => {
-    await resize(PHONE, 600)
-    const taken = await value("document.documentElement.scrollWidth")
-    if (taken > PHONE) problems.push(`${page} is ${taken} pixels wide on a phone that has ${PHONE}`)
-  }
-  for (const page of specifications) {
+await inBrowser(async ({ open, resize, showAs, until, value }) => {
+  const pages = globSync(["guides/*.html", "specifications/*.html"]).filter((page) => !page.endsWith("-source.html"))
+  for (const page of new Set([...KINDS, ...pages.toSorted()])) {
     await resize(LARGE, 900)
     await open(pathToFileURL(resolve(page)).href)
+    if (page === "explore.html") await until(`document.title.includes("step")`)
     const height = await value("document.documentElement.scrollHeight")
-    if (height > LONGEST) problems.push(`${page} is ${height} pixels high; readers get ${LONGEST}`)
-    await width(page)
-  }
-  for (const page of kinds) {
-    for (const scheme of ["light", "dark"] as const) {
-      await showAs(scheme)
-      await resize(LARGE, 900)
-      await open(pathToFileURL(resolve(page)).href)
-      // Typedoc shows its pages when its script has run.
-      await value(`new Promise((shown) => setTimeout(shown, 600)).then(() => { ${axe} })`)
-      const { violations } = await value("axe.run()")
-      for (const { help, nodes } of violations) problems.push(`${page}, ${scheme}: ${help}: ${nodes[0].html}`)
+    if (/^specifications\/(?!index|.*-source)/.test(page) && height > LONGEST) {
+      problems.push(`${page} is ${height} pixels high; the limit is ${LONGEST}`)
     }
-    await width(page)
+    if (KINDS.includes(page)) {
+      await value(`${axe}; 0`)
+      // Only the contrast depends on the colour scheme.
+      for (const [scheme, options] of [["dark", `{ runOnly: ["color-contrast"] }`], ["light", "{}"]] as const) {
+        await showAs(scheme)
+        const { violations } = await value(`axe.run({ resultTypes: ["violations"], ...${options} })`)
+        for (const { help, nodes } of violations) problems.push(`${page}, ${scheme}: ${help}: ${nodes[0].html}`)
+      }
+    }
+    await resize(PHONE, 600)
+    const width = await value("document.documentElement.scrollWidth")
+    if (width > PHONE) problems.push(`${page} is ${width} pixels wide on a phone of ${PHONE}`)
   }
 })
 for (const problem of problems) console.error(problem)

@@ -1,90 +1,89 @@
 /**
- * What all pages of specifications have in common: the frame, folded parts, and prose as HTML.
+ * The frame of every page: the header with the search, the sidebar, and the outline.
  *
  * @module
  */
-import { marked } from "marked"
 import { escaped } from "../../model-check/report/markup.ts"
 import { ARROWS } from "../../model-check/report/space-time-drawing.ts"
+import type { SearchEntry } from "./browser/search.ts"
+import type { NavigationGroup, NavigationLink } from "./navigation.ts"
 
-/** The parts of the site, and where each begins. */
-const PARTS = {
-  Specifications: "specifications/index.html",
-  Guides: "documents/Manual.html",
-  Reference: "modules.html",
-} as const
+/** The content of a page. */
+export interface Page {
+  /** Relative to the root of the site: `guides/tutorial.html`. */
+  readonly path: string
+  readonly title: string
+  /** Plain text. */
+  readonly description: string
+  /** The HTML inside `main`. */
+  readonly body: string
+  /** The sections listed under "On this page". */
+  readonly outline?: ReadonlyArray<{ readonly id: string; readonly title: string }>
+  /** The path of the sidebar link to highlight, if the page has none of its own. */
+  readonly parent?: string
+  readonly search?: ReadonlyArray<SearchEntry>
+  /** Further scripts in `assets`. */
+  readonly scripts?: ReadonlyArray<string>
+}
 
-/**
- * The links that every page begins with.
- *
- * @param base - the way to the folder of the site.
- * @param part - the part that the page belongs to, where it is no page of a specification.
- */
-export const siteLinks = (base: string, part?: keyof typeof PARTS): string =>
-  `<nav class="site" aria-label="Site"><a class="home" href="${base}index.html">Touchstone</a>${
-    Object.entries(PARTS).map(([name, address]) =>
-      ` <a href="${base}${address}"${name === part ? " aria-current=\"true\"" : ""}>${name}</a>`
+/** The relative URL of the site's root, seen from a page. */
+export const rootOf = (path: string): string => "../".repeat(path.split("/").length - 1)
+
+/** The header. `browser/site.ts` makes its search and its menu button work. */
+export const siteHeader = (root: string, hasSidebar = true): string =>
+  `<header class="site" data-root="${root}">
+<a class="home" href="${root}index.html">Touchstone</a>
+<nav aria-label="Site"><a href="${root}guides/tutorial.html">Guides</a> <a href="${root}specifications/index.html">Specifications</a> <a href="${root}api/index.html">API</a></nav>
+<div class="search" role="search"><input id="search" type="search" placeholder="Search" aria-label="Search the site" role="combobox" aria-controls="results" aria-expanded="false" aria-autocomplete="list" autocomplete="off" spellcheck="false"><div id="results" role="listbox" aria-label="Search results" hidden></div></div>
+${hasSidebar ? `<button id="menu" type="button" aria-controls="sidebar" aria-expanded="false">Menu</button>` : ""}
+</header>`
+
+const contains = (link: NavigationLink, path: string): boolean =>
+  link.path === path || (link.children ?? []).some((child) => contains(child, path))
+
+/** Only the branch that leads to the current page is expanded. */
+const linkList = (links: ReadonlyArray<NavigationLink>, root: string, current: string): string =>
+  `<ul>${
+    links.map((link) =>
+      `<li><a href="${root}${link.path}"${link.path === current ? ` aria-current="page"` : ""}>${
+        escaped(link.title)
+      }</a>${link.children?.length && contains(link, current) ? linkList(link.children, root, current) : ""}</li>`
     ).join("")
-  }</nav>`
+  }</ul>`
 
-/** A page of the site, complete without its script. */
-export const sitePage = (
-  { body, description, title }: { readonly title: string; readonly description: string; readonly body: string },
-): string =>
-  `<!doctype html>
+/** A page as HTML. It is readable without its scripts. */
+export const sitePage = (page: Page, navigation: ReadonlyArray<NavigationGroup>): string => {
+  const { body, description, outline = [], parent, path, scripts = [], title } = page
+  const root = rootOf(path)
+  const sections = outline.map(({ id, title }) => `<li><a href="#${id}">${escaped(title)}</a></li>`).join("")
+  return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-<title>${escaped(title)} · Touchstone</title>
+<title>${escaped(title)}${path === "index.html" ? "" : " · Touchstone"}</title>
 <meta name="description" content="${escaped(description)}">
-<link rel="stylesheet" href="pages.css">
-<script src="pages.js" defer></script>
+<link rel="stylesheet" href="${root}assets/site.css">
+${["site.js", ...scripts].map((script) => `<script src="${root}assets/${script}" defer></script>`).join("\n")}
 </head>
 <body>
 <a class="skip" href="#main">Skip to the content</a>
-<header>${siteLinks("../", title === "Specifications" ? "Specifications" : undefined)}</header>
-${ARROWS}
+${siteHeader(root)}
+${body.includes(`class="trace"`) ? ARROWS : ""}
+<div class="layout">
+<main id="main"${outline.length > 1 ? ` class="article"` : ""}>
 ${body}
+</main>
+${
+    outline.length > 1
+      ? `<nav class="outline" aria-label="On this page"><b>On this page</b><ul>${sections}</ul></nav>`
+      : ""
+  }
+<nav id="sidebar" aria-label="Documentation">${
+    navigation.map(({ links, title }) => `<b>${title}</b>${linkList(links, root, parent ?? path)}`).join("\n")
+  }</nav>
+</div>
 </body>
 </html>
 `
-
-/** A part of a page that is folded. */
-export const folded = (title: string, about: string, content: string, attributes = ""): string =>
-  `<details${attributes}><summary><h3>${title}</h3>${about === "" ? "" : `<span>${about}</span>`}</summary>
-${content}
-</details>`
-
-/** Source code, its comments apart from it. */
-export const codeMarkup = (text: string): string =>
-  `<pre tabindex="0"><code>${
-    escaped(text.trim()).replaceAll(/\/\*\*?[^]*?\*\/|(?<=^|\s)\/\/ .*$/gm, (comment) => `<i>${comment}</i>`)
-  }</code></pre>`
-
-/** A table that scrolls by itself where it is too wide. */
-export const tableMarkup = (
-  head: ReadonlyArray<string>,
-  rows: ReadonlyArray<ReadonlyArray<string>>,
-  label: string,
-): string =>
-  `<div class="wide" role="region" aria-label="${escaped(label)}" tabindex="0"><table>
-<thead><tr>${head.map((title) => `<th scope="col">${title}</th>`).join("")}</tr></thead>
-<tbody>
-${
-    rows.map(([first, ...others]) =>
-      `<tr><th scope="row">${first}</th>${others.map((cell) => `<td>${cell}</td>`).join("")}</tr>`
-    ).join("\n")
-  }
-</tbody></table></div>`
-
-/** Markdown of doc comments as HTML: tables scroll by themselves, and headings stand below those of the page. */
-export const proseMarkup = (markdown: string): string =>
-  (marked.parse(markdown, { async: false }) as string)
-    .replaceAll(/<(\/?)h[1-4]/g, "<$1h4")
-    .replaceAll("<table>", `<div class="wide" role="group" aria-label="Table" tabindex="0"><table>`)
-    .replaceAll("</table>", "</table></div>")
-    .replaceAll("<pre>", `<pre tabindex="0">`)
-
-/** A sentence, in which there may be links and emphasis. */
-export const inline = (sentence: string): string => marked.parseInline(sentence, { async: false }) as string
+}

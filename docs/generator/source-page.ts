@@ -1,13 +1,14 @@
 /**
- * The source of a specification, to be read: doc comments as prose, and the code between them. It has a page of its own, so that nobody waits for it
- * who wants to know what the specification is about.
+ * The annotated source of a specification: doc comments as prose, with the code between them. It is a separate page so
+ * that the specification's own page stays small.
  *
  * @module
  */
 import { escaped } from "../../model-check/report/markup.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
-import { codeMarkup, proseMarkup, sitePage } from "./site-page.ts"
-import { linked, type Links, pageOf, type Subject, titleOf } from "./subject.ts"
+import { codeMarkup, proseMarkup } from "./markup.ts"
+import type { Page } from "./site-page.ts"
+import { linked, type Links, pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
 
 /** The text of a doc comment as Markdown: its tags are paragraphs. */
 const markdownOf = (comment: string): string =>
@@ -33,26 +34,26 @@ const literate = ({ text }: Pick<DocumentedFile, "text">, links: Links): string 
 /** The file of the page, without its extension. */
 export const sourcePageOf = (subject: Pick<Subject, "name">): string => `${pageOf(subject)}-source`
 
-/** The page of a subject's source, as HTML: first what is done, and then what must hold. */
-export const sourcePage = (subject: Subject, links: Links): string => {
+/** The page of a subject's source: the implementation, then the specification. */
+export const sourcePage = (subject: Subject, links: Links): Page => {
   const title = titleOf(subject)
   const isSpecification = ({ path }: DocumentedFile): boolean => path.startsWith("spec/")
   const files = subject.files.toSorted((one, other) => Number(isSpecification(one)) - Number(isSpecification(other)))
-  return sitePage({
-    title: `Source of ${title}`,
-    description: `The source of ${title}, with its comments as prose.`,
+  return {
+    path: `specifications/${sourcePageOf(subject)}.html`,
+    parent: pathOf(subject),
+    title: `${title}: source`,
+    description: `The annotated source of ${title}.`,
     body: [
-      `<main id="main"><header><h1>Source of ${escaped(title)}</h1>`,
-      `<p class="lead">What it is for, and how it breaks, stands on <a href="${
+      `<h1>${escaped(title)}: source</h1>`,
+      `<p>The <a href="${
         pageOf(subject)
-      }.html">its page</a>.</p></header>`,
-      // Of a long protocol, readers see first what there is.
+      }.html">specification page</a> has the guarantees and the failure scenarios.</p>`,
       ...files.map((file, index) =>
         `<details id="${file.path}"${index === 0 ? " open" : ""}><summary><h2>${file.path}</h2></summary>
 ${literate(file, links)}
 </details>`
       ),
-      "</main>",
     ].join("\n"),
-  })
+  }
 }

@@ -1,171 +1,151 @@
 /**
- * The index of the specifications: first the troubles that readers have, each with the stories of how it comes to them; then every protocol, with what
- * is surprising about it.
+ * The index of the specifications: every protocol with the evidence for it, and the failure scenarios by symptom.
  *
  * @module
  */
 import { isAsExpected } from "../../model-check/index.ts"
 import { escaped } from "../../model-check/report/markup.ts"
 import type { Group } from "../../model-check/suite-definition/protocol-page.ts"
+import { COMPARISON } from "./balancer-comparison.ts"
+import type { SearchEntry } from "./browser/search.ts"
+import { evidenceLine } from "./evidence.ts"
+import { FAILURE_KINDS, type FailureKind, kindBadge, kindOf } from "./failure-kind.ts"
+import { count, inline, textOf } from "./markup.ts"
+import type { NavigationLink } from "./navigation.ts"
 import { PROBLEMS } from "./problems.ts"
-import { sitePage } from "./site-page.ts"
-import { pageOf, type Subject, titleOf } from "./subject.ts"
+import type { Page } from "./site-page.ts"
+import { pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
+import { SYMPTOMS } from "./symptoms.ts"
 
-/** What belongs to no suite: problems that several protocols solve, and parts that they have in common. */
-type Shared = "problems" | "parts"
+const PATH = "specifications/index.html"
 
-const GROUPS: { readonly [group in Group | Shared]: string } = {
-  commit: "Commit: all or nothing",
-  consensus: "Consensus: agree on one value",
-  replication: "Replicated data",
-  service: "Microservices",
+/** Files without a suite are problems that several protocols solve, or parts that they share. */
+const GROUPS: { readonly [group in Group | "problems" | "parts"]: string } = {
+  commit: "Atomic commit",
+  consensus: "Consensus",
+  replication: "Replication",
+  service: "Microservice patterns",
   lock: "Locks and leases",
-  balance: "Load balancers",
-  tutorials: "As tutorials teach it",
-  specifications: "Public specifications: TLA+ and Stateright",
-  problems: "What must hold, whatever the protocol",
-  parts: "Parts that several protocols have",
+  balance: "Load balancing",
+  tutorials: "Flawed tutorial code",
+  specifications: "TLA+ and Stateright examples",
+  problems: "Shared specifications",
+  parts: "Shared components",
 }
 
-/**
- * The troubles, in the order in which readers have them: those of readers who run more than one server first. Each has one wording, whatever protocol tells of
- * it, and other words by which people look for it. What is not here comes last.
- */
-export const TROUBLES: { readonly [trouble: string]: string } = {
-  "There are two leaders: split brain": "primary primaries master masters partition network failover",
-  "Acknowledged writes are lost": "data loss missing durability failover replication lag",
-  "A read shows old data": "stale read inconsistent eventual consistency linearizable replica",
-  "Everybody waits: deadlock, blocking": "hang hangs stuck freeze unavailable",
-  "Two clients hold the lock": "mutex lease expired mutual exclusion race",
-  "Half of a transaction has happened": "atomic inconsistent distributed transaction",
-  "Updates are lost": "lost update overwritten race condition concurrent",
-  "Something happens twice, such as a payment":
-    "duplicate double charge charged paid billed customer order idempotency exactly once retry",
-  "A process was paused, and does harm when it wakes up": "garbage collection gc pause zombie sleep fencing",
-  "A server is taken for dead, and is not": "false positive timeout heartbeat failure detector health check",
-  "Somebody is never served: starvation": "unfair starve fairness",
-  "One server gets all the requests": "hot spot hotspot imbalance uneven overload",
-  "A server gets no requests any more": "idle imbalance uneven",
-  "Requests go to servers that are down": "errors 502 503 health check",
-  "Requests are refused although servers are up": "errors 502 503 unavailable",
-  "A server leaves, and caches are empty": "cache miss rehash resharding",
-  "Everybody comes at the same moment": "thundering herd stampede retry storm",
-}
-
-/** The group of a subject: that of its page, or of its folder. */
-const groupOf = ({ files, name, suite }: Subject): Group | Shared => {
+const groupOf = ({ files, name, suite }: Subject): keyof typeof GROUPS => {
   if (suite === undefined) return files.some(({ path }) => path.startsWith("src/")) ? "parts" : "problems"
   const [folder = ""] = name.split("/")
   return suite.page?.group ?? (Object.hasOwn(GROUPS, folder) ? folder as Group : "specifications")
 }
 
-/** More than any page tells. */
+const grouped = (subjects: ReadonlyArray<Subject>) =>
+  Object.entries(GROUPS)
+    .map(([id, title]) => ({ id, title, members: subjects.filter((subject) => groupOf(subject) === id) }))
+    .filter(({ members }) => members.length > 0)
+
+/** The specifications' part of the sidebar. */
+export const specificationLinks = (subjects: ReadonlyArray<Subject>): ReadonlyArray<NavigationLink> => [
+  {
+    title: "Specifications",
+    path: PATH,
+    children: grouped(subjects).map(({ id, members, title }) => ({
+      title,
+      path: `${PATH}#${id}`,
+      children: members.map((subject) => ({ title: titleOf(subject), path: pathOf(subject) })),
+    })),
+  },
+  { title: "Load balancer comparison", path: COMPARISON },
+  { title: "Interactive explorer", path: "explore.html" },
+]
+
+/** More stories than any page has. */
 const MANY_STORIES = 100
 
-/** Where a trouble stands in the index. */
-const placeIn = (trouble: string): number => {
-  const troubles = Object.keys(TROUBLES)
-  return troubles.includes(trouble) ? troubles.indexOf(trouble) : troubles.length
-}
-
 /**
- * The stories by the troubles that lead to them. First the protocols that are known for it: it is the first trouble of their first story. Tutorials and
- * public specifications come last.
+ * The stories of each symptom. Protocols known for it come first: it is the first symptom of their first story.
+ * Tutorials and public specifications come last.
  */
-const troublesOf = (subjects: ReadonlyArray<Subject>) => {
+const symptomsOf = (subjects: ReadonlyArray<Subject>) => {
   const told = subjects.flatMap((subject) => {
-    const stories = Object.values(subject.suite?.page?.configurations ?? {}).flatMap(({ story }) => story ?? [])
+    const page = subject.suite?.page
     const behind = ["tutorials", "specifications"].includes(groupOf(subject)) ? MANY_STORIES : 0
-    return stories.flatMap((story, index) =>
-      (story.troubles ?? []).map((trouble, at) => ({ trouble, subject, story, place: behind + index + at }))
-    )
+    return Object.entries(page?.configurations ?? {})
+      .flatMap(([name, { story }]) => story === undefined ? [] : [{ story, kind: kindOf(page, name) }])
+      .flatMap(({ kind, story }, index) =>
+        (story.troubles ?? []).map((trouble, at) => ({ trouble, subject, story, kind, place: behind + index + at }))
+      )
   }).toSorted((one, other) => one.place - other.place)
-  // Of each protocol the first story is enough: the others stand on the same page.
-  return [...Map.groupBy(told, ({ trouble }) => trouble)]
-    .map(([trouble, all]) => [trouble, [...Map.groupBy(all, ({ subject }) => subject).values()]] as const)
-    .toSorted(([one], [other]) => placeIn(one) - placeIn(other))
+  return Object.entries(SYMPTOMS).map(([trouble, [heading, ...keywords]]) => ({
+    id: heading.toLowerCase().replaceAll(/[^a-z]+/g, "-"),
+    heading,
+    keywords,
+    stories: told.filter((story) => story.trouble === trouble),
+  })).filter(({ stories }) => stories.length > 0)
 }
 
-/** One line for each: what is surprising about it, or else what it is. */
+const symptomMarkup = ({ heading, id, stories }: ReturnType<typeof symptomsOf>[number]): string => {
+  const lines = (Object.keys(FAILURE_KINDS) as Array<FailureKind>).flatMap((kind) => {
+    // One story per protocol is enough: the others are on the same page.
+    const links = [...Map.groupBy(stories.filter((story) => story.kind === kind), ({ subject }) => subject)]
+      .map(([subject, [first]]) =>
+        `<a href="${pageOf(subject)}.html#${first!.story.id}">${escaped(titleOf(subject))}</a>`
+      )
+    return links.length === 0 ? [] : [`<p>${kindBadge(kind)} ${links.join(", ")}</p>`]
+  })
+  return `<section><h3 id="${id}">${escaped(heading)}</h3>${lines.join("")}</section>`
+}
+
 const lineOf = ({ files, name, suite }: Subject): string =>
-  suite?.page?.surprise ?? PROBLEMS[name] ??
-    (suite === undefined
-      ? files[0]?.prose.split(/(?<=[.:])\s/)[0]?.replaceAll(/[*`]/g, "").replace(/:$/, ".") ?? ""
-      : `${suite.description}.`)
+  suite?.page?.surprise ?? PROBLEMS[name] ?? suite?.description.concat(".") ??
+    files[0]?.prose.split(/(?<=[.:])\s/)[0]?.replace(/:$/, ".").replaceAll(
+      /\{@link (?:[\w/]+!)?(\w+)[^}]*\}/g,
+      "`$1`",
+    ) ?? ""
 
-/** The index, as HTML. */
-export const specificationIndex = (subjects: ReadonlyArray<Subject>): string => {
+/** The index. */
+export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
   const outcomes = subjects.flatMap(({ checked }) => checked.map(({ outcome }) => outcome))
-  const good = outcomes.filter((outcome) => isAsExpected(outcome)).length
-  const groups = Map.groupBy(subjects, groupOf)
-  const shown = Object.entries(GROUPS).filter(([group]) => groups.has(group as Group | Shared))
-  return sitePage({
+  const wrong = outcomes.filter((outcome) => !isAsExpected(outcome)).length
+  const [groups, symptoms] = [grouped(subjects), symptomsOf(subjects)]
+  const item = (subject: Subject): string =>
+    `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${
+      escaped(textOf(inline(lineOf(subject))))
+    }<small>${evidenceLine(subject)}</small></span></li>`
+  return {
+    path: PATH,
     title: "Specifications",
-    description: "Find a protocol by its name, or by the trouble that you have.",
-    body: `<main id="main">
-<h1>Which trouble do you have?</h1>
-<p class="lead">Here are ${subjects.length} protocols and specifications, with the stories of how they break.</p>
-<p>${shown.map(([group, title]) => `<a href="#${group}">${title.split(/[:,]/)[0]}</a>`).join(" · ")}</p>
-<p hidden><label for="find">Search by trouble or by name</label><br><input id="find" type="search" autocomplete="off"> <output></output></p>
-<section aria-label="By trouble">
-<ul class="troubles">
+    description: "Find a protocol by its name, or a failure scenario by its symptom.",
+    body: `<h1>Specifications</h1>
+<p class="lead">${
+      subjects.filter(({ suite }) => suite !== undefined).length
+    } protocols and specifications, each with its guarantees, the evidence for them, and the ways in which it fails.</p>
+<p>${
+      [...groups, { id: "symptoms", title: "Failures by symptom" }].map(({ id, title }) =>
+        `<a href="#${id}">${title}</a>`
+      ).join(" · ")
+    }</p>
+<p class="${wrong === 0 ? "quiet" : "wrong"}">${wrong === 0 ? "All" : `${wrong} of the`} ${
+      count(outcomes.length)
+    } configurations that were run for this build ${wrong === 0 ? "gave" : "did not give"} the expected result.</p>
 ${
-      troublesOf(subjects).map(([trouble, stories]) =>
-        `<li data-words="${
-          escaped([TROUBLES[trouble], ...stories.flat().map(({ story }) => story.title)].join(" "))
-        }"><b>${escaped(trouble)}</b> ${
-          stories.flatMap(([first]) => first ?? []).map(({ story, subject }) =>
-            `<a href="${pageOf(subject)}.html#${story.id}" title="${escaped(story.title)}">${
-              escaped(titleOf(subject))
-            }</a>`
-          ).join(", ")
-        }</li>`
+      groups.map(({ id, members, title }) =>
+        `<h2 id="${id}">${title}</h2>\n<ul class="list">\n${members.map(item).join("\n")}\n</ul>`
       ).join("\n")
     }
-</ul>
-</section>
+<h2 id="symptoms">Failures by symptom</h2>
 ${
-      shown.map(([group, title]) =>
-        `<section>
-<h2 id="${group}">${title}</h2>
-<ul class="list">
-${
-          (groups.get(group as Group | Shared) ?? []).map((subject) =>
-            `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${
-              escaped(lineOf(subject))
-            }</span></li>`
-          ).join("\n")
-        }
-</ul>
-</section>`
-      ).join("\n")
+      Object.entries(FAILURE_KINDS).map(([kind, { about }]) => `<p>${kindBadge(kind as FailureKind)} ${about}</p>`)
+        .join("\n")
     }
-</main>
-<footer>${
-      good === outcomes.length
-        ? `All ${good} configurations came out as expected when this site was built.`
-        : `<b class="wrong">Of ${outcomes.length} configurations, only ${good} came out as expected when this site was built.</b>`
-    }</footer>`,
-  })
-}
-
-/**
- * What the search of the guides and of the reference finds first, as a script that needs no server: pages and stories, each with the words by which it is
- * found, what it is called, and where it is.
- */
-export const specificationSearch = (subjects: ReadonlyArray<Subject>): string => {
-  const found = subjects.flatMap((subject) => {
-    const [title, address] = [titleOf(subject), `${pageOf(subject)}.html`]
-    const stories = Object.values(subject.suite?.page?.configurations ?? {}).flatMap(({ story }) => story ?? [])
-    return [
-      [`${title} ${subject.name} ${lineOf(subject)}`, title, address],
-      ...stories.map((story) => [
-        [title, story.title, story.why, ...(story.troubles ?? []).flatMap((trouble) => [trouble, TROUBLES[trouble]])]
-          .join(" "),
-        `${story.title} (${title})`,
-        `${address}#${story.id}`,
-      ]),
-    ]
-  })
-  return `globalThis.specificationPages = ${JSON.stringify(found)}\n`
+<div class="symptoms after">${symptoms.map(symptomMarkup).join("\n")}</div>`,
+    search: symptoms.map(({ heading, id, keywords, stories }): SearchEntry => ({
+      kind: "symptom",
+      title: heading,
+      context: "Failures by symptom",
+      url: `${PATH}#${id}`,
+      keywords,
+      text: [...new Set(stories.map(({ subject }) => titleOf(subject)))].join(", "),
+    })),
+  }
 }

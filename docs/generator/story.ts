@@ -1,10 +1,11 @@
 /**
- * Stories: counterexamples, and ways to a good end, as a headline, a reason, a trace to step through, and what helps.
+ * Stories: a counterexample with its headline, cause and mitigation; and the trace of the normal case.
  *
  * @module
  */
 import { Effect } from "effect"
 import { check } from "../../model-check/check/check.ts"
+import { Explorer } from "../../model-check/explorer/explorer.ts"
 import { toldInRounds } from "../../model-check/explorer/story-order.ts"
 import { type Outcome, showArguments, type Suite, withShown } from "../../model-check/index.ts"
 import { fairnessLines, loopWords } from "../../model-check/report/forever.ts"
@@ -13,10 +14,13 @@ import { reasonOf } from "../../model-check/report/reason.ts"
 import { playerMarkup, traceMarkup } from "../../model-check/report/space-time-drawing.ts"
 import { type SpaceTime, spaceTimeOf } from "../../model-check/report/space-time.ts"
 import { tellingOf } from "../../model-check/report/telling.ts"
+import { wayText } from "../../model-check/report/way.ts"
 import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
 import { type Model, type Trace, variables } from "../../src/index.ts"
-import { codeMarkup, folded, inline } from "./site-page.ts"
+import { InvalidDefinition } from "../../src/model/errors.ts"
+import { FAILURE_KINDS, kindBadge, kindOf } from "./failure-kind.ts"
+import { codeMarkup, folded, inline } from "./markup.ts"
 import { type Checked, inWords, linked, type Links, type Subject } from "./subject.ts"
 
 /** A result with its trace. */
@@ -27,18 +31,24 @@ const tracedOf = ({ configuration, report, suite }: Outcome, property?: string):
   const result = report.properties.find(({ name, verdict }) =>
     property === undefined ? verdict === "violated" : name === property
   )
-  if (result?.trace === undefined) throw new Error(`there is no trace to tell of ${suite}/${configuration}`)
+  if (result?.trace === undefined) throw new Error(`${suite}/${configuration} has a story, but no trace`)
   return result as Traced
 }
 
-/** The shortest way to the good case of a page, and the model that goes it: its states remember what its properties need. */
-const wayTo = ({ configurations, name, page }: Suite): readonly [Model<any>, Traced] => {
+/** The trace of a page's normal case, and its model. A configuration's report has it already if it is a named property. */
+const wayTo = (
+  { configurations, name, page }: Suite,
+  checked: ReadonlyArray<Checked>,
+): readonly [Model<any>, Traced] => {
   const { configuration, reaches = "" } = page?.good ?? {}
+  const { outcome } = checked.find(({ outcome }) => outcome.configuration === configuration) ?? {}
+  const known = outcome?.report.properties.find(({ name, trace }) => name === reaches && trace !== undefined)
+  if (known !== undefined && outcome?.report.verdict === "holds") return [outcome.model, known as Traced]
   const { constants = {}, model } = configurations.find(({ name }) => name === configuration) ?? {}
   const made = model?.(constants)
   const good = typeof reaches === "function" ? variables({}).reachable(reaches) : made?.properties[reaches]
   if (made === undefined || good === undefined) {
-    throw new Error(`the good case of ${name} is none of its configurations`)
+    throw new Error(`the good case of ${name} names an unknown configuration or property`)
   }
   const sought = made.withProperties?.({ good }) ?? { ...made, properties: { good } }
   const [result] = Effect.runSync(check(sought)).properties
@@ -46,17 +56,32 @@ const wayTo = ({ configurations, name, page }: Suite): readonly [Model<any>, Tra
   return [sought, result as Traced]
 }
 
-/** A trace as its protocol tells it, in rounds; or in general terms, with what the suite can show. */
+/** A result's trace in the order in which the page shows it. */
+const ordered = (model: Model<any>, { name, trace }: Traced): Trace =>
+  toldInRounds(model, trace, ["steps", "behaviours"].includes(model.properties[name]?.about ?? ""))
+
+/** A trace with the page's sentences; without a page, in generic terms and with the suite's `show` expressions. */
 const diagramOf = (
   { suite }: Subject,
   model: Model<any>,
-  { name, trace }: Traced,
+  trace: Trace,
   { telling }: Pick<Story, "telling"> = {},
-): SpaceTime => {
-  const told = toldInRounds(model, trace, model.properties[name]?.about === "steps")
-  return suite?.page === undefined
-    ? spaceTimeOf(model, withShown(model, told, suite?.show ?? {}))
-    : spaceTimeOf(model, told, tellingOf({ ...suite.page, ...telling }, model.processes))
+): SpaceTime =>
+  suite?.page === undefined
+    ? spaceTimeOf(model, withShown(model, trace, suite?.show ?? {}))
+    : spaceTimeOf(model, trace, tellingOf({ ...suite.page, ...telling }, model.processes))
+
+/**
+ * The URL fragment at which the explorer shows this trace. It is empty if a view has renumbered the trace's arguments:
+ * the explorer does not renumber, and then finds a counterexample of its own.
+ */
+const fragmentOf = (model: Model<any>, trace: Trace): string => {
+  try {
+    return `#/${wayText(new Explorer({ ...model, properties: {} }).wayOf(trace))}`
+  } catch (error) {
+    if (error instanceof InvalidDefinition) return ""
+    throw error
+  }
 }
 
 /** The good case of a protocol, if its page has one. */
@@ -68,16 +93,16 @@ export const goodCase = (subject: Subject): string => {
     `<li><svg aria-hidden="true"><line class="${kind}" x1="0" x2="${
       kind.startsWith("message") ? 80 : 100
     }%" y1="50%" y2="50%"/></svg>${escaped(words)}</li>`
-  const [model, way] = wayTo(suite)
-  const diagram = diagramOf(subject, model, way)
+  const [model, way] = wayTo(suite, subject.checked)
+  const diagram = diagramOf(subject, model, ordered(model, way))
   return `<figure><figcaption>${escaped(good.title)}</figcaption>
 ${traceMarkup(diagram)}
 <ul class="key trace">${
     [
       ...diagram.messages.length === 0 ? [] : [
         line("message arrives ends", "message"),
-        line("message underway", "still on its way"),
-        line("message lost ends", "never arrives"),
+        line("message underway", "in flight"),
+        line("message lost ends", "lost"),
       ],
       ...Object.entries(looks).map(([look, words]) => line(look, words)),
     ].join("")
@@ -98,7 +123,7 @@ const general = (subject: Subject, checked: Checked): Story => {
     title: said === ""
       ? inWords(configuration.replace(/^sabotage-|(-F?\d+)+$/g, ""))
       : said.replaceAll(/[.`]/g, "").replaceAll("\n", " "),
-    why: `Then \`${tracedOf(checked.outcome).name}\` is violated.`,
+    why: `\`${tracedOf(checked.outcome).name}\` is violated.`,
     end: "",
   }
 }
@@ -116,30 +141,35 @@ export const storyMarkup = (subject: Subject, checked: Checked, links: Links, is
   }))
   const forever = loopWords(result.trace)
   const said = (words: string): string => inline(linked(words, links))
-  const change = configuration.startsWith("sabotage") ? changeOf(subject, checked) : undefined
+  const kind = kindOf(subject.suite?.page, configuration)
+  const change = kind === "seeded" ? changeOf(subject, checked) : undefined
+  const trace = ordered(model, result)
   const below = [
     ...own === undefined && forever === undefined ? [`<p>${escaped(reasonOf(model, result) ?? "")}</p>`] : [],
-    ...forever === undefined ? [] : [`<p>${escaped(forever.replace(/^then s/, "S").replace(/^then n/, "N"))}.</p>`],
-    ...story.rule === undefined ? [] : [`<p><b>The missing rule:</b> ${said(story.rule)}</p>`],
-    ...own === undefined || story.rule !== undefined
+    ...forever === undefined
       ? []
-      : ["<p><b>No rule is missing:</b> this is the protocol as it is.</p>"],
-    ...story.helps === undefined ? [] : [`<p><b>What helps:</b> ${said(story.helps)}</p>`],
+      : [`<p>${escaped(forever.replace(/^then (.)/, (_, first: string) => first.toUpperCase()))}.</p>`],
+    ...story.rule === undefined ? [] : [`<p><b>Broken rule:</b> ${said(story.rule)}</p>`],
+    ...story.helps === undefined ? [] : [`<p><b>Mitigation:</b> ${said(story.helps)}</p>`],
+    `<p class="quiet">${FAILURE_KINDS[kind].about}</p>`,
   ]
+  const explorer = `../explore.html?${suite}/${configuration}${fragmentOf(model, trace)}`
   return folded(
-    escaped(story.title),
+    `${escaped(story.title)} ${kindBadge(kind)}`,
     said(story.why),
     [
-      playerMarkup(diagramOf(subject, model, result, story), story.end, below.join("\n")),
+      playerMarkup(diagramOf(subject, model, trace, story), story.end, below.join("\n")),
       ...why.length === 0 ? [] : [
-        `<details class="change"><summary>Why nobody is put off unfairly</summary><pre tabindex="0">${
+        `<details class="change"><summary>Why this behaviour is fair</summary><pre tabindex="0">${
           escaped(fairnessLines(why).join("\n"))
         }</pre></details>`,
       ],
       ...change === undefined ? [] : [
-        `<details class="change"><summary>What was changed in the code</summary>${codeMarkup(change.code)}</details>`,
+        `<details class="change"><summary>The seeded change</summary>${codeMarkup(change.code)}</details>`,
       ],
-      `<p class="quiet"><a href="../explore.html?${suite}/${configuration}">Try it yourself</a>, step by step, or check it: <code>npx touchstone check ${suite}/${configuration}</code></p>`,
+      `<p class="quiet"><a href="${
+        escaped(explorer)
+      }">Try it yourself</a> in the explorer, or run <code>npx touchstone check ${suite}/${configuration}</code></p>`,
     ].join("\n"),
     ` class="story" id="${story.id}"${isOpen ? " open" : ""}`,
   )

@@ -1,12 +1,15 @@
 /**
- * What the pages are about: a protocol or a problem, with its files, its suite, and what came of checking it.
+ * The subject of a specification page: a protocol or a problem, with its files, its suite and its results.
  *
  * @module
  */
 import type { Outcome, Suite } from "../../model-check/index.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
+import type { Model } from "../../src/index.ts"
+import type { Proof } from "../../src/system/proof.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
 
-/** What came of a configuration, and the function that makes its model. */
+/** The outcome of a configuration, and the function that makes its model. */
 export interface Checked {
   readonly outcome: Outcome
   readonly model: Suite["configurations"][number]["model"]
@@ -21,12 +24,25 @@ export interface Subject {
   /** The file of the suite: its functions say how the variants are broken. */
   readonly suiteFile: DocumentedFile | undefined
   readonly checked: ReadonlyArray<Checked>
+  /** What is proved for any size. */
+  readonly proof?: ReturnType<Proof["summary"]> | undefined
   /** The names of the suites that use it, if it belongs to none. */
   readonly users?: ReadonlyArray<string>
 }
 
 /** The file of a subject's page, without its extension. */
 export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceAll("/", "-")
+
+/** The path of a subject's page in the site. */
+export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
+
+const models = new WeakMap<Configuration, Model<any>>()
+
+/** The model of a configuration with its own constants, built once. */
+export const modelOf = (configuration: Configuration): Model<any> => {
+  if (!models.has(configuration)) models.set(configuration, configuration.model(configuration.constants))
+  return models.get(configuration)!
+}
 
 /** Where a suite comes from that has a namesake among our own protocols. */
 const ORIGINS: { readonly [folder: string]: string } = {
@@ -50,6 +66,10 @@ export const titleOf = ({ files, name }: Pick<Subject, "files" | "name">): strin
 export interface Links {
   readonly titles: ReadonlyMap<string, string>
   readonly functions: ReadonlyMap<string, string>
+  /** The URL of each exported name in the API reference. */
+  readonly api: ReadonlyMap<string, string>
+  /** The files whose doc comments have tables of properties. */
+  readonly specifications: ReadonlyArray<DocumentedFile>
 }
 
 /**
@@ -57,14 +77,15 @@ export interface Links {
  *
  * @throws where a link leads to no page.
  */
-export const linked = (markdown: string, { functions, titles }: Links): string =>
+export const linked = (markdown: string, { api, functions, titles }: Links): string =>
   markdown
     .replaceAll(/\{@link (?:[\w/]+!)?([\w.]+)\s*(?:\|\s*([^}]+))?\}/g, (_, name: string, text: string | undefined) => {
       const page = functions.get(name)
       const shown = text?.trim() ?? `\`${name}\``
-      return page === undefined ? shown : `[${shown}](${page}.html)`
+      const url = page === undefined ? api.get(name)?.replace(/^/, "../") : `${page}.html`
+      return url === undefined ? shown : `[${shown}](${url})`
     })
-    .replaceAll(/\]\(([a-z]+\/[a-z-]+)(#[a-z-]+)?\)/g, (_, name: string, story = "") => {
-      if (!titles.has(name)) throw new Error(`a page links to ${name}, which has none`)
+    .replaceAll(/\]\(([a-z]+\/[a-z-]+)(#[a-z\d-]+)?\)/g, (_, name: string, story = "") => {
+      if (!titles.has(name)) throw new Error(`a page links to ${name}, which has no page`)
       return `](${pageOf({ name })}.html${story})`
     })

@@ -9,7 +9,7 @@
 import type { Beginning, ClaimInWords, Scene, StepInWords, Wanted } from "./explorer.ts"
 import type { Neighbourhood } from "./neighbourhood.ts"
 import type { Ask } from "./question.ts"
-import type { Cell, StateTable } from "./state-tables.ts"
+import type { Cell, Field, StateTable } from "./state-tables.ts"
 
 /** What the types of this project do not know: they are those of Node. */
 const { addEventListener, document, history, location } = globalThis as any
@@ -85,32 +85,22 @@ const newsOf = ({ again, claims, isOutside, lost }: Scene, forever?: string): Re
   return news
 }
 
-const changed = ({ isChanged }: Cell): object => isChanged ? { class: "changed" } : {}
+const changed = ({ isChanged }: Pick<Cell, "isChanged">): object => isChanged ? { class: "changed" } : {}
 
 /** A name that may wrap after its dots. */
 const breakable = (name: string): ReadonlyArray<Element | string> =>
   name.split(/(?<=\.)/).flatMap((piece) => [piece, element("wbr")])
 
+/** A field is one row. A list has a row for its name, and its entries below at full width. */
+const fieldRows = ({ items, name, text, ...cell }: Field): ReadonlyArray<Element> => {
+  const head = element("th", { scope: "row", colspan: items === undefined ? 1 : 2 }, ...breakable(name))
+  if (items === undefined) return [element("tr", changed(cell), head, element("td", {}, text))]
+  const entries = element("ol", {}, ...items.map((item) => element("li", changed(item), item.text)))
+  return [element("tr", changed(cell), head), element("tr", {}, element("td", { colspan: 2 }, entries))]
+}
+
 const stateTable = ({ fields, title }: StateTable): Element =>
-  element(
-    "table",
-    {},
-    element("caption", {}, title),
-    ...fields.map((field) =>
-      element(
-        "tr",
-        changed(field),
-        element("th", { scope: "row" }, ...breakable(field.name)),
-        element(
-          "td",
-          {},
-          field.items === undefined
-            ? field.text
-            : element("ol", {}, ...field.items.map((item) => element("li", changed(item), item.text))),
-        ),
-      )
-    ),
-  )
+  element("table", {}, element("caption", {}, title), ...fields.flatMap(fieldRows))
 
 /** A line of the state that compares well: a variable, or a process with the first field of its local state. */
 const SIMPLE = /^(?:state\.(?=\w+ = ))?([\w.]+) = (?:\{(\w+): )?(\w+)(?:$|[,}])/
@@ -330,7 +320,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     document.title = `${model} · step ${steps}`
     violated = new Set(claims.flatMap(({ name, verdict }) => verdict === "false" ? [name] : []))
     part("model").textContent = story?.title ?? model
-    part("story").textContent = story?.why.replaceAll("`", "") ?? ""
+    part("story").textContent = story?.why.replaceAll(/`|\[|\]\([^)]*\)/g, "") ?? ""
     say(...newsOf(scene, forever))
     showNext(scene)
     showWay(scene)

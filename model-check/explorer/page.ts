@@ -13,7 +13,7 @@ body { margin: 0; font: 1rem/1.4 system-ui, sans-serif; background: var(--ground
 main > header { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center }
 h1 { font-size: 1.35rem; line-height: 1.2; margin: 0 auto 0 0 } h2 { font-size: 1rem; margin: 1.25rem 0 .5rem } h3 { font-size: .9rem; margin: 1rem 0 .5rem }
 #parts { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0 2rem }
-@media (min-width: 60rem) { #parts { grid-template-columns: minmax(0, 11fr) minmax(0, 6fr) minmax(0, 11fr) } #happened { order: -1 } #way { max-height: 75vh; overflow: auto } }
+@media (min-width: 60rem) { #parts { grid-template-columns: minmax(0, 10fr) minmax(0, 6fr) minmax(0, 13fr) } #happened { order: -1 } #way { max-height: 75vh; overflow: auto } }
 #way .trace { overflow: clip } #way .trace > svg { position: sticky; top: 0; z-index: 1; background: var(--stone) }
 ul { list-style: none; margin: 0; padding: 0 }
 button, input, select { font: inherit; color: inherit; background: var(--ground); border: 1px solid var(--line); border-radius: 6px; padding: .35rem .75rem }
@@ -30,7 +30,7 @@ small { display: block; font-size: .85rem; color: var(--quiet); overflow-wrap: a
 #state table { border-collapse: collapse; width: 100%; font-size: .8rem; line-height: 1.3 } #state caption { text-align: left; font-weight: 650; font-size: .9rem; padding: .2rem .4rem; background: var(--stone) }
 #state th, #state td { text-align: left; vertical-align: top; padding: .15rem .4rem; border-bottom: 1px solid var(--line) } #state th { font-weight: 400; width: 1% } #state td { font-family: ui-monospace, monospace; overflow-wrap: anywhere }
 #state table:last-child th { white-space: nowrap } #state table:last-child wbr { display: none }
-#state tr.changed > th, #state tr.changed:not(:has(ol)), #state li.changed { background: var(--now); font-weight: 650 }
+#state .changed { background: var(--now); font-weight: 650 }
 #state tr:has(ol) > td { padding-inline: 0 } #state ol { margin: 0; padding: 0; list-style: none; counter-reset: entry } #state li { counter-increment: entry; padding: .1rem .3rem .1rem 1.5rem; text-indent: -1.2rem; border: 1px solid var(--line); margin-top: -1px } #state li::before { content: counter(entry); display: inline-block; width: 1.2rem; text-indent: 0 }
 #claims li { display: flex; gap: .75rem; align-items: baseline; padding: .15rem 0; border-bottom: 1px solid var(--line) } #claims span:first-child { flex: 0 0 5.25rem } #claims span + span { flex: 1; min-width: 0; overflow-wrap: anywhere }
 #claims button { padding: 0 .5rem; font-size: .85rem }
@@ -87,8 +87,8 @@ ${setup}
 </form>
 <div id="news" role="status"></div>
 <div id="parts">
-  <section><h2>Next steps</h2><div id="next"><p class="quiet">Loading …</p></div><div id="near"></div></section>
-  <section id="happened"><h2>Trace</h2><div id="way"></div></section>
+  <section><h2>Next steps</h2><div id="next"><p class="quiet">Loading …</p></div></section>
+  <section id="happened"><h2>Trace</h2><div id="way"></div><div id="near"></div></section>
   <section>
     <h2>State</h2><div id="state"></div>
     <h2>Properties</h2><ul id="claims"></ul>

@@ -1,18 +1,17 @@
 /**
  * Pages of specifications in a real browser, from disk: by keyboard, on a phone, and as those hear them who do not see them.
  */
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { expect, it } from "vitest"
-import { readDocumented } from "../../docs/generator/doc-comment.ts"
-import { sourcePage, sourcePageOf } from "../../docs/generator/source-page.ts"
+import { assets } from "../../docs/generator/assets.ts"
+import { navigation } from "../../docs/generator/navigation.ts"
+import { sitePage } from "../../docs/generator/site-page.ts"
 import { specificationIndex } from "../../docs/generator/specification-index.ts"
 import { specificationPage } from "../../docs/generator/specification-page.ts"
-import { beside } from "../../docs/generator/style-and-script.ts"
-import { pageOf } from "../../docs/generator/subject.ts"
 import { judge, operationsOf, timeLinePage } from "../../model-check/oracle/index.ts"
 import { inWords } from "../../model-check/report/outcome-text.ts"
 import { page, withDiagrams } from "../../model-check/report/page.ts"
@@ -36,25 +35,25 @@ it("can be read and stepped through by everybody", { timeout: 120_000 }, async (
   const subjects = await Promise.all([
     subjectOf("commit/two-phase-commit", ["nothing-fails-2", "blocked-2", "sabotage-impatient-abort"]),
     subjectOf("balance/round-robin", ["stable", "restarts"]),
-    subjectOf("tla/peterson", ["2-processes", "sabotage-turn-first"]),
   ])
-  const [{ name }] = subjects
-  const source = { ...subjects[0], files: [readDocumented(`src/${name}.ts`)] }
+  const pages = [specificationIndex(subjects), ...subjects.map((subject) => specificationPage(subject, links))]
   const files = {
-    ...beside(),
-    [`${sourcePageOf(source)}.html`]: sourcePage(source, links),
-    "index.html": specificationIndex(subjects),
+    ...await assets(pages.flatMap(({ search = [] }) => search)),
+    ...Object.fromEntries(pages.map((page) => [page.path, sitePage(page, navigation({}))])),
     // What the command writes.
     "results.html": [...page([{ outcome: renderOutcome(subjects[0]!.checked[1]!.outcome, withDiagrams(inWords)) }], [])]
       .join(""),
     "history.html": timeLinePage("A store", STALE, judge(register(0), STALE)),
-    ...Object.fromEntries(subjects.map((subject) => [`${pageOf(subject)}.html`, specificationPage(subject, links)])),
   }
-  for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text)
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true })
+    writeFileSync(join(folder, file), text)
+  }
   const address = (file: string) => pathToFileURL(join(folder, file)).href.replace("%23", "#")
 
-  await inBrowser(async ({ open, press, resize, showAs, value }) => {
-    const names = Object.keys(files).filter((name) => name.endsWith(".html"))
+  await inBrowser(async ({ open, press, resize, showAs, until, value }) => {
+    // `npm run docs` puts the other kinds of pages to the same test.
+    const names = ["results.html", "history.html", "specifications/commit-two-phase-commit.html"]
     const seen: Array<object> = []
     for (const file of names) {
       await resize(1440, 900)
@@ -77,18 +76,18 @@ it("can be read and stepped through by everybody", { timeout: 120_000 }, async (
       names.map((file) => ({ file, isShort: true, isTried: true, hinders: [], scrollsSideways: false })),
     )
 
-    await open(`${address("commit-two-phase-commit.html")}#one-aborts-one-commits`)
+    await open(`${address("specifications/commit-two-phase-commit.html")}#one-aborts-one-commits`)
     const story = "document.querySelector('#one-aborts-one-commits')"
     expect(await value(`${story}.open`)).toBe(true)
     const said = () => value(`${story}.querySelector('.end').textContent`)
-    expect(await said()).toBe("One has committed, and the other has aborted.")
+    expect(await said()).toBe("One participant has committed, and the other has aborted.")
     await value(`${story}.querySelector('.steps button:last-of-type').focus()`)
     await press("Enter")
-    expect(await said()).toBe("The coordinator asks all to vote.")
+    expect(await said()).toBe("The coordinator requests all votes.")
     await press("ArrowRight")
-    expect(await said()).toBe("p1 is asked.")
+    expect(await said()).toBe("p1 receives the request.")
     await press("ArrowLeft")
-    expect(await said()).toBe("The coordinator asks all to vote.")
+    expect(await said()).toBe("The coordinator requests all votes.")
 
     await showAs("print")
     await resize(720, 1_000)
@@ -101,9 +100,34 @@ it("can be read and stepped through by everybody", { timeout: 120_000 }, async (
     expect(printed).toEqual({ folded: 0, controls: 0, scrolls: false })
     await showAs("light")
 
-    await open(address("index.html"))
-    await value("document.querySelector('#find').focus()")
-    for (const key of "waits") await press(key)
-    expect(await value("document.querySelector('.troubles li:not([hidden]) a').hash")).toBe("#everybody-waits")
+    // On a phone, the menu button shows the sidebar in place of the content.
+    await resize(375, 700)
+    await open(address("specifications/balance-round-robin.html"))
+    await value(`document.querySelector("#menu").click()`)
+    expect(await value(`document.querySelector("main").checkVisibility()`)).toBe(false)
+    await value(`document.querySelector("#menu").click()`)
+
+    const set = (name: string, to: string) =>
+      value(`{
+        const input = document.querySelector("[name=${name}]")
+        input.value = "${to}"
+        input.dispatchEvent(new Event("input", { bubbles: true }))
+      }`)
+    const lines = () =>
+      value(`[...document.querySelectorAll(".charts svg")].map((chart) => chart.querySelectorAll("polyline").length)`)
+    expect(await lines()).toEqual([4, 4, 4])
+    await set("backends", "6")
+    expect(await lines()).toEqual([6, 6, 6])
+    await set("incident", "failed")
+    expect(await value(`document.querySelector(".charts").innerText`)).toMatch(/Failed: [1-9]/)
+    await set("weight", "-1")
+    expect(await value(`document.querySelector(".charts").innerText`)).toBe(
+      "Each weight must be an integer from 1 to 10.",
+    )
+
+    for (const key of ["/", ..."2pc"]) await press(key)
+    await until(`document.querySelector("#results a")?.checkVisibility() === true`)
+    await press("Enter")
+    await until(`location.pathname.endsWith("/commit-two-phase-commit.html")`)
   })
 })

@@ -1,14 +1,19 @@
 import { Window } from "happy-dom"
 import { describe, expect, it } from "vitest"
-import { specificationIndex, TROUBLES } from "../../docs/generator/specification-index.ts"
+import type { Page } from "../../docs/generator/site-page.ts"
+import { specificationIndex } from "../../docs/generator/specification-index.ts"
 import { specificationPage } from "../../docs/generator/specification-page.ts"
 import { linked } from "../../docs/generator/subject.ts"
+import { SYMPTOMS } from "../../docs/generator/symptoms.ts"
+import { Explorer } from "../../model-check/explorer/explorer.ts"
+import { wayIn } from "../../model-check/report/way.ts"
 import { suites } from "../../model-check/suites/index.ts"
+import { proofs } from "../../model-check/suites/proofs.ts"
 import { links, subjectOf } from "./subjects.ts"
 
-const documentOf = (html: string) => {
+const documentOf = ({ body }: Page) => {
   const { document } = new Window()
-  document.write(html)
+  document.write(`<main>${body}</main>`)
   return document
 }
 
@@ -19,7 +24,9 @@ const words = (text: string): number => text.split(/\s+/).filter((word) => word 
 
 /** What is on a page before anything is unfolded, without what only a script shows. */
 const shown = (document: ReturnType<typeof documentOf>): string => {
-  for (const hidden of document.querySelectorAll("details:not([open]) > :not(summary), [hidden], svg, nav")) {
+  for (
+    const hidden of document.querySelectorAll("details:not([open]) > :not(summary), [hidden], svg, form, .properties")
+  ) {
     hidden.remove()
   }
   return [...document.querySelectorAll("main, footer")].map(({ textContent }) => textContent).join(" ")
@@ -63,24 +70,83 @@ describe("the page of a specification", () => {
     const page = await pageOf("commit/two-phase-commit", "blocked-2")
     const steps = [...page.querySelectorAll("#everybody-waits .trace .says")].map(({ textContent }) => textContent)
     expect(steps.slice(0, 6)).toEqual([
-      "The coordinator asks all to vote.",
-      "p1 is asked.",
-      "p2 is asked.",
-      "p1 votes yes. Now it must wait.",
-      "p2 votes yes. Now it must wait.",
-      "The coordinator stops for ever.",
+      "The coordinator requests all votes.",
+      "p1 receives the request.",
+      "p2 receives the request.",
+      "p1 votes yes, and is now uncertain.",
+      "p2 votes yes, and is now uncertain.",
+      "The coordinator crashes permanently.",
     ])
   })
 
+  it("opens the explorer on the same events, with the same sentences", async () => {
+    const subject = await subjectOf("commit/two-phase-commit", ["sabotage-unlogged-commit"])
+    const story = documentOf(specificationPage(subject, links)).querySelector(".story")!
+    const url = story.querySelector("a[href^='../explore.html']")!.getAttribute("href")!
+    const [{ outcome: { configuration, model } }] = subject.checked as [typeof subject.checked[number]]
+    const { claims, lost, trace } = new Explorer(model, {}, undefined, { page: subject.suite!.page!, configuration })
+      .look(wayIn(url))
+    const sentences = (html: string) => Array.from(html.matchAll(/class="says">([^<]*)/g), ([, says]) => says)
+    expect(lost).toBeUndefined()
+    expect(sentences(trace).length).toBeGreaterThan(5)
+    expect(sentences(trace)).toEqual(sentences(story.innerHTML))
+    expect(claims.some(({ verdict }) => verdict === "false")).toBe(true)
+  })
+
+  it("labels a seeded bug apart from a limitation", async () => {
+    const page = await pageOf("commit/two-phase-commit", "blocked-2", "sabotage-impatient-abort")
+    expect([...page.querySelectorAll(".story summary .badge")].map(({ textContent }) => textContent))
+      .toEqual(["Limitation", "Seeded bug"])
+    expect(page.querySelector("#limitation table")?.textContent).not.toContain("sabotage")
+  })
+
+  it("gives each property its formula and its evidence, and shows the proof's scope and lemmas", async () => {
+    const subject = await subjectOf("commit/two-phase-commit", ["blocked-2"])
+    const proof = proofs.find(({ name }) => name === subject.name)!.summary()
+    const page = documentOf(specificationPage({ ...subject, proof }, links))
+    const entry = (name: string) =>
+      page.querySelectorAll(".properties > div").values().find((entry) =>
+        entry.querySelector("code")?.textContent === name
+      )
+    const badges = (name: string) =>
+      [...entry(name)!.querySelectorAll(".badge")].map(({ textContent }) => textContent).filter((text) =>
+        text !== "Fuzzed"
+      )
+    expect(entry("agreement")?.querySelector(".formula")?.textContent).toMatch(/^∀ .*decision\[/)
+    expect(badges("agreement")).toEqual(["Proved for any size", "Exhaustively checked"])
+    expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Violated in 1 scenario"])
+    for (
+      const text of [
+        proof.scope,
+        proof.trusted,
+        proof.notCovered,
+        ...proof.statements.filter(({ kind }) => kind === "lemma").map(({ description }) => description),
+      ]
+    ) {
+      expect(page.body.textContent).toContain(text)
+    }
+  })
+
+  it("never counts a fuzzed configuration as explored", async () => {
+    const subject = await subjectOf("lock/database-lock", [])
+    const configurations = subject.suite!.configurations.filter(({ expected }) => "fuzz" in expected)
+    expect(configurations).not.toEqual([])
+    const { good: _, ...page } = subject.suite!.page!
+    const { textContent } =
+      documentOf(specificationPage({ ...subject, suite: { ...subject.suite!, configurations, page } }, links)).body
+    expect(textContent).toContain("Only fuzzed")
+    expect(textContent).not.toMatch(/Exhaustively checked|Explored exhaustively|explored exhaustively/)
+  })
+
   it.each(["commit/two-phase-commit", "lock/replicated-lock", "balance/round-robin"])(
-    "of %s has at most 700 words before anything is unfolded",
+    "of %s has at most 800 words besides its properties, before anything is unfolded",
     async (name) => {
       const { configurations = [] } = suites.find((suite) => suite.name === name) ?? {}
       const small = configurations.filter(({ expected }) =>
         !("distinct" in expected) || (expected.distinct ?? 0) < 10_000
       )
       const page = await pageOf(name, ...small.map(({ name }) => name))
-      expect(words(shown(page))).toBeLessThanOrEqual(700)
+      expect(words(shown(page))).toBeLessThanOrEqual(800)
     },
   )
 })
@@ -120,7 +186,7 @@ describe("what suites say of their protocols", () => {
     const troubles = pages.flatMap(([, { configurations }]) =>
       Object.values(configurations).flatMap(({ story }) => story?.troubles ?? [])
     )
-    expect(troubles.filter((trouble) => !Object.hasOwn(TROUBLES, trouble))).toEqual([])
+    expect(troubles.filter((trouble) => !Object.hasOwn(SYMPTOMS, trouble))).toEqual([])
   })
 })
 
@@ -129,15 +195,18 @@ it("a link to something that has no page is its name, whatever module that is in
   expect(linked(types, links)).toBe("InvalidDefinition `EnvoyHealthCheck`")
 })
 
-it("the index begins with troubles, and leads to stories, first to those of protocols that are known for it", async () => {
+it("the index lists stories by symptom, and seeded bugs apart from limitations", async () => {
   const subjects = await Promise.all(
-    ["tla/peterson", "commit/three-phase-commit", "lock/leader-election"].map((name) => subjectOf(name, [])),
+    ["commit/three-phase-commit", "lock/leader-election", "lock/replicated-lock", "replication/raft-cluster"]
+      .map((name) => subjectOf(name, [])),
   )
   const index = documentOf(specificationIndex(subjects))
-  const [first] = index.querySelectorAll(".troubles li")
-  expect(first?.textContent).toContain("split brain")
-  expect([...first!.querySelectorAll("a")].map((link) => link.getAttribute("href"))).toEqual([
-    "lock-leader-election.html#split-brain",
-    expect.stringContaining("commit-three-phase-commit.html#"),
-  ])
+  const kinds = (symptom: string, page: string) =>
+    [...index.getElementById(symptom)!.parentElement!.querySelectorAll(`a[href^="${page}.html#"]`)]
+      .map((link) => link.parentElement!.querySelector(".badge")?.textContent)
+  expect(kinds("acknowledged-writes-are-lost", "replication-raft-cluster")).toEqual(["Seeded bug"])
+  expect(kinds("split-brain-two-leaders", "commit-three-phase-commit")).toContain("Limitation")
+  expect(index.querySelector(".list li")?.textContent).toMatch(
+    /Explored exhaustively up to [\d,]+ states \(participants=/,
+  )
 })

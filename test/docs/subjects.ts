@@ -5,32 +5,26 @@
  */
 import { readDocumented } from "../../docs/generator/doc-comment.ts"
 import { type Links, type Subject, titleOf } from "../../docs/generator/subject.ts"
-import { checked } from "../../docs/generator/suite-results.ts"
+import { checkedOf } from "../../docs/generator/subjects.ts"
 import { suites } from "../../model-check/suites/index.ts"
 
-/** A suite as the subject of a page, with what came of these configurations. */
+/** A suite as the subject of a page, with the results of these configurations. */
 export const subjectOf = async (name: string, configurations: ReadonlyArray<string>): Promise<Subject> => {
   const suite = suites.find((suite) => suite.name === name)
-  if (suite === undefined) throw new Error(`there is no suite ${name}`)
-  const all = suite.configurations.filter(({ name }) => configurations.includes(name)).map(async (configuration) => {
-    const { constants, expected, model, name } = configuration
-    const report = await checked(suite, configuration)
-    return {
-      outcome: { suite: suite.name, configuration: name, constants, expected, model: model(constants), report },
-      model,
-    }
-  })
+  if (suite === undefined) throw new Error(`unknown suite ${name}`)
   return {
     name,
     files: [],
     suite,
     suiteFile: readDocumented(`model-check/suites/${name}.ts`),
-    checked: await Promise.all(all),
+    checked: await checkedOf(suite, suite.configurations.filter(({ name }) => configurations.includes(name))),
   }
 }
 
-/** Every suite has a page to which links may lead. */
+/** Every suite has a page to link to. */
 export const links: Links = {
   titles: new Map(suites.map(({ name }) => [name, titleOf({ name, files: [] })])),
   functions: new Map(),
+  api: new Map(),
+  specifications: [readDocumented("spec/commit/atomic-commitment.ts")],
 }

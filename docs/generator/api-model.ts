@@ -1,0 +1,204 @@
+/**
+ * The exports of every entry point as plain data. TypeDoc parses and validates the doc comments. Signatures are quoted
+ * from the source, where they are shorter and better formatted than the compiler's expansion of them.
+ *
+ * @module
+ */
+import {
+  Application,
+  type Comment,
+  type CommentDisplayPart,
+  Converter,
+  type DeclarationReflection,
+  ReferenceReflection,
+  Reflection,
+  ReflectionKind,
+} from "typedoc"
+import ts from "typescript"
+
+/** A declaration with its doc comment. In the Markdown, `](api:12)` links to the declaration whose `id` is 12. */
+export interface ApiMember {
+  readonly id: number
+  readonly name: string
+  readonly signature: string
+  readonly markdown: string
+}
+
+/** An exported name. */
+export interface ApiExport extends ApiMember {
+  readonly kind: "function" | "constant" | "class" | "interface" | "type" | "namespace"
+  readonly category: string | undefined
+  readonly members: ReadonlyArray<ApiMember & { readonly category: string | undefined }>
+}
+
+/** An entry point of the package. */
+export interface ApiModule {
+  /** `touchstone/oracle`. */
+  readonly name: string
+  readonly markdown: string
+  /** The categories that the module comment describes, in its order. */
+  readonly categories: ReadonlyArray<readonly [name: string, description: string]>
+  readonly exports: ReadonlyArray<ApiExport>
+  /** The ids of exports that are documented under another entry point. */
+  readonly reexports: ReadonlyArray<number>
+}
+
+const KINDS: { readonly [kind: number]: ApiExport["kind"] } = {
+  [ReflectionKind.Function]: "function",
+  [ReflectionKind.Class]: "class",
+  [ReflectionKind.Interface]: "interface",
+  [ReflectionKind.TypeAlias]: "type",
+  [ReflectionKind.Namespace]: "namespace",
+}
+
+const markdownOf = (parts: ReadonlyArray<CommentDisplayPart> = []): string =>
+  parts.map((part) => {
+    if (part.kind !== "inline-tag") return part.text
+    const text = /^[\w.]+$/.test(part.text) ? `\`${part.text}\`` : part.text
+    if (!(part.target instanceof Reflection)) {
+      return typeof part.target === "string"
+        ? `[${text}](${part.target})`
+        : text
+    }
+    return `[${text}](api:${
+      part.target instanceof ReferenceReflection ? part.target.getTargetReflectionDeep().id : part.target.id
+    })`
+  }).join("")
+
+const LABELS: { readonly [tag: string]: string } = {
+  "@deprecated": "Deprecated.",
+  "@returns": "Returns",
+  "@throws": "Throws",
+  "@defaultValue": "Default:",
+  "@see": "See",
+}
+
+/** A function's comment belongs to its signatures, and a function-valued property's may belong to either. */
+const signaturesOf = ({ getSignature, signatures, type }: DeclarationReflection) =>
+  signatures ?? (getSignature && [getSignature]) ?? (type?.type === "reflection" ? type.declaration.signatures : []) ??
+    []
+
+const commentsOf = (reflection: DeclarationReflection): ReadonlyArray<Comment> =>
+  [reflection, ...signaturesOf(reflection)].flatMap(({ comment }) => comment ?? [])
+
+const documentation = (reflection: DeclarationReflection): string => {
+  const comments = commentsOf(reflection)
+  const tags = comments.flatMap(({ blockTags }) => blockTags)
+  const parameters = [
+    ...reflection.typeParameters ?? [],
+    ...signaturesOf(reflection).flatMap((
+      { parameters = [], typeParameters = [] },
+    ) => [...typeParameters, ...parameters]),
+  ].flatMap(({ comment, name }) =>
+    comment?.summary.length
+      ? [`- \`${name.replace("__namedParameters", "options")}\`: ${markdownOf(comment.summary)}`]
+      : []
+  )
+  const paragraphs = [
+    ...comments.map(({ summary }) => markdownOf(summary)),
+    ...tags.filter(({ tag }) => tag === "@remarks").map(({ content }) => markdownOf(content)),
+    [...new Set(parameters)].join("\n"),
+    ...tags.flatMap(({ content, tag }) => tag in LABELS ? [`**${LABELS[tag]}** ${markdownOf(content)}`] : []),
+    ...tags.filter(({ tag }) => tag === "@example")
+      .map(({ content, name }) => `**Example${name ? `.** ${name}` : "**"}\n\n${markdownOf(content)}`),
+  ]
+  return [...new Set(paragraphs)].filter((paragraph) => paragraph !== "").join("\n\n")
+}
+
+const categoryOf = (reflection: DeclarationReflection): string | undefined =>
+  markdownOf(commentsOf(reflection).flatMap((comment) => comment.getTags("@category"))[0]?.content).trim() || undefined
+
+/** A longer initializer is an implementation, not a declaration. */
+const LONGEST_INITIALIZER = 600
+
+/** A declaration's source without its body, its `export` and its indentation. */
+const signatureOf = (node: ts.Node, type: string | undefined): string => {
+  const source = node.getSourceFile()
+  const indentation = /^ */.exec(source.text.slice(source.text.lastIndexOf("\n", node.getStart()) + 1))![0]
+  const until = (end: number): string =>
+    source.text.slice(node.getStart(), end).replace(/^export /, "").replaceAll(`\n${indentation}`, "\n").trim()
+  if (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) {
+    // A class's heritage can be long: its fields are listed as members.
+    return ts.isClassDeclaration(node) ? `class ${node.name?.text}` : until(node.members.pos - 1)
+  }
+  if (ts.isFunctionLike(node) && "body" in node && node.body !== undefined) return until(node.body.getStart())
+  if (ts.isBindingElement(node)) return `const ${node.name.getText()}: ${type}`
+  if (!ts.isVariableDeclaration(node) && !ts.isPropertyDeclaration(node)) return until(node.end)
+  const { initializer } = node
+  const keyword = ts.isVariableDeclaration(node) ? "const " : ""
+  if (node.type !== undefined) return keyword + until(node.type.end)
+  if (initializer !== undefined && ts.isArrowFunction(initializer)) {
+    return keyword + until(initializer.equalsGreaterThanToken.getStart())
+  }
+  const isData = initializer !== undefined && initializer.getWidth() <= LONGEST_INITIALIZER &&
+    !initializer.getText().includes("=>")
+  return keyword + (isData ? until(node.end) : `${node.name.getText()}: ${type}`)
+}
+
+/**
+ * Reads the entry points of `typedoc.json`.
+ *
+ * @param options - overrides its options.
+ * @throws if an export has no doc comment, or a `{@link}` has no target.
+ */
+export const readApi = async (
+  options: Parameters<typeof Application.bootstrap>[0] = {},
+): Promise<ReadonlyArray<ApiModule>> => {
+  const application = await Application.bootstrap(options)
+  const declarations = new Map<Reflection, ReadonlyArray<ts.Declaration>>()
+  application.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
+    declarations.set(reflection, context.getSymbolFromReflection(reflection)?.declarations ?? [])
+  })
+  // TypeDoc removes the category tags when it builds its own navigation.
+  const categories = new Map<Reflection, string | undefined>()
+  const descriptions = new Map<Reflection, ApiModule["categories"]>()
+  application.converter.on(Converter.EVENT_RESOLVE_BEGIN, () => {
+    for (const reflection of declarations.keys()) {
+      categories.set(reflection, categoryOf(reflection as DeclarationReflection))
+      descriptions.set(
+        reflection,
+        (reflection.comment?.getTags("@categoryDescription") ?? []).map(({ content }) => {
+          const [name = "", ...lines] = markdownOf(content).split("\n")
+          return [name.trim(), lines.join("\n")]
+        }),
+      )
+    }
+  })
+  const project = await application.convert()
+  const { logger } = application
+  logger.resetWarnings()
+  if (project !== undefined) application.validate(project)
+  if (project === undefined || logger.hasErrors() || logger.hasWarnings()) {
+    throw new Error("the doc comments have errors; see TypeDoc's messages above")
+  }
+
+  const member = (reflection: DeclarationReflection) => {
+    const { id, kind, name, type } = reflection
+    // A schema and its type share a name, and so a symbol.
+    const isType = kind === ReflectionKind.TypeAlias || kind === ReflectionKind.Interface
+    const node = declarations.get(reflection)?.find((node) =>
+      (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) === isType
+    )
+    const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, type?.toString())
+    return { id, name, signature, markdown: documentation(reflection), category: categories.get(reflection) }
+  }
+  const isOurs = (reflection: Reflection): boolean =>
+    declarations.get(reflection)?.some((node) => !node.getSourceFile().fileName.includes("/node_modules/")) === true
+  return (project.children ?? []).map((module): ApiModule => {
+    const { children = [] } = module
+    return {
+      name: module.name,
+      markdown: markdownOf(module.comment?.summary),
+      categories: descriptions.get(module) ?? [],
+      exports: children.filter((child) => !(child instanceof ReferenceReflection)).map((child) => ({
+        ...member(child),
+        kind: KINDS[child.kind] ?? (signaturesOf(child).length > 0 ? "function" : "constant"),
+        // The source of a type alias shows its members already.
+        members: child.kind === ReflectionKind.TypeAlias ? [] : (child.children ?? []).filter(isOurs).map(member),
+      })),
+      reexports: children.flatMap((child) =>
+        child instanceof ReferenceReflection ? [child.getTargetReflectionDeep().id] : []
+      ),
+    }
+  })
+}

@@ -1,0 +1,128 @@
+/**
+ * The script of every page: the search, the menu of narrow screens, links into collapsed sections, and Mermaid diagrams.
+ *
+ * @module
+ */
+import { type Found, searcher } from "./search.ts"
+
+// The project is type-checked without the DOM's types.
+const scope = globalThis as any
+const { addEventListener, document, location, matchMedia } = scope
+
+const root: string = document.querySelector(".site").dataset.root
+
+/** Loads a file of `assets` as a script: unlike `fetch`, that also works for a page opened from disk. */
+const load = (file: string): Promise<unknown> =>
+  new Promise((onload, onerror) =>
+    document.head.append(
+      Object.assign(document.createElement("script"), { src: `${root}assets/${file}`, onload, onerror }),
+    )
+  )
+
+const element = (tag: string, properties: object, ...children: ReadonlyArray<unknown>) => {
+  const made = Object.assign(document.createElement(tag), properties)
+  made.append(...children)
+  return made
+}
+
+const input = document.getElementById("search")
+const results = document.getElementById("results")
+let search: Promise<(query: string) => ReadonlyArray<Found>> | undefined
+let selected = 0
+
+const select = (index: number): void => {
+  const options = [...results.querySelectorAll("a")]
+  selected = Math.max(0, Math.min(index, options.length - 1))
+  options.forEach((option, at) => option.ariaSelected = String(at === selected))
+  options[selected]?.scrollIntoView({ block: "nearest" })
+  input.setAttribute("aria-activedescendant", options[selected]?.id ?? "")
+}
+
+const setOpen = (isOpen: boolean): void => {
+  results.hidden = !isOpen
+  input.ariaExpanded = String(isOpen)
+}
+
+const showResults = async (): Promise<void> => {
+  search ??= load("search-index.js").then(() => searcher(scope.searchIndex))
+  const found = await search.then((find) => find(input.value), () => undefined)
+  const options = (found ?? []).map(({ context, excerpt, title, url }, index) =>
+    element(
+      "a",
+      { href: `${root}${url}`, id: `result-${index}`, role: "option", tabIndex: -1 },
+      element("b", {}, title),
+      element("i", {}, context),
+      element("span", {}, excerpt),
+    )
+  )
+  const none = found === undefined ? "The search index could not be loaded." : "No results."
+  results.replaceChildren(...options.length > 0 ? options : [element("p", { role: "option" }, none)])
+  setOpen(input.value.trim() !== "")
+  select(0)
+}
+
+input.addEventListener("focus", showResults)
+input.addEventListener("input", showResults)
+input.addEventListener("keydown", async (event: any) => {
+  if (event.key === "Escape") setOpen(false)
+  if (event.key === "ArrowDown" || event.key === "ArrowUp") {
+    event.preventDefault()
+    select(selected + (event.key === "ArrowDown" ? 1 : -1))
+  }
+  if (event.key !== "Enter") return
+  // The index may still be loading.
+  if (results.hidden) await showResults()
+  results.querySelectorAll("a")[selected]?.click()
+})
+input.addEventListener("blur", () => setOpen(false))
+// Keeps the focus in the input, so that the list is still there when the click arrives.
+results.addEventListener("mousedown", (event: any) => event.preventDefault())
+results.addEventListener("click", () => input.blur())
+
+const sidebar = document.getElementById("sidebar")
+addEventListener("keydown", (event: any) => {
+  // The explorer, which has no sidebar, uses the slash itself.
+  const isSlash = event.key === "/" && sidebar !== null && !event.target.matches("input, select")
+  if (!isSlash && !(event.key === "k" && (event.ctrlKey || event.metaKey))) return
+  event.preventDefault()
+  input.focus()
+})
+
+const menu = document.getElementById("menu")
+menu?.addEventListener("click", () => menu.ariaExpanded = String(sidebar.classList.toggle("open")))
+sidebar?.addEventListener(
+  "click",
+  (event: any) => event.target.matches("a") && sidebar.matches(".open") && menu.click(),
+)
+const current = sidebar?.querySelector("[aria-current]")
+if (current && current.offsetTop > sidebar.clientHeight - 100) {
+  sidebar.scrollTop = current.offsetTop - sidebar.clientHeight / 2
+}
+
+const openLinked = (): void => {
+  const target = document.getElementById(decodeURIComponent(location.hash.slice(1)))
+  if (target?.tagName !== "DETAILS") return
+  target.open = true
+  target.scrollIntoView()
+}
+addEventListener("hashchange", openLinked)
+openLinked()
+
+let openedForPrint: Array<{ open: boolean }> = []
+addEventListener("beforeprint", () => {
+  openedForPrint = [...document.querySelectorAll(".story:not([open])")]
+  for (const story of openedForPrint) story.open = true
+})
+addEventListener("afterprint", () => {
+  for (const story of openedForPrint) story.open = false
+})
+
+const diagrams = [...document.querySelectorAll("pre.mermaid")]
+if (diagrams.length > 0) {
+  void load("mermaid.min.js").then(() => {
+    for (const diagram of diagrams) diagram.replaceChildren(diagram.textContent)
+    const theme = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "neutral"
+    scope.mermaid.initialize({ startOnLoad: false, theme })
+    return scope.mermaid.run({ nodes: diagrams })
+  })
+}

@@ -1,0 +1,123 @@
+/**
+ * The building blocks of pages: Markdown, highlighted code, tables and collapsible sections.
+ *
+ * @module
+ */
+import { Marked, type RendererObject } from "marked"
+import ts from "typescript"
+import { escaped } from "../../model-check/report/markup.ts"
+
+const classifier = ts.createClassifier()
+
+const TOKEN_CLASSES: { readonly [type: number]: string } = {
+  [ts.ClassificationType.comment]: "c",
+  [ts.ClassificationType.keyword]: "k",
+  [ts.ClassificationType.stringLiteral]: "s",
+  [ts.ClassificationType.numericLiteral]: "s",
+}
+
+/** TypeScript, highlighted by the compiler's own scanner. `urlOf` turns identifiers into links. */
+const typeScriptMarkup = (code: string, urlOf?: (name: string) => string | undefined): string => {
+  const { spans } = classifier.getEncodedLexicalClassifications(code, ts.EndOfLineState.None, true)
+  let [markup, done] = ["", 0]
+  for (let at = 0; at < spans.length; at += 3) {
+    const [start = 0, length = 0, type = 0] = spans.slice(at, at + 3)
+    const token = code.slice(start, start + length)
+    const url = type === ts.ClassificationType.identifier ? urlOf?.(token) : undefined
+    if (url === undefined && TOKEN_CLASSES[type] === undefined) continue
+    markup += escaped(code.slice(done, start))
+    markup += url === undefined
+      ? `<span class="${TOKEN_CLASSES[type]}">${escaped(token)}</span>`
+      : `<a href="${url}">${token}</a>`
+    done = start + length
+  }
+  return markup + escaped(code.slice(done))
+}
+
+/** A block of code. */
+export const codeMarkup = (code: string, language = "ts", urlOf?: (name: string) => string | undefined): string => {
+  const text = code.replace(/^\n+/, "").trimEnd()
+  const plain = escaped(text)
+  const markup = ["ts", "js", "json"].includes(language)
+    ? typeScriptMarkup(text, urlOf)
+    : language === "diff"
+    ? plain.replaceAll(/^[+-].*/gm, (line) => `<span class="${line.startsWith("+") ? "s" : "wrong"}">${line}</span>`)
+    : language === "console" || language === "sh"
+    ? plain.replaceAll(/^\$ .*/gm, "<b>$&</b>").replaceAll(/(?<=^|\s)# .*/gm, `<span class="c">$&</span>`)
+    : plain
+  return `<pre tabindex="0"${language === "mermaid" ? ` class="mermaid"` : ""}><code>${markup}</code></pre>`
+}
+
+/** Lets a table scroll sideways if it is wider than the page. */
+const scrollable = (table: string, label: string): string =>
+  `<div class="wide" role="group" aria-label="${escaped(label)}" tabindex="0">${table}</div>`
+
+/** A table whose first column labels its rows. The cells are HTML. */
+export const tableMarkup = (
+  head: ReadonlyArray<string>,
+  rows: ReadonlyArray<ReadonlyArray<string>>,
+  label: string,
+): string =>
+  scrollable(
+    `<table>
+<thead><tr>${head.map((title) => `<th scope="col">${title}</th>`).join("")}</tr></thead>
+<tbody>
+${
+      rows.map(([first, ...others]) =>
+        `<tr><th scope="row">${first}</th>${others.map((cell) => `<td>${cell}</td>`).join("")}</tr>`
+      ).join("\n")
+    }
+</tbody></table>`,
+    label,
+  )
+
+/** A collapsible section. */
+export const folded = (title: string, about: string, content: string, attributes = ""): string =>
+  `<details${attributes}><summary><h3>${title}</h3>${about === "" ? "" : `<span>${about}</span>`}</summary>
+${content}
+</details>`
+
+/** Renders Markdown with highlighted code and scrollable tables. A word after a fence's language is its file name. */
+export const markdownRenderer = (renderer: RendererObject = {}): (markdown: string) => string => {
+  const marked = new Marked({
+    renderer: {
+      code: ({ lang = "", text }) => {
+        const [language = "", file = ""] = lang.split(/\s+/)
+        return `${/\.\w+$/.test(file) ? `<p class="file">${escaped(file)}</p>` : ""}${codeMarkup(text, language)}\n`
+      },
+      ...renderer,
+    },
+  })
+  return (markdown) =>
+    marked.parse(markdown, { async: false })
+      .replaceAll(/<table>[^]*?<\/table>/g, (table) => scrollable(table, "Table"))
+      .replaceAll(/<th( align="\w+")?><\/th>/g, "<td></td>")
+}
+
+/** A doc comment as HTML. Its headings rank below those of the page. */
+export const proseMarkup: (markdown: string) => string = markdownRenderer({
+  heading({ tokens }) {
+    return `<p class="subheading">${this.parser.parseInline(tokens)}</p>\n`
+  },
+})
+
+const inlineMarked = new Marked()
+
+/** A sentence of Markdown as HTML. */
+export const inline = (sentence: string): string => inlineMarked.parseInline(sentence, { async: false })
+
+const ENTITIES: { readonly [entity: string]: string } = { amp: "&", lt: "<", gt: ">", quot: "\"", "#39": "'" }
+
+/** The text of HTML that this module made, without code blocks. */
+export const textOf = (html: string): string =>
+  html.replaceAll(/<pre[^]*?<\/pre>/g, " ").replaceAll(/<\/?(?:p|t[dh]|li|d[dt]|br)\b[^>]*>/g, " ").replaceAll(
+    /<[^>]+>/g,
+    "",
+  )
+    .replaceAll(/&(amp|lt|gt|quot|#39);/g, (_, entity: string) => ENTITIES[entity]!).replaceAll(/\s+/g, " ").trim()
+
+/** `1,576,277`. */
+export const count = (number: number): string => number.toLocaleString("en-US")
+
+/** `1 state`, `2 states`. */
+export const counted = (number: number, noun: string): string => `${count(number)} ${noun}${number === 1 ? "" : "s"}`

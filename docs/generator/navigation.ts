@@ -1,0 +1,97 @@
+/**
+ * The guides, and the groups of the sidebar.
+ *
+ * @module
+ */
+
+/** A link of the sidebar. Its children are shown while the reader is on it or on one of them. */
+export interface NavigationLink {
+  readonly title: string
+  readonly path: string
+  readonly children?: ReadonlyArray<NavigationLink>
+}
+
+/** A heading of the sidebar, with its links. */
+export interface NavigationGroup {
+  readonly title: string
+  readonly links: ReadonlyArray<NavigationLink>
+}
+
+/** A Markdown file of the repository that is a page of the site. */
+export interface Guide {
+  readonly file: string
+  /** Its name in the sidebar. */
+  readonly label: string
+  /** The searches for which it comes first. */
+  readonly keywords: ReadonlyArray<string>
+}
+
+const guide = (file: string, label: string, ...keywords: ReadonlyArray<string>): Guide => ({
+  file: file.endsWith(".md") ? file : `docs/${file}.md`,
+  label,
+  keywords,
+})
+
+/** The guides by group, in reading order. */
+export const GUIDES = {
+  "Getting started": [
+    guide("README.md", "Overview", "comparison", "Quint"),
+    guide("installation", "Installation", "install", "Node", "pnpm", "Jest", "Bun", "Deno"),
+    guide("tutorial", "Tutorial", "quick start", "getting started"),
+    guide("concepts", "Concepts", "glossary", "TLA+"),
+  ],
+  "Model checking": [
+    guide("models", "Writing models", "invariant", "state machine", "refinement"),
+    guide("systems", "Processes, networks and faults", "message loss", "crash recovery", "network partition"),
+    guide("liveness", "Safety, liveness and fairness", "liveness", "livelock", "safety", "fairness", "temporal logic"),
+    guide("state-explosion", "State explosion", "checkpoint", "symmetry reduction", "partial-order reduction", "BDD"),
+    guide("fuzzing", "Fuzzing", "random simulation", "fast-check", "property-based testing"),
+    guide("proofs", "Proofs", "inductive invariant", "SMT", "Z3", "lemma"),
+  ],
+  "Testing real code": [
+    guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
+    guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
+    guide(
+      "linearizability",
+      "Linearizability and isolation",
+      "linearizability",
+      "linearisability",
+      "serializability",
+      "Jepsen",
+      "Elle",
+    ),
+    guide("fault-injection", "Fault injection", "chaos testing", "nemesis"),
+    guide("trace-validation", "Trace validation", "conformance checking"),
+  ],
+  Protocols: [
+    guide("protocols", "Catalogue", "protocols"),
+    guide("runtime", "Running a protocol", "runtime"),
+    guide("case-studies", "Case studies", "findings"),
+  ],
+  Reference: [
+    guide("command-line", "Command line", "CLI", "flags", "exit codes", "entry points"),
+    guide("file-formats", "File formats", "JSON schema"),
+    guide("limits", "Guarantees and limits", "limits", "soundness"),
+    guide("benchmarks", "Benchmarks", "performance", "TLC"),
+    guide("CHANGELOG.md", "Changelog", "release notes"),
+  ],
+  Contributing: [
+    guide("CONTRIBUTING.md", "Contributing", "mutation testing"),
+    guide("engine", "Engine internals", "engine", "architecture"),
+  ],
+} satisfies { readonly [group: string]: ReadonlyArray<Guide> }
+
+/** The page of a Markdown file: `guides/tutorial.html`. */
+export const guidePath = (file: string): string =>
+  `guides/${file.replace(/^.*\/|\.md$/g, "").replace("README", "overview").toLowerCase()}.html`
+
+/** The sidebar: each group's guides, followed by its generated pages. */
+export const navigation = (
+  generated: { readonly [group in keyof typeof GUIDES]?: ReadonlyArray<NavigationLink> },
+): ReadonlyArray<NavigationGroup> =>
+  Object.entries(GUIDES).map(([title, guides]) => {
+    const links = guides.map(({ file, label }) => ({ title: label, path: guidePath(file) }))
+    const last = links.filter(({ title }) => title === "Changelog")
+    const more = generated[title as keyof typeof GUIDES] ?? []
+    return { title, links: [...links.filter((link) => !last.includes(link)), ...more, ...last] }
+  })

@@ -1,0 +1,152 @@
+/**
+ * The properties on a specification page: each with its meaning, its formula, and the evidence for it.
+ *
+ * @module
+ */
+import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
+import { escaped } from "../../model-check/report/markup.ts"
+import type { Property } from "../../src/index.ts"
+import { exploredWords, extentWith, fuzzedWords } from "./evidence.ts"
+import { kindOf } from "./failure-kind.ts"
+import { formulaOf } from "./formula.ts"
+import { counted, folded, inline } from "./markup.ts"
+import { linked, type Links, modelOf, type Subject } from "./subject.ts"
+
+/** Further properties are collapsed. */
+const MOST_OPEN = 10
+
+const KINDS: { readonly [about in Property["about"]]: string } = {
+  states: "invariant",
+  steps: "step invariant",
+  ends: "deadlock freedom",
+  behaviours: "refinement",
+  graph: "state-graph property",
+  cycles: "liveness",
+}
+
+/**
+ * A property's row in the doc comments. Names such as `agreement` occur in several specifications, so the tables of the
+ * subject's own files are preferred, then those of functions that it imports. If the best rows disagree, none is used.
+ */
+const documented = ({ files, name: subject, suiteFile }: Subject, { specifications }: Links, name: string) => {
+  const imported = new Set([suiteFile, ...files].flatMap((file) => file?.imported ?? []))
+  const ranked = specifications.flatMap((file) =>
+    file.properties.filter((row) => row.name === name).map((row) => {
+      const isOwn = files.some(({ path }) => path === file.path)
+      const isRelated = file.path.split("/")[1] === subject.split("/")[0] &&
+        file.exported.some((one) => imported.has(one))
+      return { ...row, rank: (isOwn ? 4 : 0) + (imported.has(row.owner) ? 2 : 0) + (isRelated ? 1 : 0) }
+    })
+  ).filter(({ rank }) => rank > 0)
+  const [best, ...others] = ranked.filter(({ rank }) => ranked.every((other) => other.rank <= rank))
+  return others.every(({ formula, meaning }) => formula === best?.formula && meaning === best?.meaning)
+    ? best
+    : undefined
+}
+
+const sentence = (words: string): string =>
+  `${words.replace(/^[a-z](?![a-z]*[A-Z\d])/, (first) => first.toUpperCase()).replace(/\.$/, "")}.`
+
+const badge = (kind: string, text: string): string => `<span class="badge ${kind}">${text}</span>`
+
+/** A cell of a table is Markdown: a formula in backticks, possibly with words around it. */
+const formulaMarkup = (markdown: string): string =>
+  `<dd class="formula">${inline(markdown).replaceAll(/<\/?code>/g, "")}</dd>`
+
+/** The scope of the subject's proof, and its lemmas. */
+const proofMarkup = ({ name, proof }: Subject): string => {
+  if (proof === undefined) return ""
+  const { notCovered, scope, statements, trusted } = proof
+  const lemmas = statements.filter(({ kind }) => kind === "lemma")
+  return `<h3 id="proof">Proof for any size</h3>
+${[scope, trusted, notCovered].map((text) => `<p>${escaped(text)}</p>`).join("\n")}
+<p>Rerun the <a href="../guides/proofs.html">proof</a> with <code>npx touchstone prove ${name}</code>.</p>
+${
+    lemmas.length === 0 ? "" : folded(
+      counted(lemmas.length, "lemma"),
+      "Together with the proved properties, they form an inductive invariant.",
+      `<dl class="properties">${
+        lemmas.map(({ description, name }) =>
+          `<div><dt><code>${name}</code></dt><dd>${escaped(description)}</dd></div>`
+        ).join("\n")
+      }</dl>`,
+    )
+  }`
+}
+
+/** The section on the properties that the suite's configurations claim, and on the proof. */
+export const propertySection = (subject: Subject, links: Links): string => {
+  const { checked, proof, suite } = subject
+  if (suite === undefined) return ""
+  const { page } = suite
+  const holding = suite.configurations.filter(({ expected }) => expected.verdict === "holds")
+  const claimed = Map.groupBy(
+    holding.flatMap((configuration) =>
+      Object.entries(modelOf(configuration).properties).map(([name, property]) => ({ name, property, configuration }))
+    ).filter(({ property }) => property.sought === "counterexample"),
+    ({ name }) => name,
+  )
+  const proved = new Map(proof?.statements.filter(({ kind }) => kind !== "lemma").map((one) => [one.name, one]))
+
+  // The top of the page has the constants of the largest configuration.
+  const overall = extentWith(subject).largest
+
+  const entry = (name: string): string => {
+    const claims = claimed.get(name) ?? []
+    const { fuzzed, largest } = extentWith(
+      subject,
+      claims.filter(({ configuration: { expected }, property }) => !("fuzz" in expected) || isDecidedByWalks(property))
+        .map(({ configuration }) => configuration),
+    )
+    const { property } = claims.find(({ configuration }) => configuration.name === largest?.name) ?? claims[0] ?? {}
+    const row = documented(subject, links, name)
+    // Some tables describe a property in words under the heading "formula".
+    const [formula, words] = row?.formula?.includes("`") ? [row.formula] : [undefined, row?.formula]
+    const meaning = page?.claims?.[name] ?? row?.meaning ?? words ?? proved.get(name)?.description
+    const written = page?.formulas?.[name]?.replace(/^[^`]*$/, "`$&`") ?? formula
+    const derived = written === undefined && property !== undefined ? formulaOf(property) : undefined
+    const limits = checked.filter(({ outcome: { configuration, expected } }) =>
+      expected.verdict === "violated" && expected.property === name && kindOf(page, configuration) === "limitation"
+    )
+    const evidence = [
+      ...proved.has(name) ? [`<a class="badge proved" href="#proof">Proved for any size</a>`] : [],
+      ...largest === undefined
+        ? []
+        : [
+          `${badge("exhaustive", "Exhaustively checked")} up to ${
+            exploredWords(largest.name === overall?.name ? { ...largest, constants: {} } : largest)
+          }`,
+        ],
+      ...fuzzed.length === 0
+        ? []
+        : [`${badge("fuzzed", largest === undefined ? "Only fuzzed" : "Fuzzed")} ${fuzzedWords(fuzzed)}`],
+      ...limits.length === 0
+        ? []
+        : [`<a class="badge limitation" href="#limitation">Violated in ${counted(limits.length, "scenario")}</a>`],
+    ]
+    const kind = KINDS[property?.about ?? (proved.get(name)?.kind === "step" ? "steps" : "states")]
+    return `<div><dt><code>${escaped(name)}</code> <span class="quiet">${kind}</span></dt>${
+      meaning === undefined ? "" : `<dd>${inline(linked(sentence(meaning), links))}</dd>`
+    }${
+      written !== undefined
+        ? formulaMarkup(written)
+        : derived === undefined
+        ? ""
+        : `<dd class="formula">${escaped(derived)}</dd>`
+    }<dd class="quiet">${evidence.join(" ")}</dd></div>`
+  }
+
+  // Proved properties first, then those that the page explains, in its order.
+  const names = [...new Set([...proved.keys(), ...Object.keys(page?.claims ?? {}), ...claimed.keys()])]
+    .filter((name) => claimed.has(name) || proved.has(name))
+  if (names.length === 0) return ""
+  const open = names.length <= MOST_OPEN + 1 ? names.length : MOST_OPEN
+  const list = (names: ReadonlyArray<string>): string => `<dl class="properties">${names.map(entry).join("\n")}</dl>`
+  return [
+    `<h2 id="properties">Properties</h2>`,
+    `<p class="quiet">A primed variable (x′) is its value after a step. ◇ means eventually, □ always, and ↝ leads to. Each property holds under the faults of the <a href="#checked">configurations</a> that claim it.</p>`,
+    list(names.slice(0, open)),
+    open === names.length ? "" : folded(`${names.length - open} more properties`, "", list(names.slice(open))),
+    proofMarkup(subject),
+  ].join("\n")
+}

@@ -1,0 +1,103 @@
+/**
+ * Collects the subjects of the specification pages: each suite with its source files and reports, and the titled files
+ * that belong to no suite.
+ *
+ * @module
+ */
+import { globSync } from "node:fs"
+import { join } from "node:path"
+import { type Suite, suites } from "../../model-check/index.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
+import { proofs } from "../../model-check/suites/proofs.ts"
+import { type DocumentedFile, readDocumented } from "./doc-comment.ts"
+import { type Checked, type Links, modelOf, pageOf, type Subject, titleOf } from "./subject.ts"
+import { checked } from "./suite-results.ts"
+
+/** The suite that a file is named after: `consensus/multi-paxos` for `src/consensus/multi-paxos/leader.ts`, and for its proof. */
+const nameOf = (path: string): string => path.replace(/(-proof)?\.ts$/, "").split("/").slice(1, 3).join("/")
+
+/** The file of a suite, merged with those in the folder of its name. */
+const suiteFile = (name: string): DocumentedFile => {
+  const file = readDocumented(join("model-check/suites", `${name}.ts`))
+  const all = [file, ...globSync(join("model-check/suites", name, "*.ts")).toSorted().map(readDocumented)]
+  return {
+    ...file,
+    functions: all.flatMap(({ functions }) => functions),
+    rows: all.flatMap(({ rows }) => rows),
+    imported: all.flatMap(({ imported }) => imported),
+  }
+}
+
+/** Checks some configurations of a suite, or reads their recorded reports. */
+export const checkedOf = async (
+  suite: Suite,
+  configurations: ReadonlyArray<Configuration>,
+): Promise<ReadonlyArray<Checked>> => {
+  const all: Array<Checked> = []
+  for (const configuration of configurations) {
+    const { constants, expected, name } = configuration
+    const [model, report] = [modelOf(configuration), await checked(suite, configuration)]
+    all.push({
+      outcome: { suite: suite.name, configuration: name, constants, expected, model, report },
+      model: configuration.model,
+    })
+  }
+  return all
+}
+
+/**
+ * All subjects, none of them checked yet: the suites in their order, then the other files.
+ *
+ * @throws if two have the same title.
+ */
+export const readSubjects = (): ReadonlyArray<Subject> => {
+  const files = globSync(["spec/*/*.ts", "src/*/**/*.ts"], { exclude: ["src/{model,history,system,runtime}/**"] })
+    .toSorted().map(readDocumented)
+  const names = suites.map(({ name }) => name)
+  const suiteFiles = new Map(names.map((name) => [name, suiteFile(name)]))
+  const uses = (user: DocumentedFile | undefined, { exported }: DocumentedFile): boolean =>
+    user?.imported.some((imported) => exported.includes(imported)) === true
+  // A file belongs to the suite of its name, or to the only suite that uses it.
+  const filesOf = Map.groupBy(files, (file) => {
+    if (suiteFiles.has(nameOf(file.path))) return nameOf(file.path)
+    const users = names.filter((name) => uses(suiteFiles.get(name), file))
+    return users.length === 1 ? users[0] : undefined
+  })
+  const subjects = [
+    ...suites.map((suite): Subject => ({
+      name: suite.name,
+      files: filesOf.get(suite.name) ?? [],
+      suite,
+      suiteFile: suiteFiles.get(suite.name),
+      proof: proofs.find(({ name }) => name === suite.name)?.summary(),
+      checked: [],
+    })),
+    ...(filesOf.get(undefined) ?? []).filter(({ title }) => title !== undefined).map((file): Subject => ({
+      name: nameOf(file.path),
+      files: [file],
+      suite: undefined,
+      suiteFile: undefined,
+      checked: [],
+      users: names.filter((name) =>
+        [suiteFiles.get(name), ...filesOf.get(name) ?? []].some((user) => uses(user, file))
+      ),
+    })),
+  ]
+  for (const [title, { length }] of Map.groupBy(subjects, titleOf)) {
+    if (length > 1) throw new Error(`${length} pages have the title ${title}; give each its own`)
+  }
+  return subjects
+}
+
+/** The link targets of these subjects' pages. */
+export const linksOf = (subjects: ReadonlyArray<Subject>, api: Links["api"] = new Map()): Links => ({
+  titles: new Map(subjects.map((subject) => [subject.name, titleOf(subject)])),
+  functions: new Map(
+    subjects.flatMap((subject) =>
+      subject.files.flatMap(({ functions }) => functions).filter(({ exported }) => exported)
+        .map(({ name }) => [name, pageOf(subject)] as const)
+    ),
+  ),
+  api,
+  specifications: globSync("spec/**/*.ts").toSorted().map(readDocumented),
+})
