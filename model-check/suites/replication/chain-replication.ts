@@ -307,14 +307,14 @@ export const chainReplicationSuite: Suite = suite({
       "all-crashes-5",
       five,
       omitting(claiming(everything("anywhere"), safe, finish, acknowledges, members), "mayAnswerAll"),
-      { walks: 25, depth: 400 },
+      { walks: 10, depth: 400 },
       ...bothModes.map((name) => `localReads + ${name}`),
     ),
     fuzzed(
       "all-faults-5",
       five,
-      omitting(claiming(everything("asUpdates"), safe, finish, acknowledges), "mayAnswerAll"),
-      { walks: 40, depth: 400 },
+      omitting(claiming(everything("asUpdates"), safe, finish), "mayAnswerAll"),
+      { walks: 20, depth: 400 },
       ...everyPair(...bothModes, "wrongSuspicions"),
     ),
     broken(

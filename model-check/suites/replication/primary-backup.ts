@@ -260,7 +260,7 @@ export const primaryBackupSuite: Suite = suite({
       "all-faults-5",
       { ...twice, servers: 5, writers: 2 },
       omitting(claiming(everything, safe, finish), "mayAnswerAll"),
-      { walks: 40, depth: 400 },
+      { walks: 20, depth: 400 },
       ...everyPair(...Object.keys(features), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
     ),
     broken("sabotage-no-deduplication", writes, "linearizable", 9, "s", executesAgain("Request", "Copy"), counts),

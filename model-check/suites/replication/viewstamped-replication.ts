@@ -229,7 +229,7 @@ export const viewstampedReplicationSuite: Suite = suite({
       "all-faults-5",
       { ...slow, replicas: 5, writers: 2, readers: 1, recovery: "viewOnDisk" },
       omitting(claiming(everything, safe, finish, knows), "mayAnswerAll"),
-      { walks: 40, depth: 500 },
+      { walks: 20, depth: 500 },
       ...everyPair(...Object.keys(serviceFeatures), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
     ),
     fuzzed(

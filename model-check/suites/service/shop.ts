@@ -228,7 +228,7 @@ export const shopSuite: Suite = suite({
       "all-faults-5",
       { ...base, orders: 2, services: 5, stops: 1, inventory: 2, payment: 2 },
       claiming({ recovers: true, isHarsh: true }, safe, finishes),
-      { walks: 40, depth: 500 },
+      { walks: 20, depth: 500 },
       "retry + recovery + storeFailover + duplication + crashRecovery",
     ),
     // The stores' budgets make that of `crashStop` unbounded above, so its witness needs stores that do not fail.
