@@ -1,12 +1,13 @@
 /**
  * # Agreement
  *
- * *What* a system of processes that agree on one value must achieve, whatever its protocol: those who decide agree, on a value that was
- * proposed, once and for all. And where acceptors vote: at most one value is ever *chosen*, that is, voted for by a quorum in one ballot,
- * and no process decides anything else. That it stays chosen need not be said: what was voted was voted.
+ * The specification that every consensus protocol must satisfy: processes that decide agree on one proposed value, and
+ * never change their decision. For protocols with acceptors, at most one value is ever *chosen* (voted for by a quorum
+ * in one ballot), and only that value is decided. A chosen value stays chosen by definition, since votes are never
+ * withdrawn.
  *
- * The properties are about two things: who has `decided` what, which is observed; and all `votes` that each acceptor has ever
- * cast. An acceptor may forget all but the last, so the votes are a {@link ghost}, which only the specification has.
+ * The properties are stated over the observed field `decided`, and over all `votes` that each acceptor has ever cast.
+ * An acceptor may forget all but its last vote, so `votes` is a {@link ghost} variable.
  *
  * @module
  */
@@ -25,15 +26,15 @@ import type {
   State,
 } from "../../src/index.ts"
 
-/** A vote as {@link agreement} sees it. */
+/** A vote, as recorded for {@link agreement}. */
 export interface CastVote {
   readonly ballot: number
   readonly value: string
 }
 
-/** The system that {@link agreement} is about. */
+/** The parameters of the system that {@link agreement} checks. */
 export interface Decree {
-  /** Those who decide. */
+  /** The processes that decide. */
   readonly deciders: ReadonlyArray<string>
   /** The values that they may propose. */
   readonly values: ReadonlyArray<string>
@@ -42,7 +43,7 @@ export interface Decree {
   readonly quorums: ReadonlyArray<ReadonlyArray<string>>
 }
 
-/** What is looked at: who has decided what, and all that each acceptor has ever voted for. */
+/** The variables that the properties read: the decisions, and each acceptor's history of votes. */
 export type DecreeVariables = {
   readonly decided: RecordOf<string, Schema.Schema<string | null>>
   readonly votes: RecordOf<string, Schema.Schema<ReadonlyArray<CastVote>>>
@@ -69,12 +70,11 @@ export const isChosenBy = (
  * | `integrity` | `∀ p : decided[p] = none ∨ decided′[p] = decided[p]` |
  * | `oneChosen` | `∀ v ≠ w : ¬(Chosen(v) ∧ Chosen(w))` |
  * | `decidedIsChosen` | `∀ p : decided[p] ≠ none ⇒ Chosen(decided[p])` |
- * | `mayDecide v` | some behaviour leads to `decided[p] = v`, for some `p` |
+ * | `mayDecide v` | `∃ p : decided[p] = v` in some run |
  *
  * where `Chosen(v) ≜ ∃ b, Q : ∀ a ∈ Q : ⟨b, v⟩ ∈ votes[a]`.
  *
- * @param language - the constructors of properties over the variables of the system, which observes `decided` and has the
- *   ghost `votes`.
+ * @param language - the property constructors of a system that observes `decided` and has the ghost `votes`.
  */
 export const agreement = (
   { always, reachable, step }: Pick<Language<DecreeVariables>, "always" | "reachable" | "step">,
@@ -116,7 +116,7 @@ export const agreement = (
   }
 }
 
-/** Who has decided, who is up, and what was replied. */
+/** The decisions, the status of each process, and the replies. */
 export type DecisionVariables = Pick<CommonVariables<Processes>, "status"> & Pick<DecreeVariables, "decided"> & {
   readonly replies: SetOf<Reply<string, typeof PaxosDecided.Type>>
 }
@@ -128,8 +128,8 @@ const hasReplied = ({ decided, replies }: State<DecisionVariables>, p: string): 
 }
 
 /**
- * Whoever has decided answers: in a state in which nothing can happen any more, a process that is up has replied with what it has
- * decided, even if it has crashed in the meantime.
+ * Decisions are reported: in every terminal state, each live process that has decided has replied with its decision,
+ * even if it crashed in between.
  */
 export const decisionReplied = (
   { deadlockFree }: Pick<Language<DecisionVariables>, "deadlockFree">,
@@ -138,8 +138,8 @@ export const decisionReplied = (
   deadlockFree((s) => deciders.every((p) => s.status[p] !== "up" || s.decided[p] === null || hasReplied(s, p)))
 
 /**
- * Something is decided in the end: in a state in which nothing can happen any more, every process that is up has decided, and
- * has replied. It holds only where one process is not disturbed by others. It claims nothing about behaviours that never end; {@link decides} does.
+ * In every terminal state, each live process has decided and replied. This holds only if proposers do not preempt each
+ * other. It says nothing about infinite runs; see {@link decides}.
  */
 export const termination = (
   { deadlockFree }: Pick<Language<DecisionVariables>, "deadlockFree">,
@@ -147,9 +147,9 @@ export const termination = (
 ): DeadlockFree => deadlockFree((s) => deciders.every((p) => s.status[p] !== "up" || hasReplied(s, p)))
 
 /**
- * In the end every process decides, and replies, unless it stops for good.
+ * Every process eventually decides and replies, unless it crashes permanently.
  *
- * @example Two proposers, each of which may begin one ballot alone: one may disturb the other, and only its budget keeps that one from trying again.
+ * @example Two proposers with one ballot each. One can preempt the other, which only its budget prevents from retrying.
  * ```ts
  * import { majority, singleDecreePaxos } from "touchstone/consensus"
  * import { check, fifo } from "touchstone"

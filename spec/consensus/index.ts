@@ -1,5 +1,5 @@
 /**
- * What must hold of consensus, and of a replicated log.
+ * Safety and liveness properties of consensus and of replicated logs.
  *
  * @module touchstone/spec/consensus
  */

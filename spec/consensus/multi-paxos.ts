@@ -1,8 +1,8 @@
 /**
  * # Multi-Paxos among processes
  *
- * What must hold of the servers and clients of `src/consensus/multi-paxos.ts`: they are a {@link replicatedLog}, and while somebody
- * leads, every request is answered.
+ * The properties of the servers and clients of `src/consensus/multi-paxos.ts`. They implement a {@link replicatedLog},
+ * a leader is elected, and every request is answered while there is one.
  *
  * @module
  */
@@ -25,8 +25,8 @@ import {
 import { type LogVariables, replicatedLog } from "./replicated-log.ts"
 
 /**
- * A counter: an operation adds one, or takes one away (`"decrement"`), and is answered with the sum. So it shows if an operation is
- * applied twice.
+ * A counter. An operation adds one, or subtracts one (`"decrement"`), and returns the sum, which reveals any operation
+ * that is applied twice.
  */
 export const counter: SequentialObject<number, string, number> = {
   initial: 0,
@@ -37,11 +37,11 @@ export const counter: SequentialObject<number, string, number> = {
 }
 
 /**
- * The properties of Multi-Paxos: those of {@link replicatedLog}; for each of several clients `mayBeFirst c`: what it asks for
- * may come first in the log; and `mayFillGap`: where two servers may lead, and two clients may ask the same one, a slot may have
- * to be filled with an entry that does nothing.
+ * The properties of Multi-Paxos: those of {@link replicatedLog}, and two kinds of witness. With several clients,
+ * `mayBeFirst c` shows that each client's request can be first in the log. If two servers can lead and two clients
+ * share a server, `mayFillGap` shows that a slot can be filled with a no-op.
  *
- * @param language - the constructors of properties over the variables of the service, which records {@link askedAndReplied}.
+ * @param language - the property constructors of a service that records {@link askedAndReplied}.
  * @param definition - the definition of the service. The requests of every client must be bounded.
  */
 export const multiDecree = (
@@ -75,7 +75,7 @@ export const multiDecree = (
   }
 }
 
-/** In the end each client is answered, if only servers crash. */
+/** Every waiting client eventually receives a response. Use it only if clients do not crash. */
 export const everybodyIsAnswered = (
   { leadsTo }: Pick<Language<KeptVariables>, "leadsTo">,
   clients: ReadonlyArray<string>,
@@ -85,7 +85,7 @@ export const everybodyIsAnswered = (
   return leadsTo({ c: clients }, (s, { c }) => isWaiting(s, c), (s, { c }) => !isWaiting(s, c))
 }
 
-/** What is looked at: what servers are at. */
+/** The variable that the properties read: the local states. */
 export type KeptVariables = Pick<CommonVariables<Processes>, "state">
 
 type Server = StateOf<ReturnType<typeof multiPaxosServer>>
@@ -93,15 +93,15 @@ type Server = StateOf<ReturnType<typeof multiPaxosServer>>
 const isDistinct = (values: ReadonlyArray<unknown>): boolean => new Set(values).size === values.length
 
 /**
- * What a server keeps has an end, however often the same message arrives.
+ * A server's state stays bounded, however often a message is duplicated.
  *
- * | property | meaning |
- * |---|---|
- * | `oneVoteKept` | a server keeps one vote in each slot, in the order of the slots |
- * | `keptAhead` | what it knows to be chosen beyond its log it keeps once, and no longer than until it is in the log |
- * | `heardOnce` | a server that has promised, or has voted for a proposal, counts once |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `oneVoteKept` | a server stores one vote per slot, in slot order | `∀ s, i < j : votes[s][i].slot < votes[s][j].slot` |
+ * | `keptAhead` | a chosen entry beyond the log is stored once, and only until it joins the log | `∀ s : distinct(slots(ahead[s])) ∧ ∀ e ∈ ahead[s] : e.slot > Len(log[s])` |
+ * | `heardOnce` | each server's promise or vote is counted once | `∀ s : distinct(promised[s]) ∧ ∀ p ∈ proposals[s] : distinct(p.accepted)` |
  *
- * @param language - the constructors of properties over the variables of the service.
+ * @param language - the property constructors of the service.
  */
 export const keptOnce = (
   { always }: Pick<Language<KeptVariables>, "always">,
@@ -124,7 +124,7 @@ export const keptOnce = (
   }),
 })
 
-/** What is looked at: what servers are at and have in their logs, who is up, and what clients asked and were answered. */
+/** The variables that the properties read: the servers' states, logs and status, and the clients' history. */
 export type LedVariables = Pick<CommonVariables<Processes>, "status" | "state"> & LogVariables & {
   readonly promised: RecordOf<string, Schema.Schema<number>>
 }
@@ -139,17 +139,18 @@ const leaderOf = (s: State<LedVariables>, servers: ReadonlyArray<string>): strin
 }
 
 /**
- * What Multi-Paxos promises while one server leads: a process that crashed in the meantime learns what it has missed, and may ask again.
- * Both claim nothing about states in which no server leads, or something still happens.
+ * The guarantees of Multi-Paxos while there is a leader: a process that crashed catches up, and its retries are
+ * answered. Both properties are true in a state without a leader, so check them together with {@link electsLeader}.
+ * They say nothing about infinite runs.
  *
  * | property | meaning |
  * |---|---|
- * | `answersWhileLed` | if nothing can happen any more and a server leads, then everything that was asked has been answered |
- * | `learnsWhileLed` | then moreover every server that is up has the same log as the leader |
+ * | `answersWhileLed` | in every terminal state with a leader, all requests have been answered |
+ * | `learnsWhileLed` | in every terminal state with a leader, all live servers have the leader's log |
  *
- * They hold only where in the end a quorum of each phase is up.
+ * They hold only if a quorum of each phase is eventually up.
  *
- * @param language - the constructors of properties over the variables of the service, which records {@link askedAndReplied}.
+ * @param language - the property constructors of a service that records {@link askedAndReplied}.
  */
 export const whileLed = (
   { deadlockFree }: Pick<Language<LedVariables>, "deadlockFree">,
@@ -166,13 +167,13 @@ export const whileLed = (
   }),
 })
 
-/** What clients asked, were answered, and replied. */
+/** The clients' history and their replies. */
 export type ToldVariables = Pick<LogVariables, "history"> & {
   readonly replies: SetOf<Reply<string, Schema.Json>>
 }
 
 /**
- * A client that asks again after a crash may tell its environment the result of a request twice, and it is the same result.
+ * A client that retries after a crash may report a result to its application twice, but it is always the same result.
  */
 export const toldAlike = (
   { always }: Pick<Language<ToldVariables>, "always">,

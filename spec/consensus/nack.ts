@@ -1,12 +1,12 @@
 /**
  * # Negative acknowledgements (nacks)
  *
- * What an acceptor of Paxos owes to a proposer, beside a promise or a vote: if it has promised a higher ballot, it says so, and the
- * proposer goes on above that one. After Lamport, *Paxos made simple* (2001), section 2.2, who recommends it, and van Renesse and
- * Altinbuken, *Paxos made moderately complex* (2015), section 3, whose leaders are *preempted*. Safety needs none of it. Without it a
- * proposer whose ballots are far too low has to try one after the other.
+ * A Paxos acceptor that has promised a higher ballot tells the proposer, which then retries above that ballot. Lamport
+ * recommends this in *Paxos made simple* (2001), section 2.2, and van Renesse and Altinbuken call such leaders
+ * *preempted* in *Paxos made moderately complex* (2015), section 3. Safety does not need nacks. Without them, a
+ * proposer whose ballot is far too low must try each ballot in turn.
  *
- * All this is about networks in which a message stays once it was sent, for there it can be seen what was asked.
+ * These properties need a network that retains every sent message, so that the state shows which requests were made.
  *
  * @module
  */
@@ -27,7 +27,7 @@ import {
 } from "../../src/index.ts"
 import type { CastVote } from "./agreement.ts"
 
-/** What is looked at: who has begun how many ballots, which is its highest, what it was told, what is on its way, and all votes. */
+/** The variables that the properties read: each proposer's ballots and nacks, the messages in flight, and all votes. */
 export type NackVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly begun: RecordOf<string, Schema.Schema<number>>
   readonly highest: RecordOf<string, Schema.Schema<number>>
@@ -39,8 +39,8 @@ export type NackVariables = Pick<CommonVariables<Processes>, "status"> & {
 type Observed = State<NackVariables>
 
 /**
- * The highest ballot that each proposer was told of in a nack, -1 before: a ghost, for it is up to the proposer what it
- * makes of that.
+ * A ghost variable with the highest ballot that each proposer has received in a nack, initially -1. It is independent
+ * of how the proposer handles the nack.
  */
 export const ballotTold = (proposers: ReadonlyArray<string>) =>
   ghost({
@@ -56,12 +56,12 @@ export const ballotTold = (proposers: ReadonlyArray<string>) =>
 /**
  * The properties of nacks.
  *
- * | property | meaning |
- * |---|---|
- * | `allIsAnswered` | in a state in which nothing can happen any more, each acceptor that is up has answered all that it was asked: it has promised, voted, or told of a higher ballot |
- * | `beginsAbove` | a proposer begins no ballot that it was told is too low |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `allIsAnswered` | in every terminal state, each live acceptor has responded to every request with a promise, a vote or a nack | |
+ * | `beginsAbove` | a proposer starts only ballots above every nack that it has received | `∀ p : begun′[p] ≠ begun[p] ⇒ highest′[p] > told[p]` |
  *
- * @param language - the constructors of properties over the variables of the system `withVotes`, where what was sent stays on its way.
+ * @param language - the property constructors of a system built by `withVotes`, on a network that retains messages.
  * @param roles - the names of the proposers and of the acceptors.
  */
 export const nacks = (
@@ -105,13 +105,13 @@ export const nacks = (
   }
 }
 
-/** @deprecated It is called {@link nacks}. */
+/** @deprecated Use {@link nacks}. */
 export const negativeAnswers = nacks
 
-/** @deprecated It is called {@link NackVariables}. */
+/** @deprecated Use {@link NackVariables}. */
 export type NegativeAnswerVariables = NackVariables
 
-/** What is looked at of servers: what they are at, who is up, and what is on its way. */
+/** The variables that the properties read: the servers' states and status, and the messages in flight. */
 export type LogAnswerVariables = Pick<CommonVariables<Processes>, "status" | "state"> & {
   readonly network: BagOf<Envelope<typeof LogMessage.Type>>
 }
@@ -119,13 +119,13 @@ export type LogAnswerVariables = Pick<CommonVariables<Processes>, "status" | "st
 /**
  * The properties of nacks, and of promises, in Multi-Paxos.
  *
- * | property | meaning |
- * |---|---|
- * | `allIsAnswered` | in a state in which nothing can happen any more, each server that is up has answered all that it was asked: it has promised, voted, or told of a higher ballot |
- * | `outbidGivesUp` | in such a state no server leads, or would like to, that has heard of a higher ballot |
- * | `promisesNoMore` | a promise carries votes in no slot of which the candidate knew what is chosen |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `allIsAnswered` | in every terminal state, each live server has responded to every request with a promise, a vote or a nack | |
+ * | `outbidGivesUp` | in every terminal state, no leader or candidate has been sent a nack with a higher ballot | |
+ * | `promisesNoMore` | a promise carries no votes for slots whose outcome the candidate knew | `∀ Promise(b, votes), Prepare(b, slot) ∈ network : ∀ v ∈ votes : v.slot ≥ slot` |
  *
- * @param language - the constructors of properties over the variables of the service, where what was sent stays on its way.
+ * @param language - the property constructors of the service, on a network that retains messages.
  */
 export const logAnswers = (
   { always, deadlockFree, each }: Pick<Language<LogAnswerVariables>, "always" | "deadlockFree" | "each">,

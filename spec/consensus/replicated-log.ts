@@ -1,12 +1,11 @@
 /**
  * # A replicated log
  *
- * *What* servers that keep one log and apply it to one object must achieve, whatever their protocol: their logs never contradict each
- * other, they only grow, they contain nothing but what clients asked for, and clients cannot tell the servers from a single object that
- * takes one operation after the other.
+ * The specification of state machine replication, for any protocol. The servers' logs never conflict, only grow, and
+ * contain only operations that clients requested. The service is linearizable: clients cannot distinguish it from a
+ * single object that executes operations sequentially.
  *
- * The properties are about what is observed: each server's `log` as far as it has applied it, and the history of what clients
- * asked and were answered.
+ * The properties are stated over each server's applied `log`, and the history of client requests and responses.
  *
  * @module
  */
@@ -25,7 +24,7 @@ import {
   type SequentialObject,
 } from "../../src/index.ts"
 
-/** An operation begins when the environment lets a client ask, and ends when the client replies to the environment. */
+/** Records a history in which an operation starts with a client's input `ask`, and ends with the client's reply. */
 export const askedAndReplied: Recording = {
   invocation: (seen) =>
     seen._tag === "Chosen" && seen.input === "ask"
@@ -38,7 +37,7 @@ export const askedAndReplied: Recording = {
       : undefined,
 }
 
-/** What is observed of servers, and the history. */
+/** The servers' logs, and the history. */
 export type LogVariables = {
   readonly log: RecordOf<string, Schema.Schema<ReadonlyArray<LogEntry>>>
   readonly history: Schema.Schema<History>
@@ -63,16 +62,16 @@ const askedBy = (client: string, { abandoned = [], completed, pending }: ClientH
 /**
  * The properties of a replicated log.
  *
- * | property | formula |
- * |---|---|
- * | `prefixAgreement` | `∀ s, t : log[s]` is a prefix of `log[t]`, or `log[t]` of `log[s]`; only if there is more than one request |
- * | `grows` | `∀ s : log[s]` is a prefix of `log′[s]` |
- * | `validity` | what is in a log is the operation that its client has asked for under its number, or does nothing |
- * | `linearizable` | what the clients asked and were answered could have been answered by the object |
- * | `mayAnswerAll` | some behaviour leads to the answer to all requests |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `prefixAgreement` | of any two logs, one is a prefix of the other; checked only with several requests | `∀ s, t : IsPrefix(log[s], log[t]) ∨ IsPrefix(log[t], log[s])` |
+ * | `grows` | a log is append-only | `∀ s : IsPrefix(log[s], log′[s])` |
+ * | `validity` | each entry is a no-op, or the operation that its client requested under that sequence number | `∀ s, e ∈ log[s] : e = Noop ∨ e.operation = requests[e.client][e.sequence]` |
+ * | `linearizable` | the history is linearizable with respect to the object | `Linearizable(object, history)` |
+ * | `mayAnswerAll` | in some run, all requests are answered | |
  *
- * @param language - the constructors of properties over the variables of the system, which records {@link askedAndReplied}.
- * @param requests - how many requests there are in all.
+ * @param language - the property constructors of a system that records {@link askedAndReplied}.
+ * @param requests - the total number of requests.
  */
 export const replicatedLog = (
   { always, reachable, step }: Pick<Language<LogVariables>, "always" | "reachable" | "step">,
@@ -105,13 +104,13 @@ export const replicatedLog = (
 })
 
 /**
- * Every request is answered in the end: in a state in which nothing can happen any more, all have been.
+ * In every terminal state, all requests have been answered.
  *
- * It claims nothing about behaviours that never end. It holds only of services in which a server still leads at the end, with quorums that
- * are up, and in which what is sent arrives: a network with unbounded duplication may deliver everything again.
+ * This says nothing about infinite runs. It holds only if the run ends with a leader and live quorums, and if sent
+ * messages arrive; a network with unbounded duplication can redeliver any of them.
  *
- * @param language - the constructors of properties over the variables of the service, which records {@link askedAndReplied}.
- * @param requests - how many requests there are in all.
+ * @param language - the property constructors of a service that records {@link askedAndReplied}.
+ * @param requests - the total number of requests.
  */
 export const answers = (
   { deadlockFree }: Pick<Language<Pick<LogVariables, "history">>, "deadlockFree">,

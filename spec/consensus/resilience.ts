@@ -1,20 +1,21 @@
 /**
- * Resilience: how many failures a quorum system survives.
+ * Resilience: the number of failures that a quorum system tolerates.
  *
  * @module
  */
 import { hasQuorum, type Quorum, type QuorumSystem } from "../../src/consensus/index.ts"
 import { range, subsets } from "../../src/index.ts"
 
-/** How many members may be down at once: `any` so many, whichever they are; and `some` so many, if it is the right ones. */
+/** The number of members that may be down together: `any` in the worst case, and `some` in the best case. */
 export interface Survivable {
   readonly any: number
   readonly some: number
 }
 
 /**
- * How many members may be down so that a value can still be chosen: while the leader `stays`, for which a quorum of phase 2 must be
- * left, and when it `changes`, for which one of each phase must. It looks at all sets of members, so it is for few of them.
+ * The number of members that may be down while a value can still be chosen. `stays` assumes a stable leader, which
+ * needs a phase 2 quorum. `changes` allows a leader change, which needs a quorum of each phase. This enumerates all
+ * subsets of the members, so use it only for small systems.
  *
  * @example
  * ```ts

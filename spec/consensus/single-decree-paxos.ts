@@ -1,8 +1,8 @@
 /**
  * # Single-decree Paxos among processes
  *
- * What must hold of the proposers and acceptors of `src/consensus/single-decree-paxos.ts`: {@link agreement}, and that their votes
- * are those of the abstract algorithm {@link Voting | Voting}, which in turn is a consensus.
+ * The properties of the proposers and acceptors of `src/consensus/single-decree-paxos.ts`: {@link agreement}, and
+ * refinement of the abstract algorithm {@link Voting | Voting}, which in turn implements consensus.
  *
  * @module
  */
@@ -34,16 +34,16 @@ import { agreement, type DecreeVariables } from "./agreement.ts"
 import { ballotTold } from "./nack.ts"
 
 /**
- * The acceptors that a proposer may have heard when it goes on to phase 2: they contain a quorum, and would not without the one
- * that was heard last. Beside a quorum these may be others, whose votes count too; in {@link Voting}, all of them together are
- * the quorum that shows that a value is safe.
+ * The sets of acceptors whose promises a proposer can hold when it starts phase 2. Each contains a quorum, and would
+ * not without its last promise. Such a set can include acceptors outside the quorum, whose votes also count, so
+ * {@link Voting} uses the whole set as the quorum that shows a value to be safe.
  */
 export const audiences = ({ members, phase1 }: QuorumSystem): ReadonlyArray<ReadonlyArray<string>> =>
   range(1, members.length).flatMap((size) => subsets(members, size)).filter((heard) =>
     hasQuorum(phase1, heard) && heard.some((last) => !hasQuorum(phase1, heard.filter((name) => name !== last)))
   )
 
-/** The votes that each acceptor has ever cast, in their order: a ghost, for the acceptor itself keeps the last one alone. */
+/** A ghost variable with each acceptor's history of votes. The acceptor itself stores only the last one. */
 export const votesCast = (acceptors: ReadonlyArray<string>) =>
   ghost({
     of: acceptors,
@@ -54,8 +54,8 @@ export const votesCast = (acceptors: ReadonlyArray<string>) =>
   })
 
 /**
- * Single-decree Paxos with its votes remembered, as {@link singleDecree} wants it, and with what its proposers were told, as
- * {@link nacks} does.
+ * Adds ghost variables to single-decree Paxos: the history of votes for {@link singleDecree}, and the received nacks
+ * for {@link nacks}.
  */
 export const withVotes = (
   { definition }: Pick<ReturnType<typeof singleDecreePaxos>, "definition">,
@@ -72,11 +72,11 @@ type PaxosVariables = Pick<CommonVariables<Processes>, "state"> & DecreeVariable
 }
 
 /**
- * The properties of single-decree Paxos: those of {@link agreement}; `heardOnce`: an acceptor that has promised or voted counts once,
- * however often it answers; and `votes`: the system refines {@link Voting}.
+ * The properties of single-decree Paxos: those of {@link agreement}; `heardOnce`, that duplicate promises and votes are
+ * counted once; and `votes`, that the system refines {@link Voting}.
  *
- * @param language - the constructors of properties over the variables of the system {@link withVotes}.
- * @param definition - the proposals and the quorums of the system. Every proposer has an end to its rounds.
+ * @param language - the property constructors of a system built by {@link withVotes}.
+ * @param definition - the proposals and the quorums of the system. Every proposer's rounds must be bounded.
  *
  * @example
  * ```ts

@@ -1,9 +1,9 @@
 /**
  * # Votes in slots
  *
- * Each slot of a replicated log is a decree of its own: its votes are those of the abstract algorithm {@link Voting | Voting}, so at
- * most one entry is ever chosen there, and stays chosen; and nothing is in a log that is not chosen. It is what makes a log
- * of Multi-Paxos one log, and is broken long before two logs differ: a vote that is not safe is seen when it is cast.
+ * Each slot of a replicated log is a separate decree that refines the abstract algorithm {@link Voting | Voting}. At
+ * most one entry is therefore ever chosen in a slot, and logs contain only chosen entries. These properties fail long
+ * before two logs differ, because an unsafe vote is detected when it is cast.
  *
  * @module
  */
@@ -32,7 +32,8 @@ import { Voting } from "../tla/voting.ts"
 import { audiences } from "./single-decree-paxos.ts"
 
 /**
- * The votes that each server has ever cast, by slot and ballot: a ghost, for a server keeps the last one of each slot alone.
+ * A ghost variable with each server's history of votes, by slot and ballot. The server itself stores only the last vote
+ * of each slot.
  */
 export const slotVotesCast = (servers: ReadonlyArray<string>) =>
   ghost({
@@ -47,13 +48,13 @@ export const slotVotesCast = (servers: ReadonlyArray<string>) =>
     },
   })
 
-/** Multi-Paxos with its votes remembered, as {@link slotVotes} wants it. */
+/** Adds the history of votes to Multi-Paxos, as {@link slotVotes} requires. */
 export const withSlotVotes = <R extends Parameters<typeof multiPaxos>[0]["recording"]>(
   { definition }: Pick<ReturnType<typeof multiPaxos<R>>, "definition">,
   { quorums }: { readonly quorums: QuorumSystem },
 ) => system({ ...definition, ghosts: { cast: slotVotesCast(quorums.members) } })
 
-/** What is observed of servers, and the votes that they have ever cast. */
+/** The observed state of the servers, and their history of votes. */
 export type SlotVoteVariables = {
   readonly log: RecordOf<string, Schema.Schema<ReadonlyArray<LogEntry>>>
   readonly promised: RecordOf<string, Schema.Schema<number>>
@@ -66,18 +67,19 @@ const sum = (budgets: ReadonlyArray<Budget>): number =>
 /**
  * The properties of the votes of a replicated log.
  *
- * | property | formula |
+ * | property | meaning |
  * |---|---|
  * | `logIsChosen` | `∀ s, slot : Chosen(slot, log[s][slot])` |
- * | `votes in slot 0` | the votes that were cast in the slot are those of {@link Voting}; the same for each slot that there can be |
+ * | `votes in slot 0` | the votes in the slot refine {@link Voting}; there is one such property per possible slot |
  *
  * where `Chosen(slot, e) ≜ ∃ b, Q : ∀ s ∈ Q : ⟨slot, b, e⟩ ∈ cast[s]`.
  *
- * In {@link Voting} an acceptor promises in one step and votes in another. So a server must not become leader by its own
- * promise alone, since it gives that promise, and votes, in one step: no quorum of phase 1 may have only one server.
+ * In {@link Voting}, an acceptor promises and votes in separate steps. A server that became leader on its own promise
+ * alone would do both in one step, so every phase 1 quorum must have at least two servers.
  *
- * @param language - the constructors of properties over the variables of the service {@link withSlotVotes}.
- * @param definition - the definition of the service. The requests of every client and the candidacies of every server must be bounded.
+ * @param language - the property constructors of a service built by {@link withSlotVotes}.
+ * @param definition - the definition of the service. The requests of every client and the candidacies of every server
+ *   must be bounded.
  */
 export const slotVotes = (
   { always, refines }: Pick<Language<SlotVoteVariables>, "always" | "refines">,

@@ -1,7 +1,7 @@
 /**
  * # Timers in consensus
  *
- * What holds of the timers of both kinds of Paxos: each is set exactly as long as its owner has something to do when it fires.
+ * In both kinds of Paxos, each timer is set exactly while its owner has something to do on a timeout.
  *
  * @module
  */
@@ -14,13 +14,13 @@ const isBelow = (count: number, limit: Budget): boolean => limit === "unbounded"
 /**
  * The timers of Multi-Paxos.
  *
- * | property | meaning |
- * |---|---|
- * | `serversWait` | a server waits for a leader exactly as long as it does not lead itself and may still become a candidate; and to tell that it is there exactly as long as it leads, or would like to |
- * | `clientsWait` | a client waits to ask again exactly as long as it is not answered |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `serversWait` | `election` is set exactly while a server is not the leader and has candidacies left; `heartbeat` exactly while it is a leader or a candidate | `∀ s : (election ∈ timers[s] ⇔ role[s] ≠ Leader ∧ begun[s] < rounds[s]) ∧ (heartbeat ∈ timers[s] ⇔ role[s] ≠ Follower)` |
+ * | `clientsWait` | `retry` is set exactly while a client waits for a response | `∀ c : retry ∈ timers[c] ⇔ waiting[c]` |
  *
- * @param language - the constructors of properties over the variables of the service.
- * @param definition - of each server, how often it may become a candidate (`rounds`); the names of the `clients`.
+ * @param language - the property constructors of the service.
+ * @param definition - `rounds`: the maximum candidacies of each server; the names of the `clients`.
  */
 export const logWaits = (
   language: TimerLanguage,
@@ -45,10 +45,10 @@ export const logWaits = (
 })
 
 /**
- * A proposer of single-decree Paxos waits to begin its next ballot exactly as long as it has not decided and may begin one.
+ * A proposer of single-decree Paxos has its `retry` timer set exactly while it is undecided and has ballots left.
  *
- * @param language - the constructors of properties over the variables of the system.
- * @param rounds - of each proposer, how many ballots it may lead.
+ * @param language - the property constructors of the system.
+ * @param rounds - the maximum number of ballots of each proposer.
  */
 export const proposersWait = (language: TimerLanguage, rounds: { readonly [proposer: string]: Budget }): Always =>
   waits(

@@ -1,5 +1,5 @@
 /**
- * Protocols of consensus: one value is chosen, or a log of them.
+ * Consensus protocols: single-decree Paxos chooses one value, and Multi-Paxos a replicated log.
  *
  * @module touchstone/consensus
  */

@@ -1,68 +1,75 @@
 /**
  * # Multi-Paxos
  *
- * A replicated log, and an object whose operations are applied in the log's order, after Lamport, *Paxos made simple* (2001),
- * section 3, and van Renesse and Altinbuken, *Paxos made moderately complex* (ACM Computing Surveys 47(3), 2015).
+ * State machine replication: a replicated log whose operations every server applies to an object in the same order.
+ * Follows Lamport, *Paxos made simple* (2001), section 3, and van Renesse and Altinbuken, *Paxos made moderately
+ * complex* (ACM Computing Surveys 47(3), 2015).
  *
- * Each slot of the log is decided by Paxos of its own. What makes it cheap is that one *leader* asks once, for all slots, what was voted
- * before its ballot (phase 1); from then on a request takes phase 2 alone. A new leader proposes again all votes that it hears of, and
- * fills the gaps with commands that do nothing: a later slot may have been chosen while an earlier one was not. Every server is leader,
- * acceptor and replica in one: it votes, keeps the log of what is chosen, and applies it to the object in order, without gaps. The leader
- * answers when it has applied a request. Clients send their requests to all servers, and again until they are answered, also after a crash;
- * the object remembers what it last answered each client, and applies no request twice, however often it is in the log.
+ * Each slot of the log is decided by its own instance of Paxos. A *leader* runs phase 1 once for all slots, after which
+ * each request needs only phase 2. A new leader re-proposes all reported votes, and fills gaps with no-ops, since a
+ * later slot can be chosen before an earlier one. Every server is a leader, an acceptor and a replica: it votes, stores
+ * the log of chosen entries, and applies it to the object in order, without gaps. The leader responds when it has
+ * applied a request. Clients send each request to all servers and retry until they get a response, also after a crash.
+ * The object records the last response to each client, so a request is applied only once even if it appears in the log
+ * several times.
  *
- * A server that is asked to take part in a ballot below its promise answers which one it has promised (a *nack*). The preempted leader
- * abandons its ballot, and its next one is above. A promise carries the votes in those slots alone of which the candidate does not know
- * what is chosen.
+ * A server rejects a ballot below its promise with a *nack* that carries the promised ballot. The preempted leader
+ * abandons its ballot, and later picks a higher one. A promise includes votes only for the slots whose outcome the
+ * candidate does not know.
  *
- * **It promises** that the logs of two servers never contradict each other, and that clients cannot tell the servers from one object that
- * takes operations one at a time (linearizability): for any number of leaders, whatever is lost, duplicated, reordered or late, and however
- * often processes crash. Each request is executed once. A client that crashes may tell its environment the same result twice.
+ * **Guarantees** that the logs of two servers never conflict, and that the service is linearizable. This holds for any
+ * number of leaders, with messages lost, duplicated, reordered or delayed, and with any number of crashes. Each request
+ * is executed once. A client that crashes may report the same result to its application twice.
  *
- * **In the end** each request is answered, however many messages are lost, while one leader goes on undisturbed with a quorum of each phase
- * up (`answered-in-the-end`). All servers that are up learn the whole log then, also those that were down in the meantime: clients and
- * servers repeat what a process may have lost in a crash. Clients may wait for ever where one of these is missing:
+ * **Liveness.** Every request is eventually answered, however many messages are lost, while one leader is not preempted
+ * and a quorum of each phase is up (`answered-in-the-end`). All live servers then learn the whole log, including those
+ * that were down, because clients and servers retransmit whatever a crash may have lost. Clients can wait forever if a
+ * condition is not met:
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
- * | one leader is left undisturbed | two servers preempt each other for ever: each is a candidate again before the other has proposed anything | `outbid-forever` |
- * | a client that is not answered asks again | no server led when it asked | `sabotage-request-not-repeated` |
- * | a leader repeats what may be lost | it waits for ever for a promise or a vote | `sabotage-heartbeat-forgotten` |
+ * | one leader is not preempted | duelling leaders: two servers preempt each other forever, before either proposes anything | `outbid-forever` |
+ * | a client retries | its only request arrives while no server leads | `sabotage-request-not-repeated` |
+ * | a leader retransmits | it waits forever for a promise or a vote | `sabotage-heartbeat-forgotten` |
  *
- * **It assumes** that promises, votes, the log, and what a client asks for survive a crash, that messages are not forged, that quorums of
- * phase 1 and 2 intersect, that a client has one request at a time, and that operations and results are plain data. An answer rests on
- * clients and leaders that repeat what they have sent: a server that does not lead drops a request, and a network may lose it.
+ * **Assumes** that promises, votes, the log and each client's current request survive a crash; that messages are not
+ * forged; that the quorums of phases 1 and 2 intersect; that a client has one request outstanding at a time; and that
+ * operations and results are plain data. Responses depend on retransmission by clients and leaders, since a follower
+ * drops requests and the network can lose them.
  *
- * **It costs**, with *n* > 1 servers, if nothing fails:
+ * **Costs**, with *n* > 1 servers and no failures:
  *
- * | | messages | delays | forced writes | of these one after the other |
+ * | | messages | delays | forced writes | of which sequential |
  * |---|---|---|---|---|
- * | a request, with a leader that stays | *n* + 1 + 3 (*n* − 1) | 4 | 2 *n* + 1 | 4 |
+ * | a request, with a stable leader | *n* + 1 + 3 (*n* − 1) | 4 | 2 *n* + 1 | 4 |
  * | a new leader, once | 2 (*n* − 1) | 2 | *n* | 2 |
  *
- * A request goes to all servers, for the client does not know the leader, which answers; between it and each other server there are the
- * proposal, the vote, and the news that it is chosen. The client waits while it reaches the leader, while the proposal reaches the servers
- * and their votes the leader, and for the answer. It forces its request, and each server a vote and an entry of its log; the answer waits
- * for the client, the leader's vote, another server's vote, and the leader's log. A new leader asks each other server for a promise, which
- * it forces, as the leader forces its own.
+ * A request goes to all servers, because the client does not know the leader, and the leader responds. The leader
+ * exchanges three messages with each other server: the proposal, the vote, and the notification that the entry is
+ * chosen. The client waits for the request, the proposal, the votes and the response. The client forces its request,
+ * and each server forces a vote and a log entry. The response waits for four of these writes: the client's, the
+ * leader's vote, another server's vote, and the leader's log. A new leader requests a promise from each other server,
+ * and every server forces its promise.
  *
- * No process waits for the news that an entry is chosen, nor until the other servers have written it to their logs. The leader writes its
- * own vote before it sends the proposal; it could do both at once. The log is forced although a quorum has voted, so that a server that
- * recovers need not ask what is chosen. A heartbeat repeats all that may have been lost: its messages are as many as the log is long.
+ * No process waits for the notification that an entry is chosen, or for the other servers to log it. The leader writes
+ * its own vote before sending the proposal, although it could do both concurrently. The log is forced even though a
+ * quorum has voted, so that a recovering server need not ask which entries are chosen. A heartbeat retransmits
+ * everything that may have been lost, so its cost grows with the log.
  *
- * **It does not offer** what practice expects beside it (Chandra, Griesemer and Redstone, *Paxos made live*, PODC 2007, section 5;
- * Ongaro, *Consensus: bridging theory and practice*, 2014, chapters 4 to 6):
+ * **Not implemented** are several features of production systems (Chandra, Griesemer and Redstone, *Paxos made live*,
+ * PODC 2007, section 5; Ongaro, *Consensus: bridging theory and practice*, 2014, chapters 4 to 6):
  *
- * - *other servers*: the servers that vote are fixed, and a server that has lost its disk must not come back;
- * - *snapshots*: nothing is ever removed from a log, and a server that was away receives all of it;
- * - *reads* that cost less than a write: each is an entry of the log. There are no leases, by which a leader could answer alone;
- * - *sessions that expire*: what each client was last answered is kept forever, so clients must not come and go;
- * - several requests of a client at once, or several in one slot.
+ * - *reconfiguration*: the set of voting servers is fixed, and a server that has lost its disk must not rejoin;
+ * - *snapshots*: the log is never compacted, and a server that was down receives all of it;
+ * - *fast reads*: every read is a log entry, and there are no leases that would let a leader respond alone;
+ * - *session expiry*: the last response to each client is stored forever, so the set of clients must be stable;
+ * - *pipelining and batching*: concurrent requests from one client, or several requests in one slot.
  *
- * **What is explored in full** is small: three servers, two that take turns where a request is to stand twice in the log, five
- * with one leader; up to three candidacies, two clients and two requests; and with these one crash of a server or a client, or one
- * server that stops (two of five), or two messages that are lost, with duplicates without end or with none, in any order or in that of
- * sending. Random walks go through more: five servers, three leaders, three clients, four crashes.
+ * **The exhaustively checked configurations** are small: three servers (two where a request must appear twice in the
+ * log, five with one leader), with up to three candidacies, two clients and two requests. They allow one crash of a
+ * server or a client, or one permanent crash of a server (two of five), or two lost messages; with unbounded or no
+ * duplication; on unordered or FIFO channels. Fuzzing covers five servers, three leaders, three clients and four
+ * crashes.
  *
  * @module
  */
@@ -85,12 +92,12 @@ export { applyEntry } from "./multi-paxos/replica.ts"
 export { multiPaxosServer } from "./multi-paxos/server.ts"
 
 /**
- * A service that Multi-Paxos keeps running: as servers the members of the quorums, and clients `c1`, `c2`, ….
+ * A service replicated by Multi-Paxos. The servers are the members of the quorums, and the clients are `c1`, `c2`, ….
  *
- * @param definition - the `object` that the servers keep, and the `operations` that clients may ask for; the `quorums`; how
- *   often each server may become a candidate (`rounds`), and how many requests each client has; the servers that each client
- *   asks (`contacts`), all unless given; whether servers give `negativeAnswers`, as they do unless given; the `network` and the
- *   `faults`, which are none unless given; what a history notes (`recording`), if there is one.
+ * @param definition - the replicated `object`, and the `operations` that clients may request; the `quorums`; `rounds`:
+ *   the maximum candidacies of each server; `requests`: the number of requests of each client; `contacts`: the servers
+ *   that each client sends to (default: all); `negativeAnswers`: whether servers send nacks (default: true); the
+ *   `network`; optional `faults`; an optional `recording` of the history.
  *
  * @example
  * ```ts

@@ -1,23 +1,24 @@
 /**
  * # Quorum systems
  *
- * Which acceptors are enough. A quorum of phase 1 lets a leader begin, a quorum of phase 2 chooses a value. All that
- * safety needs is that *each quorum of phase 1 shares a member with each quorum of phase 2*: that member tells a later
- * leader what an earlier one may have chosen. Two quorums of phase 2 need not intersect, nor two of phase 1 (Howard,
+ * A quorum system defines which sets of acceptors suffice. A phase 1 quorum lets a leader start, and a phase 2 quorum
+ * chooses a value. Safety requires only that *every phase 1 quorum intersects every phase 2 quorum*: the common member
+ * tells a later leader what an earlier one may have chosen. Two quorums of the same phase need not intersect (Howard,
  * Malkhi and Spiegelman, *Flexible Paxos: quorum intersection revisited*, 2016).
  *
- * How many of *n* acceptors may be down, computed by `resilience` of `touchstone/spec/consensus`, is two questions. *Any* so many is what
- * one may promise: whichever they are, quorums are left. *Some* so many is luck: quorums are left if it is the right ones. One number is
- * both.
+ * The table shows how many of *n* acceptors may be down, as computed by `resilience` of `touchstone/spec/consensus`.
+ * *Any* is the worst case: quorums remain whichever acceptors fail. *Some* is the best case: quorums remain if the
+ * right ones fail. A single number applies to both.
  *
- * | system | phase 1 | phase 2 | while the leader stays | when it changes |
+ * | system | phase 1 | phase 2 | with a stable leader | with a leader change |
  * |---|---|---|---|---|
  * | {@link majority} | more than half | more than half | ⌈*n* / 2⌉ − 1 | ⌈*n* / 2⌉ − 1 |
  * | {@link unanimous} | all | all | 0 | 0 |
  * | {@link flexible} | any *p* | any *q*, with *p* + *q* > *n* | *n* − *q* | *n* − max(*p*, *q*) |
  * | {@link grid}, *r* rows and *c* columns | a row | a column | any *c* − 1, some *r* (*c* − 1) | any min(*r*, *c*) − 1, some (*r* − 1) (*c* − 1) |
  *
- * In a grid of 2 rows and 3 columns these are any 2 or some 4 while the leader stays, and any 1 or some 2 when it changes.
+ * A grid of 2 rows and 3 columns tolerates any 2 or some 4 failures with a stable leader, and any 1 or some 2 with a
+ * leader change.
  *
  * @module
  */
@@ -26,10 +27,13 @@ import { subsets } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { groupBy } from "../model/runtime-support.ts"
 
-/** Acceptors that are enough together. */
+/** A set of acceptors that suffices for a phase. */
 export type Quorum = ReadonlyArray<string>
 
-/** The quorums of both phases. Made by {@link quorumSystem}, or by one of the functions for the usual ones. */
+/**
+ * The quorums of both phases. Create one with {@link quorumSystem}, {@link majority}, {@link flexible}, {@link grid} or
+ * {@link unanimous}.
+ */
 export interface QuorumSystem {
   readonly members: ReadonlyArray<string>
   readonly phase1: ReadonlyArray<Quorum>
@@ -49,10 +53,10 @@ export class QuorumsDoNotIntersect extends Data.TaggedError("QuorumsDoNotInterse
 }
 
 /**
- * A quorum system, given by its quorums. None of them need hold superfluous members: a set that contains a quorum is enough.
+ * Creates a quorum system from its quorums. Minimal quorums are enough, since any superset of a quorum also counts.
  *
- * @param definition - the `members`; the quorums of `phase1`, and of `phase2` (as in phase 1 unless given); `mayBeDisjoint`
- *   permits quorums that do not intersect. Nothing is safe then; it shows why they must.
+ * @param definition - the `members`; the quorums of `phase1`, and of `phase2` (default: the same); `mayBeDisjoint`
+ *   allows quorums that do not intersect, which is unsafe and serves only to demonstrate the failure.
  * @throws {@link QuorumsDoNotIntersect}
  * @throws InvalidDefinition when a phase has no quorum, or a quorum has a name that is not a member.
  *
@@ -90,10 +94,10 @@ export const quorumSystem = ({ mayBeDisjoint = false, members, phase1, phase2 = 
 }
 
 /**
- * Any `phase1` acceptors for phase 1, any `phase2` for phase 2. A small second phase makes the usual case fast, for which
- * the change of a leader needs more.
+ * Flexible Paxos quorums: any `phase1` acceptors in phase 1, and any `phase2` in phase 2. A small phase 2 speeds up the
+ * common case, but needs more acceptors for a leader change.
  *
- * @throws {@link QuorumsDoNotIntersect} when `phase1` and `phase2` are not more than all acceptors together.
+ * @throws {@link QuorumsDoNotIntersect} when `phase1 + phase2` does not exceed the number of acceptors.
  *
  * @example
  * ```ts
@@ -108,7 +112,7 @@ export const flexible = (
 ): QuorumSystem => quorumSystem({ members, phase1: subsets(members, phase1), phase2: subsets(members, phase2) })
 
 /**
- * More than half of the acceptors, in both phases.
+ * Majority quorums: more than half of the acceptors, in both phases.
  *
  * @example
  * ```ts
@@ -123,7 +127,7 @@ export const majority = (members: ReadonlyArray<string>): QuorumSystem => {
 }
 
 /**
- * All acceptors, in both phases. Safe, but nothing is decided while one of them is down.
+ * Unanimous quorums: all acceptors, in both phases. This is safe, but makes no progress while one acceptor is down.
  *
  * @example
  * ```ts
@@ -135,7 +139,7 @@ export const majority = (members: ReadonlyArray<string>): QuorumSystem => {
 export const unanimous = (members: ReadonlyArray<string>): QuorumSystem => quorumSystem({ members, phase1: [members] })
 
 /**
- * Acceptors in a grid: a row for phase 1, a column for phase 2. Of *n* acceptors some √*n* are enough in each phase.
+ * Grid quorums: a row in phase 1, and a column in phase 2. About √*n* of *n* acceptors suffice in each phase.
  *
  * @param rows - the acceptors row by row, all rows equally long.
  * @throws {@link QuorumsDoNotIntersect} when a row is too short to meet every column.
@@ -169,8 +173,8 @@ export const hasQuorum = (quorums: ReadonlyArray<Quorum>, acceptors: ReadonlyArr
   quorums.some((quorum) => quorum.every((name) => acceptors.includes(name)))
 
 /**
- * Lists of members that can be exchanged for one another, since the same sets are quorums then: a system may say that they are `alike`. All
- * members of a majority are; those of a grid are not.
+ * Groups the members that can be exchanged without changing the quorums, for a system's `alike` (symmetry reduction).
+ * All members of a majority system are interchangeable; those of a grid are not.
  *
  * @example
  * ```ts

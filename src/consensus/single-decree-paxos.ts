@@ -1,55 +1,58 @@
 /**
  * # Single-decree Paxos
  *
- * Processes that agree on one value, after Lamport, *The part-time parliament* (ACM TOCS 16(2), 1998), as told again in
- * *Paxos made simple* (2001), section 2, with any {@link QuorumSystem}.
+ * Consensus on one value, with any {@link QuorumSystem}. Follows Lamport, *The part-time parliament* (ACM TOCS 16(2),
+ * 1998), as restated in *Paxos made simple* (2001), section 2.
  *
- * A *proposer* leads *ballots*, numbered so that no two proposers share one. In phase 1 it asks the acceptors to promise to take part in no
- * lower ballot; an acceptor that promises reports its latest vote. When a quorum has promised, the proposer proposes the value of the
- * highest vote reported, or its own if none has voted: phase 2. (The reason why stands in the code.) An *acceptor* votes for a proposal
- * unless it has promised not to; then it answers which ballot it has promised, and the preempted proposer abandons its own and goes on
- * above that one (a *negative acknowledgement*, which the paper recommends and safety does not need). The proposer is also the *learner* of
- * its ballots: a value for which a quorum has voted in one ballot is chosen, and the proposer has decided.
+ * A *proposer* leads *ballots*, which are numbered so that no two proposers share one. In phase 1 it asks the acceptors
+ * to promise to reject lower ballots, and each promise reports the acceptor's latest vote. When a quorum has promised,
+ * the proposer starts phase 2: it proposes the value of the highest reported vote, or its own value if there is none.
+ * (The code has the proof.) An *acceptor* votes for a proposal unless it has promised a higher ballot. In that case it
+ * responds with that ballot, and the preempted proposer retries above it. The paper recommends this *negative
+ * acknowledgement* (nack), but safety does not need it. The proposer is also the *learner* of its ballots: it decides
+ * when a quorum has voted for a value in one ballot, which makes the value *chosen*.
  *
- * **It promises** that at most one value is ever chosen, so that no two proposers decide differently, and that only a value that was
- * proposed is decided: for any number of proposers, whatever is lost, duplicated, reordered or late, and however often processes crash. A
- * proposer that has decided replies with the value, also if it crashed before it could.
+ * **Guarantees** that at most one value is ever chosen, so no two proposers decide differently, and that only a
+ * proposed value is decided. This holds for any number of proposers, with messages lost, duplicated, reordered or
+ * delayed, and with any number of crashes. A proposer that has decided replies with the value, even if it crashes
+ * before replying.
  *
- * **In the end** every proposer that does not stop has decided, if there is an end to crashes and losses with a quorum of each phase up,
- * and time-outs are long enough from some moment on: so one proposer after the other is left undisturbed (`undisturbed`). Proposers may go
- * on for ever where one of these is missing:
+ * **Liveness.** Every proposer that does not crash permanently eventually decides, provided that crashes and losses
+ * cease with a quorum of each phase up, and that timeouts are eventually long enough. Each proposer in turn then runs
+ * without preemption (`undisturbed`). Proposers may never decide if a condition is not met:
  *
- * | what is missing | what happens | shown by |
+ * | condition | what happens without it | shown by |
  * |---|---|---|
- * | one proposer is left undisturbed | two proposers preempt each other for ever: each begins a higher ballot before the other has its votes | `outbid-forever` |
- * | a preempted proposer begins another ballot | it never learns what the others have decided | `sabotage-retry-forgotten` |
+ * | one proposer is not preempted | duelling proposers: each starts a higher ballot before the other has its votes, forever | `outbid-forever` |
+ * | a preempted proposer starts another ballot | it never learns the decision | `sabotage-retry-forgotten` |
  *
- * **It assumes** that a promise, a vote, a decision and the number of the last ballot survive a crash (they are durable, and
- * written before anything is sent), that messages are not forged, and that quorums of phase 1 and 2 intersect. It does not matter
- * whether a message that comes too late to mean anything waits in the network or is dropped, nor in which order messages come.
+ * **Assumes** that promises, votes, decisions and the last ballot number are persisted before anything is sent, that
+ * messages are not forged, and that the quorums of phases 1 and 2 intersect. Messages may arrive in any order, and
+ * obsolete ones may stay in the network or be dropped.
  *
- * **It costs**, with *n* acceptors, if nothing fails and no other proposer is at work:
+ * **Costs**, with *n* acceptors, no failures and no competing proposer:
  *
- * | | until the proposer has decided | of these one after the other |
+ * | | until the proposer has decided | of which sequential |
  * |---|---|---|
  * | messages | 4 *n*: to and from each acceptor, in each phase | 4: two rounds |
  * | forced writes | 2 *n* + 2: a promise and a vote of each acceptor, the ballot and the decision of the proposer | 4 |
  *
- * An acceptor that is down does not answer and does not write; *n* messages are sent to all in each phase all the same. An acceptor that
- * refuses sends one message and writes nothing. The paper does without a forced write of the decision: a proposer that has lost it can lead
- * another ballot.
+ * An acceptor that is down neither responds nor writes, but each phase still sends *n* messages. An acceptor that
+ * rejects a ballot sends one message and writes nothing. The paper does not force the decision, since a proposer that
+ * has lost it can lead another ballot.
  *
- * **It does not offer** what is built on it in practice: a second decision (that is what {@link multiPaxos} is for); learners other than
- * proposers, to whom acceptors would tell their votes, so a process has to propose to learn the decision; acceptors that come and go, or
- * come back without their disk; a way to choose one proposer, without which two may preempt each other for ever.
+ * **Not implemented**: more than one decision (see {@link multiPaxos}); separate learners, so a process must propose to
+ * learn the decision; reconfiguration of the acceptors, or their recovery without a disk; leader election, without
+ * which two proposers can preempt each other forever.
  *
- * **What is explored in full** is small: two proposers, of which one or both begin a second ballot; three acceptors, four in a grid, two
- * where ballots are many, five where one proposer is alone; and with these one crash of any process, or one acceptor that stops (any two of
- * five), or one message that is lost (two where one proposer is alone), with duplicates without end or with none, in any order or in that
- * of sending. Random walks go through more: seven acceptors, three proposers, six crashes, six messages lost.
+ * **The exhaustively checked configurations** are small: two proposers, of which one or both start a second ballot, and
+ * three acceptors (four in a grid, two with many ballots, five with a single proposer). They allow one crash of any
+ * process, or one permanent crash of an acceptor (any two of five), or one lost message (two with a single proposer);
+ * with unbounded or no duplication; on unordered or FIFO channels. Fuzzing covers seven acceptors, three proposers, six
+ * crashes and six lost messages.
  *
- * **Not in the paper**: a preempted proposer begins its next ballot when its timer `retry` fires, and not at once, so that two proposers
- * need not preempt each other for ever.
+ * **Differences from the paper.** A preempted proposer starts its next ballot when its timer `retry` fires, not
+ * immediately, so that two proposers need not preempt each other forever.
  *
  * @module
  */
@@ -71,7 +74,7 @@ export type PaxosVote = typeof PaxosVote.Type
 
 /** The messages of single-decree Paxos. */
 export const PaxosMessage = Schema.TaggedUnion({
-  /** Phase 1a: the leader of a ballot asks an acceptor to take part in no lower one. */
+  /** Phase 1a: the leader of a ballot asks an acceptor to reject lower ballots. */
   Prepare: { ballot: Schema.Int },
   /** Phase 1b: an acceptor promises, and reports its latest vote, if any. */
   Promise: { ballot: Schema.Int, vote: Schema.NullOr(PaxosVote) },
@@ -79,19 +82,19 @@ export const PaxosMessage = Schema.TaggedUnion({
   Accept: { ballot: Schema.Int, value: Schema.String },
   /** Phase 2b: an acceptor has voted in a ballot, for the only value that was proposed there. */
   Accepted: { ballot: Schema.Int },
-  /** A negative answer to a `Prepare` or an `Accept`: the acceptor has promised this ballot, which is higher. */
+  /** A nack of a `Prepare` or an `Accept`: the acceptor has promised this higher ballot. */
   Preempted: { ballot: Schema.Int },
 })
 
-/** The answer of a proposer that has decided. */
+/** The reply of a proposer that has decided. */
 export const PaxosDecided = Schema.TaggedStruct("Decided", { value: Schema.String })
 
 /** What a proposer is at: nothing, or phase 1 or 2 of a ballot. */
 const Phase = Schema.TaggedUnion({
   Idle: {},
   /**
-   * Who has promised, by name and not in the order of arrival, which makes no difference; and the highest vote that they have
-   * reported.
+   * Who has promised, by name and not in the order of arrival, which makes no difference; and the highest vote that
+   * they have reported.
    */
   Preparing: {
     ballot: Schema.Int,
@@ -121,8 +124,8 @@ const proposer = machine({
     /** How many ballots it has begun. */
     begun: Schema.Int,
     /**
-     * The highest ballot that it has begun or was told of. It begins only higher ones, so none twice: another value may have been
-     * proposed there.
+     * The highest ballot that it has begun or was told of. It begins only higher ones, so none twice: another value may
+     * have been proposed there.
      */
     highest: Schema.Int,
     decided: Schema.NullOr(Schema.String),
@@ -134,10 +137,10 @@ const proposer = machine({
 })
 
 /**
- * An acceptor.
+ * An acceptor of single-decree Paxos.
  *
- * @param definition - `negativeAnswers`: whether it tells a proposer whose ballot is too low which one it has promised, as it
- *   does unless given.
+ * @param definition - `negativeAnswers`: whether it rejects a low ballot with a nack that carries its promise (default:
+ *   true).
  *
  * @example
  * ```ts
@@ -174,13 +177,13 @@ export const paxosAcceptor = ({ negativeAnswers = true }: { readonly negativeAns
 }
 
 /**
- * A proposer, which is also the learner of its ballots. It begins at once, and begins a higher ballot whenever its timer
- * `retry` fires and after a crash, until it has decided. A runtime should let the timer fire soon when the proposer is told
- * that it is outbid, and by chance, so that not all fire at once. The answer to its environment is {@link PaxosDecided}.
+ * A proposer, which is also the learner of its ballots. It starts a ballot immediately, and a higher one after each
+ * crash and whenever its timer `retry` fires, until it has decided. A runtime should fire the timer soon after a nack,
+ * with a random delay so that proposers do not retry together. It replies with {@link PaxosDecided}.
  *
- * @param definition - `value`: what it would like to be decided; `index`: its place among the `proposers`, from 0 (its
- *   ballots are some of `index`, `index + proposers`, and so on); the `quorums`; `rounds`: how many ballots it may lead at most, any
- *   number unless given.
+ * @param definition - `value`: its proposal; `index`: its position among the `proposers`, from 0 (it owns the ballots
+ *   `index`, `index + proposers`, and so on); the `quorums`; `rounds`: the maximum number of ballots that it leads
+ *   (default: unbounded).
  * @throws InvalidBudget
  *
  * @example
@@ -223,17 +226,16 @@ export const paxosProposer = ({ index, proposers, quorums, rounds = "unbounded",
         const promised = [...phase.promised, from].toSorted()
         const highest = later(phase.highest, vote)
         if (!hasQuorum(quorums.phase1, promised)) return next({ ...state, phase: { ...phase, promised, highest } })
-        // Why the value of the highest vote? So that this holds (P2b of the paper): *if v is chosen in a ballot b, whatever is
-        // proposed in a higher ballot is v.* By induction: let v be chosen in b < ballot, and let all proposals in between be v.
-        //  - A quorum voted for v in b. It shares an acceptor with the quorum that has promised here.
-        //  - That acceptor voted in b before it promised; after the promise it would have refused. So it reports its vote
-        //    in b, or a later one. Hence the highest vote reported is in a ballot from b up to this one.
-        //  - In those ballots nothing but v was proposed. So the highest vote is for v.
-        // If no vote is reported, then nothing was chosen in a lower ballot, nor can be: a quorum takes no part there any more.
-        //
-        // Any lower vote may be for a value that never was chosen. Of three acceptors, a1 votes alone for v1 in ballot 0; a2
-        // and a3 choose v2 in ballot 1; then the leader of ballot 2 hears from a1 and a2. Whoever takes the v1 of a1 chooses
-        // a second value (`sabotage-lower-vote-taken`); so does who takes no heed of votes at all (`sabotage-votes-ignored`).
+        // Why the value of the highest vote? So that this holds (P2b of the paper): *if v is chosen in a ballot b,
+        // whatever is proposed in a higher ballot is v.* By induction: let v be chosen in b < ballot, and let all
+        // proposals in between be v. - A quorum voted for v in b. It shares an acceptor with the quorum that has
+        // promised here. - That acceptor voted in b before it promised; after the promise it would have refused. So it
+        // reports its vote in b, or a later one. Hence the highest vote reported is in a ballot from b up to this one. -
+        // In those ballots nothing but v was proposed. So the highest vote is for v. If no vote is reported, then
+        // nothing was chosen in a lower ballot, nor can be: a quorum takes no part there any more. Any lower vote may
+        // be for a value that never was chosen. Of three acceptors, a1 votes alone for v1 in ballot 0; a2 and a3 choose
+        // v2 in ballot 1; then the leader of ballot 2 hears from a1 and a2. Whoever takes the v1 of a1 chooses a second
+        // value (`sabotage-lower-vote-taken`); so does who takes no heed of votes at all (`sabotage-votes-ignored`).
         const value = highest?.value ?? own
         return next(
           { ...state, phase: { _tag: "Proposing", ballot, value, accepted: [] } },
@@ -285,10 +287,11 @@ export const singleDecreePaxosProcesses = <P extends string, A extends string>(
   ] as const
 
 /**
- * A system that decides on one value by Paxos: proposers `p1`, `p2`, …, and as acceptors the members of the quorums.
+ * A system that decides on one value with Paxos. The proposers are `p1`, `p2`, …, and the acceptors are the members of
+ * the quorums.
  *
- * @param definition - `proposals`: of each proposer, the value that it would like to be decided, and how many ballots it may
- *   lead; the `quorums`; the `network` and the `faults`, which are none unless given.
+ * @param definition - `proposals`: each proposer's value, and the maximum number of ballots that it leads; the
+ *   `quorums`; the `network`; optional `faults`.
  *
  * @example
  * ```ts
@@ -307,7 +310,7 @@ export const singleDecreePaxos = (
   { faults = {}, negativeAnswers, network, proposals, quorums }: {
     readonly proposals: ReadonlyArray<{ readonly value: string; readonly rounds: Budget }>
     readonly quorums: QuorumSystem
-    /** Whether acceptors give negative answers, as they do unless given. */
+    /** Whether acceptors send nacks. Default: true. */
     readonly negativeAnswers?: boolean
     readonly network: Network
     readonly faults?: Faults

@@ -1,22 +1,24 @@
 /**
  * # Consensus in one round
  *
- * Many a page calls this Paxos: a proposer sends its value to all voters, and it is decided if all of them accept it. There is one round, and there are no
- * ballots. It is here to be compared with {@link singleDecreePaxos}, and to show why that one needs two phases.
+ * Many tutorials call this protocol Paxos: a proposer sends its value to all voters, and decides if all of them accept
+ * it. It has one round and no ballots. Comparing it with {@link singleDecreePaxos} shows why Paxos needs two phases.
  *
- * **Promises** that no two proposers decide differently, and that only a value that was proposed is decided: whatever is lost, duplicated, reordered or late,
- * and whichever process crashes. So it is *safe*, as taught.
+ * **Guarantees** that no two proposers decide differently, and that only a proposed value is decided, under message
+ * loss, duplication, reordering, delay and crashes. The protocol as taught is therefore *safe*.
  *
- * **Does not promise** that any value is ever decided. A voter accepts one value and keeps it, so a proposer that has failed cannot try again, and a second
- * proposer cannot learn what the first one may have decided. These are the repairs that come to mind, and what is wrong after them:
+ * **Does not guarantee** that any value is ever decided. A voter keeps the first value that it accepts, so a proposer
+ * cannot retry after a failure, and a second proposer cannot learn what the first may have decided. The obvious fixes
+ * do not work:
  *
  * | a value is decided by | a voter | what happens |
  * |---|---|---|
- * | all voters | keeps its vote | nothing is decided when one voter stops, or when two proposers come at the same time |
- * | a majority | keeps its vote | one voter may stop; two proposers still split the votes |
- * | a majority | accepts each value that comes | no proposer is stuck, and two values are decided |
+ * | all voters | keeps its vote | nothing is decided if one voter crashes, or if two proposers run concurrently |
+ * | a majority | keeps its vote | one voter may crash, but two proposers can still split the vote |
+ * | a majority | accepts every value | no proposer is stuck, but two values are decided |
  *
- * **Assumes** that a vote and a decision survive a crash: they are durable here, and variables in memory on most pages.
+ * **Assumes** that votes and decisions survive a crash. They are durable here, although most tutorials keep them in
+ * memory.
  *
  * **Costs** `2n` messages in 2 rounds for `n` voters: half of what Paxos costs.
  *
@@ -39,7 +41,7 @@ export const TutorialConsensusMessage = Schema.TaggedUnion({
   Accept: { value: Schema.String },
   /** The voter has accepted it. */
   Accepted: {},
-  /** The voter has accepted another one. */
+  /** The voter has accepted another value. */
   Refused: {},
 })
 
@@ -54,7 +56,7 @@ const voter = machine({
 /**
  * A voter of consensus in one round.
  *
- * @param changes - whether it accepts another value after the first one; it does not unless given.
+ * @param changes - whether it accepts further values after the first. Default: false.
  *
  * @example
  * ```ts
@@ -90,9 +92,10 @@ const proposer = machine({
 })
 
 /**
- * A proposer of consensus in one round. It begins at once, and again after a crash, until it has decided. The answer to its environment is {@link PaxosDecided}.
+ * A proposer of consensus in one round. It proposes immediately, and again after each crash until it has decided. It
+ * replies with {@link PaxosDecided}.
  *
- * @param quorums - how many voters must accept its value: those of phase 2, for it has no phase 1.
+ * @param quorums - the voters that must accept its value. Only the phase 2 quorums are used, since there is no phase 1.
  *
  * @example
  * ```ts
@@ -125,10 +128,11 @@ export const tutorialProposer = (value: string, { members, phase2 }: QuorumSyste
 }
 
 /**
- * A system that decides on one value in one round: proposers `p1`, `p2`, …, and as voters the members of the quorums.
+ * A system that decides on one value in one round. The proposers are `p1`, `p2`, …, and the voters are the members of
+ * the quorums.
  *
- * @param definition - the `values` that are proposed, by one proposer each; the `quorums`; `changes`: whether voters accept another value after the
- *   first one; the `network` and the `faults`, which are none unless given.
+ * @param definition - the proposed `values`, one per proposer; the `quorums`; `changes`: whether voters accept further
+ *   values after the first; the `network`; optional `faults`.
  *
  * @example
  * ```ts

@@ -1,15 +1,17 @@
 /**
- * Multi-Paxos: clients that increment a counter kept by servers of which several lead in turn; and ways to break it.
+ * The suite for Multi-Paxos: clients increment a replicated counter while several servers lead in turn. Seeded bugs
+ * follow.
  *
- * In most configurations messages may be late, overtaken, received again forever, or never. There heartbeats add nothing; where each
- * message arrives once, they would make the state space infinite, so timers are long enough there.
+ * In most configurations, a message can be delayed, reordered, duplicated without bound, or never delivered, so
+ * heartbeats add nothing. Where each message is delivered once, heartbeats would make the state space infinite, so
+ * those configurations assume long timeouts.
  *
- * What is said of how it ends counts on messages that arrive again there: who waits for an answer may still get it. That nobody needs that is shown
- * where each message arrives once (`dropped`, `fifo`), where only its first arrival is owed (`outbid-unaided`, `answered-in-the-end`), and where who waits
- * asks again.
+ * With unbounded duplication, the properties of terminal states allow a redelivery to unblock a waiting process. Other
+ * configurations show that the protocol does not depend on this: each message is delivered once (`dropped`, `fifo`), or
+ * only its first delivery is guaranteed (`outbid-unaided`, `answered-in-the-end`), and waiting processes retry.
  *
- * Whatever is said of agreement takes two entries that may come into one slot, so two clients that ask different leaders, or a
- * second request.
+ * Agreement is exercised only if two entries compete for a slot. That takes two clients that contact different leaders,
+ * or a second request.
  *
  * @module
  */
@@ -59,7 +61,7 @@ export const multiPaxosSuite: Suite = suite({
   name: "consensus/multi-paxos",
   page: multiPaxosPage,
   aliases: ["multi-paxos"],
-  description: "Servers that replicate a log by Multi-Paxos and apply it to a counter, for clients that increment it",
+  description: "Multi-Paxos servers that replicate a counter, and clients that increment it",
   source:
     "Lamport, Paxos made simple (2001), section 3; van Renesse and Altinbuken, Paxos made moderately complex (2015)",
   constants,
@@ -79,26 +81,28 @@ export const multiPaxosSuite: Suite = suite({
       long: true,
     },
     holds("two-operations", { ...stable, decrements: true }, answered, 27096),
-    // A quorum of phase 1 is of one server here, which promises and votes in one step: so its votes are not those of Voting.
+    // A phase 1 quorum is a single server here, which promises and votes in one step, so the votes do not refine
+    // Voting.
     holds("gaps", { ...stable, servers: 2, leaders: 2 }, serve(anyoneLeads, answering), 28232, 230639, 22),
-    // Both lead, and are asked for different things. A vote is a decision: whoever leads next must propose it again.
+    // Both servers lead, and receive different requests. One vote chooses an entry, so the next leader must re-propose
+    // it.
     holds("one-vote-chooses", { ...pair, candidacies: 2 }, serve(oneVoteChooses, slotVotes, own), 46398, 273107, 25),
-    // Who has voted alone, and crashes, must remember it.
+    // A server that cast the only vote must remember it after a crash.
     holds("one-vote-remembered", { ...pair, ...oneCrash }, serve(oneVoteChooses, slotVotes), 4466, 27683, 20),
     inTurn(holds("request-twice", twice, serve(anyoneLeads, answering, led, repeating), 65206, 600882, 26)),
     holds("crash", { ...base, leaders: 2, crashes: 1 }, learnt, 79330, 645664, 21),
     holds("two-entries-crash", { ...rivals, ...oneCrash }, agreed, 1331040, 14761304, 30),
     holds("stop", { ...base, leaders: 2, stops: 1 }, answered, 16616, 123343, 20),
-    // Two of the five stop.
+    // Two of the five servers crash permanently.
     holds("five-servers", fiveServers, answered, 49720, 529826, 23),
     holds("leader-stops", { ...base, leaders: 2, stops: 1, stopping: "all" }, learnt, 26202, 198539, 20),
-    // Whoever has crashed may lead again.
+    // A server that has crashed can lead again.
     holds("leads-again", leadingAgain, learnt, 4193, 32686, 21),
     holds("client-crashes", clientCrashing, serve(majority, slotVotes, answering, led, told), 3944, 44656, 23),
     holds("dropped", { ...patience, losses: 2 }, answeredAndLearnt, 24385, 114316, 39),
     holds("fifo", { ...patience, requests: 2, network: "fifo" }, answeredAndLearnt, 29302, 117559, 42),
     holds("outbid", { ...outbidding, leaders: 2 }, serve(majority, slotVotes, answering, asked), 34393, 403754, 21),
-    // All servers may lead, and nobody asks for anything: ballots alone.
+    // All servers can lead and there are no requests, so only the ballots are exercised.
     holds("outbid-ballots", { ...outbidding, leaders: 3, requests: 0 }, serve(majority, asked), 27398, 241446, 17),
     holds("outbid-entries", { ...rivals, negativeAnswers: true }, refused, 1116126, 17002730, 30),
     holds("outbid-crash", { ...outbidding, leaders: 2, ...oneCrash }, refused, 150434, 1768305, 23),
@@ -110,12 +114,12 @@ export const multiPaxosSuite: Suite = suite({
       29191,
       20,
     ),
-    // What was answered and lost is answered again, when it is asked again.
+    // A lost response is sent again when the request is repeated.
     holds("outbid-loss", { ...outbidding, losses: 2 }, refused, 7805, 67348, 16),
-    // One server leads. Whatever is lost, and however often, is repeated until it arrives.
+    // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy(), 3735, 31122, 18),
     violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, outbidForEver, "everybodyIsAnswered", 12),
-    // A client asks once.
+    // A client never retries.
     violated(
       "sabotage-request-not-repeated",
       { ...base, servers: 2 },
@@ -123,7 +127,7 @@ export const multiPaxosSuite: Suite = suite({
       "everybodyIsAnswered",
       5,
     ),
-    // A leader does not repeat what may be lost.
+    // A leader never retransmits.
     violated(
       "sabotage-heartbeat-forgotten",
       { ...base, servers: 2 },

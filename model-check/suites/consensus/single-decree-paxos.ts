@@ -1,11 +1,12 @@
 /**
- * Single-decree Paxos among processes: four kinds of quorums, and ways to break it.
+ * The suite for single-decree Paxos, with four kinds of quorum system. Seeded bugs follow.
  *
- * Where messages may arrive again forever, they stay on their way: each may be late, overtaken, received twice or never.
- * So a network with unbounded duplication loses messages too, without an action for it.
+ * With unbounded duplication, messages stay in flight: each can be delayed, reordered, duplicated or never delivered.
+ * Such a network therefore models loss without a separate action.
  *
- * What is said of how it ends counts on messages that arrive again there, where there are two proposers: who waits for an answer may still get it. That
- * nobody needs that is shown where each message arrives once (`fifo`, `dropped-lossy`), or only its first arrival is owed (`outbid-unaided`).
+ * On that network and with two proposers, the properties of terminal states allow a redelivery to unblock a waiting
+ * process. Other configurations show that the protocol does not depend on this: each message is delivered once (`fifo`,
+ * `dropped-lossy`), or only its first delivery is guaranteed (`outbid-unaided`).
  *
  * @module
  */
@@ -50,21 +51,23 @@ import { ballotsThatGrow, whenQuiet, withTiming } from "./timers.ts"
 const constants = {
   acceptors: atLeast(1, "acceptors"),
   proposers: atLeast(1, "proposers"),
-  retries: atLeast(0, "further ballots that a proposer may begin"),
+  retries: atLeast(0, "further ballots that a proposer may start"),
   retrying: Schema.Literals(["all", "p1"]).annotate({
-    description: "who may begin further ballots: all, or the first proposer alone",
+    description: "the proposers that may start further ballots: all, or only the first",
   }),
   crashes: atLeast(0, "crashes, each followed by a recovery"),
-  crashing: Schema.Literals(["all", "p1"]).annotate({ description: "who may crash: all, or the first proposer alone" }),
-  stops: atLeast(0, "acceptors that stop"),
+  crashing: Schema.Literals(["all", "p1"]).annotate({
+    description: "the processes that may crash: all, or only the first proposer",
+  }),
+  stops: atLeast(0, "acceptors that crash permanently"),
   losses: atLeast(0, "messages that may be lost"),
   duplication: Schema.Boolean.annotate({
-    description: "whether messages may arrive again: then what comes at the wrong time waits, else it is dropped",
+    description: "whether messages may be duplicated; if so, an ignored message stays pending, otherwise it is dropped",
   }),
   order: Schema.Literals(["fifo", "unordered"]).annotate({
-    description: "whether messages from one process to another arrive in their order",
+    description: "whether the channels between processes are FIFO",
   }),
-  negativeAnswers: Schema.Boolean.annotate({ description: "whether acceptors tell who is outbid" }),
+  negativeAnswers: Schema.Boolean.annotate({ description: "whether acceptors send nacks" }),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -110,13 +113,16 @@ const goingOn: Claims = (system) => ({
   mayGoOn: system.reachable((s) => s.state["p1"].decided !== null && (s.told["p1"] ?? -1) >= 0),
 })
 
-/** Where whatever is sent stays on its way: all that is asked is answered. */
+/** For networks that retain messages: every `Prepare` and `Accept` gets a response. */
 const answering: Claims = (system, proposers, acceptors) => nacks(system, { proposers, acceptors })
 
-/** Nobody needs a message once more. */
+/** Marks a configuration whose properties must hold without redelivery. */
 const unaided: Claims = () => ({})
 
-/** What is said of how it ends counts on repeats where messages may arrive again, unless one proposer is alone or it is claimed that nobody needs any. */
+/**
+ * What is said of how it ends counts on repeats where messages may arrive again, unless one proposer is alone or it is
+ * claimed that nobody needs any.
+ */
 const howItEnds = ({ duplication, proposers }: Constants, claims: ReadonlyArray<Claims>) =>
   duplication && proposers > 1 && !claims.includes(unaided) ? countingOnRepeats : (properties: Properties) => properties
 
@@ -151,8 +157,8 @@ const disjoint = (acceptors: Acceptors): QuorumSystem =>
   quorumSystem({ members: acceptors, phase1: acceptors.map((acceptor) => [acceptor]), mayBeDisjoint: true })
 
 /**
- * Paxos in which some processes break a rule, or `believes` in another definition than that of its specification. All processes of a role
- * are alike, so it is enough if one of them crashes.
+ * Paxos in which some processes break a rule, or `believes` in another definition than that of its specification. All
+ * processes of a role are alike, so it is enough if one of them crashes.
  */
 const broken = (
   name: string,
@@ -185,7 +191,7 @@ const broken = (
   return violated(name, constants, model, property, steps)
 }
 
-/** An acceptor that has voted once never answers again. */
+/** An acceptor stops responding after its first vote. */
 const unlessVoted: Instead = (usual, { vote }) => vote === null ? usual() : ignore
 
 /** A proposer goes on to phase 2 when one promise is missing. */
@@ -201,8 +207,8 @@ const voteMissing = ({ quorums, ...definition }: Definition): Definition => ({
 })
 
 /**
- * Paxos without an end to ballots. A proposer begins its next one when it is outbid, or when nothing is on its way: so nobody loses patience too
- * early.
+ * Paxos without an end to ballots. A proposer begins its next one when it is outbid, or when nothing is on its way: so
+ * nobody loses patience too early.
  *
  * @param assuming - what is taken for granted of the network.
  * @param change - how proposers break a rule, if they do.
@@ -261,24 +267,24 @@ export const singleDecreePaxosSuite: Suite = suite({
   name: "consensus/single-decree-paxos",
   page: singleDecreePaxosPage,
   aliases: ["single-decree-paxos"],
-  description: "Proposers and acceptors that decide on one value by Paxos, while messages get lost and processes crash",
+  description: "Paxos proposers and acceptors that decide on one value, under message loss and crashes",
   source: "Lamport, Paxos made simple (2001), section 2; Howard, Malkhi and Spiegelman, Flexible Paxos (2016)",
   constants,
   configurations: [
     holds("majority", crashing, decide(majority, replying), 151866, 1069152, 22),
     holds("retries", { ...reliable, retries: 1 }, again, 596048, 3969789, 30),
-    // Each outbids the other, and is outbid.
+    // Each proposer preempts the other.
     holds("both-retry", { ...reliable, acceptors: 2, retries: 1, retrying: "all" }, again, 23409, 105025, 31),
-    // Whoever has crashed begins a ballot that it has never begun.
+    // A proposer that has crashed never reuses a ballot.
     holds("retry-after-crash", { ...crashing, retries: 1, crashing: "p1" }, again, 1760720, 12507225, 31),
     holds("stop", { ...reliable, ...alone, stops: 1 }, decide(majority, replying, terminating), 19024, 99005, 21),
     holds("lossy", { ...dropping, losses: 1 }, decide(majority), 455342, 2662852, 23),
     holds("fifo", { ...inOrder, crashes: 1, crashing: "p1" }, decide(majority, replying), 137692, 709160, 27),
     holds("fifo-stop", { ...inOrder, ...alone, stops: 1 }, decide(majority, replying, terminating), 7980, 29504, 27),
-    // No acceptor can be spared, so each message that is lost costs a ballot.
+    // Every acceptor is needed, so each lost message costs a ballot.
     holds("dropped-lossy", losing, patiently(majority, replying, retrying, terminating), 606, 957, 27),
     holds("five-acceptors", fiveAcceptors, patiently(majority, replying, terminating), 103505, 568111, 23),
-    // Any acceptor may stop, for a row and a column are left.
+    // Any acceptor may crash, since a row and a column remain.
     holds("grid-stop", { ...dropping, ...alone, acceptors: 4, stops: 1 }, gridDecides, 7997, 37661, 16),
     holds("unanimous", crashing, decide(unanimous, replying), 25533, 173820, 26),
     holds("flexible", crashing, decide(oneVoteChooses, replying), 17649, 119427, 22),
@@ -287,12 +293,13 @@ export const singleDecreePaxosSuite: Suite = suite({
     holds("outbid-retries", { ...outbidding, retries: 1 }, outbidAgain, 214545, 2316831, 31),
     holds("outbid-crash", { ...outbidding, retries: 1, crashes: 1, crashing: "p1" }, outbidAgain, 644332, 7218742, 32),
     holds("outbid-unaided", outbidding, decide(majority, replying, answering, unaided), 1573, 11865, 19),
-    // What was answered and lost is answered again, when it is asked again. No proposer does that: it begins its next ballot.
+    // An acceptor repeats a lost response if the request is redelivered. Proposers never resend: they start a new
+    // ballot.
     holds("outbid-loss", { ...outbidding, losses: 1 }, decide(majority, answering), 16799, 134829, 21),
-    // Time-outs are long enough in the end: so one of the two is left undisturbed, and then the other one.
+    // Timeouts are eventually long enough, so each proposer in turn runs without preemption.
     holds("undisturbed", duel, endless(eventuallySynchronous), 65, 107, 12),
     violated("outbid-forever", duel, endless(faultsEnd), "decides", 11),
-    // Who is outbid begins no other ballot.
+    // A preempted proposer starts no further ballot.
     violated(
       "sabotage-retry-forgotten",
       duel,
@@ -309,8 +316,8 @@ export const singleDecreePaxosSuite: Suite = suite({
     }),
     broken("sabotage-promise-missing", reliable, "agreement", 12, { believes: promiseMissing }),
     broken("sabotage-vote-missing", reliable, "agreement", 12, { believes: voteMissing }),
-    // All proposers lead the same ballots. With majorities the promises keep two leaders apart; two rows of a grid have no acceptor in
-    // common.
+    // All proposers use the same ballots. With majorities, the promises still separate two leaders, but two rows of a
+    // grid have no acceptor in common.
     broken("sabotage-ballots-shared", { ...reliable, acceptors: 4 }, "agreement", 16, {
       who: "p",
       change: (_, name, all) => {
@@ -319,12 +326,12 @@ export const singleDecreePaxosSuite: Suite = suite({
       },
       quorums: twoColumns,
     }),
-    // A proposer proposes its own value, whatever votes are reported.
+    // A proposer proposes its own value regardless of the reported votes.
     broken("sabotage-votes-ignored", reliable, "oneChosen", 12, {
       who: "p",
       change: { receive: { Promise: (usual, state, message) => usual(state, { ...message, vote: null }) } },
     }),
-    // A proposer takes the vote that it hears of first, and not the highest.
+    // A proposer adopts the first reported vote instead of the highest.
     broken("sabotage-lower-vote-taken", { ...reliable, retries: 1 }, "oneChosen", 18, {
       who: "p",
       change: {
@@ -343,22 +350,22 @@ export const singleDecreePaxosSuite: Suite = suite({
       who: "p",
       change: { forgets: ["decided"] },
     }),
-    // A proposer does not remember its ballots, and begins one twice.
+    // A proposer does not persist its ballots, and reuses one.
     broken("sabotage-ballot-repeated", { ...crashing, retries: 1 }, "votes", 17, {
       who: "p",
       change: { forgets: ["begun", "highest"] },
     }),
-    // A proposer that has decided and crashed says nothing.
+    // A proposer that decided and then crashed does not reply.
     broken("sabotage-reply-lost", crashing, "decisionReplied", 18, {
       who: "p",
       change: { restart: (usual, { decided }) => decided === null ? usual() : without(usual(), () => true) },
     }),
-    // An acceptor that has voted once never answers again.
+    // An acceptor stops responding after its first vote.
     broken("sabotage-mute-after-vote", { ...reliable, ...alone, stops: 1 }, "termination", 8, {
       who: "a",
       change: { receive: { Prepare: unlessVoted, Accept: unlessVoted } },
     }),
-    // A proposer counts each promise that it hears.
+    // A proposer counts duplicate promises.
     broken("sabotage-counted-twice", reliable, "heardOnce", 3, {
       who: "p",
       change: {
@@ -370,32 +377,32 @@ export const singleDecreePaxosSuite: Suite = suite({
         },
       },
     }),
-    // A proposer begins no second ballot, whatever was lost.
+    // A proposer never starts a second ballot, even if messages were lost.
     broken("sabotage-given-up", losing, "termination", 3, {
       who: "p",
       change: { timers: { retry: () => ignore } },
       isPatient: true,
     }),
-    // A proposer waits for the votes of all, although a majority would do.
+    // A proposer waits for all votes, although a majority suffices.
     broken("sabotage-all-awaited", fiveAcceptors, "termination", 15, {
       believes: ({ quorums, ...definition }) => ({ ...definition, quorums: unanimous(quorums.members) }),
       isPatient: true,
     }),
-    // An acceptor that refuses says nothing.
+    // An acceptor rejects a ballot without sending a nack.
     broken("sabotage-silent-refusal", outbidding, "allIsAnswered", 8, {
       believes: (definition) => ({ ...definition, negativeAnswers: false }),
     }),
-    // A proposer that is told of a higher ballot begins its next one below that.
+    // A proposer that receives a nack starts its next ballot below the nack's ballot.
     broken("sabotage-deaf-proposer", { ...outbidding, retries: 1, retrying: "all" }, "beginsAbove", 5, {
       who: "p",
       change: { receive: { Preempted: (_, state) => next({ ...state, phase: { _tag: "Idle" } }) } },
     }),
-    // An acceptor answers only the first `Prepare` of a ballot: its promise may be lost.
+    // An acceptor responds only to the first `Prepare` of a ballot, although its promise may be lost.
     broken("sabotage-promised-once", { ...outbidding, losses: 1 }, "allIsAnswered", 7, {
       who: "a",
       change: { receive: { Prepare: (usual, { promised }, { ballot }) => promised === ballot ? ignore : usual() } },
     }),
-    // The proposers propose what nobody wants.
+    // The proposers propose a value that is not one of the inputs.
     broken("sabotage-value-invented", reliable, "validity", 8, {
       believes: ({ proposals, ...definition }) => ({
         ...definition,

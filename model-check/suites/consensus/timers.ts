@@ -1,7 +1,8 @@
 /**
- * Timers that do not fire whenever they like: in an order that is given, or because they are long enough, and none fires while
- * something is on its way. In Multi-Paxos moreover nothing is sent again then that has surely arrived. So there is an end to what is
- * sent, and what happens by then can be told also where a message arrives once, and is dropped if it comes at the wrong time.
+ * Timing assumptions for the consensus suites. Timers fire in a given order, or are long enough that none fires while a
+ * message is in flight. In Multi-Paxos, a message that has certainly arrived is also never retransmitted. This bounds
+ * the number of messages, so terminal states can be checked even on a network that delivers each message once and drops
+ * ignored ones.
  *
  * @module
  */
@@ -27,7 +28,7 @@ import {
 
 const isRepeating = (timer: string): boolean => timer === "retry" || timer === "heartbeat"
 
-/** How often each of these processes has sent again what it had sent. */
+/** A ghost variable that counts the retransmissions of each of these processes. */
 export const timesRepeated = (of: ReadonlyArray<string>) =>
   ghost({
     of,
@@ -37,7 +38,10 @@ export const timesRepeated = (of: ReadonlyArray<string>) =>
       event._tag === "Timer" && isRepeating(event.timer) ? times + 1 : times,
   })
 
-/** What is looked at: what is on its way, in one place or in channels, or lost; who has repeated itself, and what servers are at. */
+/**
+ * What is looked at: what is on its way, in one place or in channels, or lost; who has repeated itself, and what
+ * servers are at.
+ */
 type PatientVariables = Pick<CommonVariables<Processes>, "left" | "state" | "status"> & {
   readonly network: BagOf<Envelope>
   readonly channels: RecordOf<string, Schema.Schema<ReadonlyArray<unknown>>>
@@ -47,9 +51,10 @@ type PatientVariables = Pick<CommonVariables<Processes>, "left" | "state" | "sta
 type Observed = State<PatientVariables>
 
 /**
- * What matters of ballots that have no end: by how much they differ, and whose they are; and nothing of how many somebody has begun.
+ * A view of unbounded ballots that keeps their differences and their owners, and ignores how many a process has
+ * started.
  *
- * @param leaders - among how many they are dealt out.
+ * @param leaders - the number of processes that share the ballots.
  */
 export const ballotsThatGrow = (leaders: number): Numbers => ({
   difference: ["ballot", "promised", "highest"],
@@ -78,9 +83,8 @@ const WHEN_QUIET = "timers fire only when no message is in flight"
 export const whenQuiet = (model: Model<any>): Model<any> => withTiming(model, "patient", WHEN_QUIET, isQuiet)
 
 /**
- * The model of a service that has the ghost {@link timesRepeated}, `repeated`, with timers that are long enough. A server repeats
- * itself as often as messages were lost until then, and a client, as soon as somebody leads, once more than that: a request that came
- * before is dropped.
+ * Gives long timeouts to the model of a service with the ghost {@link timesRepeated}, `repeated`. A server retransmits
+ * once per message lost so far. A client does so once more when there is a leader, since an earlier request is dropped.
  *
  * @param losses - how many messages may be lost.
  * @param servers - their names.

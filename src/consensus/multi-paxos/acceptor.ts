@@ -1,6 +1,5 @@
 /**
- * The acceptor of Multi-Paxos: one for all slots. It promises and votes as that of single-decree Paxos does, slot by slot, but
- * one promise holds for all of them.
+ * The acceptor of Multi-Paxos. It votes slot by slot as in single-decree Paxos, but one promise covers all slots.
  *
  * @module
  */
@@ -11,7 +10,7 @@ import { server, type State } from "./state.ts"
 
 const { next, send } = server
 
-/** The votes with further ones: per slot the one in the highest ballot. */
+/** Merges two lists of votes, keeping the vote with the highest ballot in each slot. */
 export const withVotes = (votes: ReadonlyArray<SlotVote>, more: ReadonlyArray<SlotVote>): ReadonlyArray<SlotVote> => {
   const highest = new Map<number, SlotVote>()
   for (const vote of [...votes, ...more]) {
@@ -22,9 +21,9 @@ export const withVotes = (votes: ReadonlyArray<SlotVote>, more: ReadonlyArray<Sl
 }
 
 /**
- * What a server does as an acceptor.
+ * The acceptor role of a server.
  *
- * @param negativeAnswers - whether it answers a leader whose ballot is too low.
+ * @param negativeAnswers - whether it sends a nack to a leader whose ballot is too low.
  */
 export const acceptor = (negativeAnswers: boolean): MachineRole<typeof server> => {
   const refuse = (state: State, from: string) =>
@@ -35,7 +34,8 @@ export const acceptor = (negativeAnswers: boolean): MachineRole<typeof server> =
       Prepare: (state, { ballot, slot }, { from }) => {
         if (ballot < state.promised) return refuse(state, from)
         const after = { ...state, promised: ballot }
-        // If it has voted in this ballot, whoever leads it is past phase 1: it is a heartbeat. Else its answer may have been lost.
+        // If it has voted in this ballot, whoever leads it is past phase 1: it is a heartbeat. Else its answer may have
+        // been lost.
         if (state.votes.some((vote) => vote.ballot === ballot)) return next(after)
         const votes = state.votes.filter((vote) => vote.slot >= slot)
         return next(after, send(from, { _tag: "Promise", ballot, votes }))

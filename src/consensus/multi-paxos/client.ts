@@ -24,15 +24,15 @@ const client = machine({
 })
 
 /**
- * A client, which asks for one operation after the other when its environment wants to (input `ask`), and replies with the result. The
- * server that leads will answer.
+ * A client of Multi-Paxos. It sends one request at a time, on the input `ask`, and replies to its application with the
+ * leader's result.
  *
- * Not in the papers, whose clients do not crash: it writes its request to its disk before it sends it, and asks again after a crash,
- * whether it was answered or not, for it cannot know whether its environment was. So each request is executed exactly once, and
- * the environment may be told its result twice.
+ * In the papers, clients do not crash. This one persists its request before sending it, and resends it after a crash
+ * even if it was answered, since it cannot know whether the application received the result. Each request is therefore
+ * executed exactly once, but its result may be reported twice.
  *
- * @param definition - the `servers`; `operations`: what it may ask for; `requests`: how often it asks at most, any number of
- *   times unless given.
+ * @param definition - the `servers`; the `operations` that it may request; `requests`: the maximum number of requests
+ *   (default: unbounded).
  * @throws InvalidBudget
  *
  * @example

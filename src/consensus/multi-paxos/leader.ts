@@ -1,8 +1,8 @@
 /**
- * The leader of Multi-Paxos, and the candidate that it is before: the proposer of single-decree Paxos, in all slots at once.
+ * The leader and candidate roles of Multi-Paxos: a single-decree Paxos proposer that acts in all slots together.
  *
- * Not in the papers: the heartbeat, by which a leader, or a candidate, tells that it is there, and repeats all that may have been
- * lost; the follower, who hears of it, and waits anew before it becomes a candidate itself; and the `rounds`, a bound on candidacies.
+ * Three things are not in the papers. A leader or candidate sends heartbeats, which also retransmit whatever may have
+ * been lost. A follower resets its election timer on each heartbeat. `rounds` bounds the number of candidacies.
  *
  * @module
  */
@@ -19,12 +19,12 @@ import { server, type State, type Step } from "./state.ts"
 
 const { broadcast, cancelTimer, next, setTimer } = server
 
-/** What a server does as a follower, a candidate, or a leader. */
+/** The follower, candidate and leader roles of a server. */
 export const leader = ({ object, quorums, rounds, self }: {
   readonly self: string
   readonly quorums: QuorumSystem
   readonly object: SequentialObject<any, any, any>
-  /** How often it may become a candidate. */
+  /** The maximum number of candidacies. */
   readonly rounds: number
 }): MachineRole<typeof server> => {
   const peers = quorums.members.filter((name) => name !== self)
@@ -75,7 +75,8 @@ export const leader = ({ object, quorums, rounds, self }: {
     const { ballot, slot, votes } = role
     const last = Math.max(-1, ...votes.map(({ slot }) => slot))
     const open = range(state.log.length, last).filter((slot) => !isKnown(state, slot))
-    // The vote in the highest ballot that was reported for the slot: why, single-decree-paxos.ts says where a proposer takes its value.
+    // The vote in the highest ballot that was reported for the slot: why, single-decree-paxos.ts says where a proposer
+    // takes its value.
     const entryFor = (slot: number) => votes.find((vote) => vote.slot === slot)?.entry ?? { _tag: "Noop" }
     return andThen(
       next({ ...state, role: { _tag: "Leader", ballot, slot, proposals: [] } }, cancelTimer("election")),
@@ -92,7 +93,9 @@ export const leader = ({ object, quorums, rounds, self }: {
     receive: {
       Prepare: hear,
       Accept: hear,
-      /** A preempted server abandons its ballot, and promises the one that it has heard of: so its next one is above. */
+      /**
+       * A preempted server abandons its ballot, and promises the one that it has heard of: so its next one is above.
+       */
       Preempted: (state, { ballot }) =>
         state.role._tag === "Follower" || ballot <= state.promised ? ignore : follow({ ...state, promised: ballot }),
       /** Only a leader takes requests. */

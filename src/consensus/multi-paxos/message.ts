@@ -1,11 +1,11 @@
 /**
- * What the servers and clients of Multi-Paxos say to each other.
+ * The messages and log entries of Multi-Paxos.
  *
  * @module
  */
 import { Schema } from "effect"
 
-/** What is in a slot of the log: an operation that a client has asked for, or nothing, to fill a gap. */
+/** An entry of the log: a client's operation, or a no-op that fills a gap. */
 export const LogEntry = Schema.TaggedUnion({
   Operation: { client: Schema.String, sequence: Schema.Int, operation: Schema.Json },
   Noop: {},
@@ -25,11 +25,11 @@ export type ChosenEntry = typeof ChosenEntry.Type
 
 /** The messages of Multi-Paxos. */
 export const LogMessage = Schema.TaggedUnion({
-  /** A client asks for its `sequence`-th operation. */
+  /** A client's request, with its sequence number. */
   Request: { sequence: Schema.Int, operation: Schema.Json },
-  /** The answer to a client's `sequence`-th request. */
+  /** The response to the request with this sequence number. */
   Response: { sequence: Schema.Int, result: Schema.Json },
-  /** Phase 1a, for all slots from this one on: what is chosen in those before it, the candidate knows. */
+  /** Phase 1a, for this slot and all later ones. The candidate knows the outcome of the earlier slots. */
   Prepare: { ballot: Schema.Int, slot: Schema.Int },
   /** Phase 1b: a server promises, and reports its latest vote in each of these slots. */
   Promise: { ballot: Schema.Int, votes: Schema.Array(SlotVote) },
@@ -37,7 +37,7 @@ export const LogMessage = Schema.TaggedUnion({
   Accept: { ballot: Schema.Int, slot: Schema.Int, entry: LogEntry },
   /** Phase 2b, for one slot. */
   Accepted: { ballot: Schema.Int, slot: Schema.Int },
-  /** A negative answer to a `Prepare` or an `Accept`: the server has promised this ballot, which is higher. */
+  /** A nack of a `Prepare` or an `Accept`: the server has promised this higher ballot. */
   Preempted: { ballot: Schema.Int },
   /** An entry is chosen. */
   Chosen: { slot: Schema.Int, entry: LogEntry },

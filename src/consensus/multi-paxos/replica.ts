@@ -1,5 +1,5 @@
 /**
- * The replica of Multi-Paxos: it keeps the log of what is chosen, and applies it to the object in order, without gaps.
+ * The replica of Multi-Paxos. It stores the log of chosen entries, and applies it to the object in order, without gaps.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { type Applied, type Commands, server, type State, type Step } from "./st
 const { next, send } = server
 
 /**
- * The object after an entry. A request that it has answered before is not applied again.
+ * Applies a log entry to the object. A request that has already been answered is not applied again.
  *
  * @example
  * ```ts
@@ -37,11 +37,11 @@ export const applyEntry = (
   return { object, answers: { ...applied.answers, [client]: { sequence, result } } }
 }
 
-/** Whether the server knows what is chosen in a slot. */
+/** Whether the server knows the chosen entry of a slot. */
 export const isKnown = ({ ahead, log }: State, slot: number): boolean =>
   slot < log.length || ahead.some((choice) => choice.slot === slot)
 
-/** The answer to a client's request, if it is the last one that was answered. */
+/** The response to a client's request, if that request is the client's most recently answered one. */
 export const answer = (
   { answers }: Applied,
   { client, sequence }: { readonly client: string; readonly sequence: number },
@@ -50,13 +50,15 @@ export const answer = (
   return last?.sequence === sequence ? [send(client, { _tag: "Response", ...last })] : []
 }
 
-/** The object before anything is applied. */
+/** The initial object, before any entry is applied. */
 export const nothingApplied = ({ initial }: SequentialObject<any, any, any>): Applied => ({
   object: initial,
   answers: {},
 })
 
-/** The server hears that entries are chosen, which it did not know, and applies what it can. A leader answers for it. */
+/**
+ * Records newly chosen entries, and applies those that follow the log without a gap. A leader also responds to them.
+ */
 export const learn = (
   object: SequentialObject<any, any, any>,
   state: State,
@@ -79,7 +81,7 @@ export const learn = (
   return next({ ...state, log, ahead, applied, role }, answers)
 }
 
-/** What a server does as a replica. */
+/** The replica role of a server. */
 export const replica = (object: SequentialObject<any, any, any>): MachineRole<typeof server> => ({
   receive: {
     Chosen: (state, { entry, slot }) => isKnown(state, slot) ? ignore : learn(object, state, [{ slot, entry }]),

@@ -1,5 +1,5 @@
 /**
- * The server of Multi-Paxos: leader, acceptor and replica in one.
+ * The server of Multi-Paxos, which combines the leader, acceptor and replica roles.
  *
  * @module
  */
@@ -13,12 +13,12 @@ import { nothingApplied, replica } from "./replica.ts"
 import { server } from "./state.ts"
 
 /**
- * A server. Its timer `election` makes it a candidate for the leadership; a runtime should let it fire only after some
- * silence of the leader, which sets it anew. The timer `heartbeat` is the leader's, and the candidate's.
+ * A server of Multi-Paxos. The timer `election` makes it a candidate. Messages from the leader reset this timer, so a
+ * runtime should fire it only after a period of silence. Leaders and candidates also use the timer `heartbeat`.
  *
- * @param definition - `self`: its name; `quorums`, whose members are the names of all servers; `object`: what the operations
- *   do; `rounds`: how often it may become a candidate at most, any number unless given; `negativeAnswers`: whether it tells a
- *   candidate or a leader whose ballot is too low which one it has promised, as it does unless given.
+ * @param definition - `self`: its name; `quorums`, whose members are all the servers; `object`: the replicated state
+ *   machine; `rounds`: the maximum number of candidacies (default: unbounded); `negativeAnswers`: whether it rejects a
+ *   low ballot with a nack that carries its promise (default: true).
  * @throws InvalidBudget
  *
  * @example

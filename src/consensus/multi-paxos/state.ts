@@ -1,5 +1,5 @@
 /**
- * What a server of Multi-Paxos keeps: what an acceptor, a leader and a replica need, for it is all three.
+ * The state of a Multi-Paxos server, for its acceptor, leader and replica roles.
  *
  * @module
  */
@@ -12,8 +12,8 @@ import { ChosenEntry, LogEntry, LogMessage, SlotVote } from "./message.ts"
 const Role = Schema.TaggedUnion({
   Follower: {},
   /**
-   * Who has promised, by name and not in the order of arrival, which makes no difference; and the highest votes that they have
-   * reported.
+   * Who has promised, by name and not in the order of arrival, which makes no difference; and the highest votes that
+   * they have reported.
    */
   Candidate: {
     ballot: Schema.Int,
@@ -33,7 +33,7 @@ const Role = Schema.TaggedUnion({
   },
 })
 
-/** The object, and for each client the number of its last request and what was answered. */
+/** The object, and each client's last sequence number and response. */
 export const Applied = Schema.Struct({
   object: Schema.Json,
   answers: Schema.Record(Schema.String, Schema.Struct({ sequence: Schema.Int, result: Schema.Json })),
@@ -44,18 +44,18 @@ export type Applied = typeof Applied.Type
 /** The constructors of servers, their reactions and their commands. */
 export const server = machine({
   durable: {
-    /** How often it has become a candidate. */
+    /** The number of its candidacies so far. */
     begun: Schema.Int,
-    /** The highest ballot in which it takes part; it begins only higher ones, so none twice. */
+    /** The highest ballot that it has promised. It starts only higher ballots, so it never reuses one. */
     promised: Schema.Int,
     /** Its latest vote in each slot. */
     votes: Schema.Array(SlotVote),
-    /** The entries that are chosen and applied, from the first slot on without a gap. */
+    /** The chosen and applied entries, from the first slot, without gaps. */
     log: Schema.Array(LogEntry),
   },
   volatile: {
     role: Role,
-    /** What is chosen, but not yet applied, for there is a gap before it. */
+    /** Chosen entries that cannot be applied yet, because of a gap before them. */
     ahead: Schema.Array(ChosenEntry),
     applied: Applied,
   },

@@ -1,5 +1,5 @@
 /**
- * What the page of Multi-Paxos says first.
+ * The text of the specification page for Multi-Paxos.
  *
  * @module
  */
@@ -15,18 +15,20 @@ const called = (entry: any): string => entry._tag === "Noop" ? "nothing" : `${en
 /** The page of Multi-Paxos. */
 export const multiPaxosPage: ProtocolPage = {
   group: "consensus",
-  purpose: "Several servers keep the same data, and answer like a single one, although some of them crash.",
+  keywords: ["state machine replication", "replicated log"],
+  usedIn: "Google's Chubby and Spanner.",
+  purpose:
+    "Multi-Paxos is state machine replication: servers agree on a log of requests, and behave as one linearizable service even if a minority crashes.",
   idea:
-    "They agree on one request after the other, and write them into a log. One of them leads: it asks a majority once, and then only for votes.",
-  surprise: "A leader asks for permission once, and then only for votes.",
-  promises:
-    "Clients cannot tell the servers from a single one. Each request is done once, and logs never contradict each other.",
-  assumes: "Servers remember in a crash what they have promised and voted. Messages may be lost, late or repeated.",
-  doesNotPromise: "An answer while two servers disturb each other, or a majority is down.",
-  costs: "With n servers that stay the same: 4 rounds of messages for each request, and 4n − 2 messages.",
+    "Each log slot is one instance of Paxos. A stable leader runs phase 1 once for all slots, so each request needs only phase 2.",
+  surprise: "A stable leader runs phase 1 once, and then commits each request in one round trip.",
+  promises: "The service is linearizable. Each request is executed once, and the logs never conflict.",
+  assumes: "Promises and votes are persisted across crashes. Messages may be lost, delayed or duplicated.",
+  doesNotPromise: "There is no progress while two leaders preempt each other, or while a majority is down.",
+  costs: "With n servers and a stable leader: 4 message delays and 4n − 2 messages per request.",
   good: {
     configuration: "client-crashes",
-    title: "When nothing fails: a majority is enough",
+    title: "A run without failures: a majority suffices",
     reaches: (s) => s.state.c1.asked !== null && !s.state.c1.waiting && s.status.c1 === "up",
   },
   lanes: (all) => {
@@ -39,133 +41,133 @@ export const multiPaxosPage: ProtocolPage = {
       : roleOf(s, process) === "Leader"
       ? "done"
       : "free",
-  looks: { waits: "waits for its answer", done: "leads" },
+  looks: { waits: "waits for a response", done: "leads" },
   state: {
     log: (s, process) => isClient(process) ? "–" : s.state[process].log.map(called).join(", ") || "empty",
     value: (s, process) => isClient(process) ? "–" : String(s.state[process].applied.object),
   },
-  labels: { Response: "Answer", Accept: "Vote?", Accepted: "Vote", Prepare: "May I lead?", Promise: "Yes" },
+
   words: {
-    start: "Nobody leads, and the value is 0.",
-    ask: ({ after, process }) => `${process} asks to add 1. This is ${process}.${after.state[process].asked.sequence}.`,
+    start: "There is no leader, and the value is 0.",
+    ask: ({ after, process }) => `${process} requests an increment: ${process}.${after.state[process].asked.sequence}.`,
     Request: ({ after, before, from, message, process }) => {
       const request = `${from}.${message.sequence}`
-      if (roleOf(after, process) !== "Leader") return `${process} does not lead, and drops ${request}.`
+      if (roleOf(after, process) !== "Leader") return `${process} is not the leader, and drops ${request}.`
       return after.state[process].role.proposals.length > before.state[process].role.proposals.length
-        ? `${process} asks for votes for ${request}.`
-        : `${process} knows ${request} already.`
+        ? `${process} proposes ${request}.`
+        : `${process} has already seen ${request}.`
     },
     Prepare: ({ after, before, from, process }) =>
       after.state[process].promised === before.state[process].promised
-        ? `${process} has promised that, or more.`
+        ? `${process} has already promised this ballot or a higher one.`
         : roleOf(before, process) === "Leader"
-        ? `${process} leads no more, and follows ${from}.`
-        : `${process} will follow ${from}.`,
+        ? `${process} steps down, and follows ${from}.`
+        : `${process} promises to follow ${from}.`,
     Promise: ({ after, from, process }) =>
       roleOf(after, process) === "Leader"
         ? `${process} has a majority, and leads.`
-        : `${process} has the promise of ${from}.`,
+        : `${process} receives a promise from ${from}.`,
     Accept: ({ after, message, process }) =>
       after.state[process].votes.some(({ ballot, slot }: any) => ballot === message.ballot && slot === message.slot)
         ? `${process} votes for ${called(message.entry)}.`
-        : `${process} refuses: it follows another.`,
+        : `${process} rejects it: the ballot is too low.`,
     Accepted: ({ after, before, from, process }) => {
       const [was, is] = [before.state[process].log, after.state[process].log]
       return is.length > was.length
-        ? `${called(is.at(-1))} has a majority: it is done.`
-        : `${process} has the vote of ${from}.`
+        ? `${called(is.at(-1))} has a majority, and is chosen.`
+        : `${process} receives a vote from ${from}.`
     },
-    Chosen: ({ message, process }) => `${process} hears that ${called(message.entry)} is done.`,
+    Chosen: ({ message, process }) => `${process} learns that ${called(message.entry)} is chosen.`,
     Response: ({ after, before, message, process }) =>
       before.state[process].waiting && !after.state[process].waiting
-        ? `${process} hears that the value is ${message.result}.`
-        : `${process} has its answer already.`,
-    Preempted: ({ process }) => `${process} hears that another leads.`,
+        ? `${process} receives the value ${message.result}.`
+        : `${process} ignores a duplicate response.`,
+    Preempted: ({ process }) => `${process} is preempted.`,
     timeout: ({ process, timer }) =>
       timer === "election"
-        ? `${process} hears of no leader, and wants to lead.`
+        ? `${process} times out, and becomes a candidate.`
         : timer === "retry"
-        ? `${process} asks again.`
-        : `${process} repeats what may be lost.`,
-    stop: ({ process }) => `${process} stops for ever.`,
+        ? `${process} retries.`
+        : `${process} retransmits.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
     crash: ({ process }) => `${process} crashes.`,
-    restart: ({ process }) => `${process} is back.`,
+    restart: ({ process }) => `${process} restarts.`,
     lose: ({ message, process }) => `“${message._tag}” to ${process} is lost.`,
   },
   claims: {
-    linearizable: "they answer like a single server",
-    prefixAgreement: "logs never contradict each other",
-    everybodyIsAnswered: "everybody is answered in the end",
-    answers: "everybody is answered",
-    answersWhileLed: "a server that leads answers",
-    learnsWhileLed: "a server that follows learns",
-    allIsAnswered: "every question is answered",
-    validity: "only what was asked for is in a log",
-    logIsChosen: "only what a majority wants is in a log",
+    linearizable: "the service is linearizable",
+    prefixAgreement: "logs never conflict",
+    everybodyIsAnswered: "every request is eventually answered",
+    answers: "every request is answered",
+    answersWhileLed: "a leader answers every request",
+    learnsWhileLed: "followers catch up with the leader",
+    allIsAnswered: "every Prepare and Accept gets a response",
+    validity: "logs contain only requested operations",
+    logIsChosen: "logs contain only chosen entries",
     "votes in slot 0": "votes are safe",
     grows: "a log only grows",
-    toldAlike: "a client hears the same answer again",
+    toldAlike: "a retry returns the same result",
     heardOnce: "each vote counts once",
-    outbidGivesUp: "a server that is outbid gives up",
-    promisesNoMore: "promises say no more than they must",
-    oneVoteKept: "one vote is kept for each place",
-    keptAhead: "nothing is kept for longer than necessary",
+    outbidGivesUp: "a preempted leader steps down",
+    promisesNoMore: "promises carry only the votes that are needed",
+    oneVoteKept: "one vote is stored per slot",
+    keptAhead: "a chosen entry is buffered only until it joins the log",
   },
   configurations: {
-    "one-leader": { fails: "One server leads; messages late or repeated" },
+    "one-leader": { fails: "One leader; delayed and duplicated messages" },
     "leader-change": { fails: "Another server takes over" },
-    "three-leaders": { fails: "All three want to lead" },
-    "two-entries": { fails: "Two requests want the same place" },
-    "two-entries-asked-of-all": { fails: "Two requests want the same place, and all servers know them" },
-    "two-operations": { fails: "Some add, and some subtract" },
-    gaps: { fails: "A place in the log stays empty" },
-    "one-vote-chooses": { fails: "One vote is enough, but all must promise" },
-    "one-vote-remembered": { fails: "The same, and a server crashes" },
-    "request-twice": { fails: "A request stands in the log twice" },
-    crash: { fails: "A server crashes and comes back" },
-    "two-entries-crash": { fails: "Two requests want the same place, and a server crashes" },
-    stop: { fails: "A server stops for ever" },
-    "five-servers": { fails: "Two of five servers stop for ever" },
-    "leader-stops": { fails: "The leader stops for ever" },
+    "three-leaders": { fails: "All three servers compete to lead" },
+    "two-entries": { fails: "Two requests compete for one slot" },
+    "two-entries-asked-of-all": { fails: "Two requests compete for one slot, and reach all servers" },
+    "two-operations": { fails: "Increments and decrements" },
+    gaps: { fails: "A gap in the log" },
+    "one-vote-chooses": { fails: "One vote chooses, and all servers must promise" },
+    "one-vote-remembered": { fails: "One vote chooses, and a server crashes" },
+    "request-twice": { fails: "A request appears twice in the log" },
+    crash: { fails: "A server crashes and recovers" },
+    "two-entries-crash": { fails: "Two requests compete for one slot, and a server crashes" },
+    stop: { fails: "A server crashes permanently" },
+    "five-servers": { fails: "Two of five servers crash permanently" },
+    "leader-stops": { fails: "The leader crashes permanently" },
     "leads-again": { fails: "The leader crashes, and leads again" },
-    "client-crashes": { fails: "A client crashes, and asks again" },
+    "client-crashes": { fails: "A client crashes and retries" },
     dropped: { fails: "Two messages are lost" },
-    fifo: { fails: "A message is lost; messages stay in order" },
-    outbid: { fails: "Two want to lead, and hear of each other" },
-    "outbid-ballots": { fails: "Three want to lead, and hear of each other" },
+    fifo: { fails: "One lost message on FIFO channels" },
+    outbid: { fails: "Two candidates, with nacks" },
+    "outbid-ballots": { fails: "Three candidates, with nacks" },
     "outbid-entries": { fails: "Two requests, two leaders" },
-    "outbid-crash": { fails: "Two want to lead, and a server crashes" },
-    "outbid-unaided": { fails: "Two want to lead, and nothing is repeated" },
-    "outbid-loss": { fails: "Two messages are lost while a server wants to lead" },
-    "answered-in-the-end": { fails: "Messages are lost again and again" },
+    "outbid-crash": { fails: "Two candidates, and a server crashes" },
+    "outbid-unaided": { fails: "Two candidates, without relying on redelivery" },
+    "outbid-loss": { fails: "Two messages are lost during an election" },
+    "answered-in-the-end": { fails: "Unbounded message loss" },
     "outbid-forever": {
-      fails: "Two servers want to lead again and again",
+      fails: "Two servers repeatedly become candidates",
       story: {
         id: "outbid-forever",
-        title: "Two servers outbid each other for ever",
-        why: "Each takes the lead before the other has done anything with it. So no request ever gets its votes.",
-        end: "They begin again, and c1 has no answer.",
-        helps: "Wait for a random time before you want to lead, and longer while another server leads.",
+        title: "Duelling leaders preempt each other forever",
+        why: "Each server starts a higher ballot before the other has proposed anything, so no request is ever chosen.",
+        end: "The cycle repeats, and c1 never gets a response.",
+        helps: "Randomise the election timeout, and back off while another server leads.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "sabotage-votes-ignored": {
       story: {
         id: "new-leader-forgets",
-        title: "A new leader forgets: an update is lost",
-        why: "It hears of an older vote when it takes over, and ignores it. Another request gets the same place.",
-        end: "Two requests have added 1, and the value is 1.",
-        rule: "A new leader must first propose again what it hears of.",
+        title: "A new leader ignores old votes, and loses an update",
+        why: "Phase 1 reports an earlier vote, but the new leader ignores it. Another request takes the same slot.",
+        end: "Two increments were acknowledged, and the value is 1.",
+        rule: "A new leader must first re-propose the votes reported in phase 1.",
         troubles: ["Acknowledged writes are lost", "Updates are lost"],
       },
     },
     "sabotage-answers-forgotten": {
       story: {
         id: "done-twice",
-        title: "A request arrives twice, and is done twice",
-        why: "The client asks until it is answered. The servers do not remember what they have answered.",
-        end: "c1 has added 1 once, and the value is 2.",
-        rule: "Number the requests, and remember the last answer to each client.",
+        title: "A retried request is executed twice",
+        why: "The client retries until it gets a response, and the servers do not deduplicate requests.",
+        end: "c1 requested one increment, and the value is 2.",
+        rule: "Number the requests, and store the last response to each client.",
         troubles: ["Something happens twice, such as a payment"],
       },
     },
@@ -173,14 +175,14 @@ export const multiPaxosPage: ProtocolPage = {
       story: {
         id: "gap-skipped",
         title: "A server skips a gap in its log",
-        why: "It hears of the second request first, and does not wait for the one before.",
+        why: "It learns of the second entry first, and applies it without waiting for the first.",
         end: "s1 and s3 have different logs.",
-        rule: "Do a request only when all before it are done.",
+        rule: "Apply an entry only after all earlier entries.",
       },
     },
   },
   next: {
-    "consensus/single-decree-paxos": "how they agree on a single value",
-    "lock/leader-election": "leaders by a clock, and what that costs",
+    "consensus/single-decree-paxos": "how a single slot is decided",
+    "lock/leader-election": "lease-based leader election, and its trade-offs",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * Ways to break Multi-Paxos.
+ * Seeded bugs for Multi-Paxos.
  *
  * @module
  */
@@ -23,14 +23,14 @@ import {
   twice,
 } from "./service.ts"
 
-/** A server applies whatever is in its log, also what it has applied before. */
+/** A server applies every log entry, including duplicates of applied requests. */
 const applyingTwice: Instead = (usual, state) =>
   andThen(usual({ ...state, applied: { ...state.applied, answers: {} } }), ({ applied, ...after }) => {
     const answers = { ...state.applied.answers, ...applied.answers }
     return next({ ...after, applied: { ...applied, answers } })
   })
 
-/** A new leader proposes again the vote in the *lowest* ballot that was reported for a slot. */
+/** A new leader re-proposes the vote with the *lowest* reported ballot in each slot. */
 const takingLowestVote: Instead = (usual, state, message) => {
   const { role } = state
   if (role._tag !== "Candidate") return usual()
@@ -41,7 +41,7 @@ const takingLowestVote: Instead = (usual, state, message) => {
   return usual({ ...state, role: { ...role, votes: lower(role.votes, message.votes) } }, reported)
 }
 
-/** A server that has voted never answers again. */
+/** A server stops responding after its first vote. */
 const unlessVoted: Instead = (usual, state) => state.votes.length > 0 ? ignore : usual()
 
 /** A leader or a candidate repeats nothing of what it has sent, apart from these messages. */
@@ -52,9 +52,9 @@ const repeatingOnly = (...tags: ReadonlyArray<string>) => ({
   },
 } satisfies Change)
 
-/** Each breaks one rule. */
+/** The seeded bugs. Each breaks one rule. */
 export const sabotages = [
-  // A new leader starts afresh, whatever votes it is told of.
+  // A new leader ignores the votes reported in phase 1.
   broken("sabotage-votes-ignored", changing, "linearizable", 16, {
     receive: {
       Promise: (usual, { role, ...state }, message) =>
@@ -64,19 +64,19 @@ export const sabotages = [
         }),
     },
   }),
-  // A server applies what is chosen as it hears of it.
+  // A server applies chosen entries in the order in which it learns of them.
   broken("sabotage-gaps-skipped", stable, "prefixAgreement", 12, {
     receive: { Chosen: (usual, state, message) => usual(state, { ...message, slot: state.log.length }) },
   }),
-  // A server does not remember which clients it has answered.
+  // A server does not record its responses to clients.
   broken("sabotage-answers-forgotten", base, "linearizable", 11, {
     receive: (usual, state) => usual({ ...state, applied: { ...state.applied, answers: {} } }),
   }),
-  // A server applies whatever is in its log, also what it has applied before.
+  // A server applies every log entry, including duplicates of applied requests.
   inTurn(broken("sabotage-applied-twice", twice, "linearizable", 16, {
     receive: { Accepted: applyingTwice, Chosen: applyingTwice },
   }, { quorums: anyoneLeads })),
-  // A leader answers a request when it proposes it.
+  // A leader responds to a request as soon as it proposes it.
   broken("sabotage-answered-early", changing, "linearizable", 12, {
     receive: {
       Request: (usual, _, { sequence }, { from }) =>
@@ -94,23 +94,23 @@ export const sabotages = [
   }),
   broken("sabotage-votes-volatile", { ...changing, crashes: 1 }, "linearizable", 18, { forgets: ["votes"] }),
   broken("sabotage-promise-volatile", { ...rivals, crashes: 1 }, "prefixAgreement", 15, { forgets: ["promised"] }),
-  // A new leader proposes again the vote in the *lowest* ballot that was reported for a slot.
+  // A new leader re-proposes the vote with the *lowest* reported ballot in each slot.
   broken("sabotage-lowest-vote-taken", { ...rivals, leaders: 3 }, "votes in slot 0", 14, {
     receive: { Promise: takingLowestVote },
   }),
-  // A leader takes what a client asks for as its opposite.
+  // A leader replaces a client's operation with its opposite.
   broken("sabotage-operation-altered", { ...base, decrements: true }, "validity", 7, {
     receive: { Request: (usual, state, message) => usual(state, { ...message, operation: "decrement" }) },
   }),
-  // A server that has voted never answers again.
+  // A server stops responding after its first vote.
   broken("sabotage-mute-after-vote", { ...base, leaders: 2, stops: 1 }, "answers", 7, {
     receive: { Accept: unlessVoted, Prepare: unlessVoted },
   }),
-  // A server that refuses says nothing.
+  // A server rejects a ballot without sending a nack.
   broken("sabotage-silent-refusal", { ...outbidding, leaders: 2 }, "allIsAnswered", 12, {}, {
     believes: (definition) => ({ ...definition, negativeAnswers: false }),
   }),
-  // A leader that is told of a higher ballot goes on.
+  // A leader ignores nacks.
   broken(
     "sabotage-deaf-leader",
     { ...outbidding, leaders: 2, crashes: 1, crashing: 2, losses: 1 },
@@ -120,11 +120,11 @@ export const sabotages = [
       receive: { Preempted: () => ignore },
     },
   ),
-  // A server promises once, and does not answer when it is asked again: its promise may be lost.
+  // A server ignores a repeated `Prepare`, although its promise may have been lost.
   broken("sabotage-promised-once", { ...outbidding, losses: 2 }, "allIsAnswered", 6, {
     receive: { Prepare: (usual, { promised }, { ballot }) => promised === ballot ? ignore : usual() },
   }),
-  // A server leaves out of its promise what it knows to be chosen itself, and not what the candidate knows.
+  // A promise omits the slots that the acceptor knows to be chosen, instead of those that the candidate knows.
   broken("sabotage-own-log-left-out", rivals, "prefixAgreement", 14, {
     receive: { Prepare: (usual, state, message) => usual(state, { ...message, slot: state.log.length }) },
   }),
@@ -132,18 +132,18 @@ export const sabotages = [
   broken("sabotage-all-votes-reported", changing, "promisesNoMore", 10, {
     receive: { Prepare: (usual, state, message) => usual(state, { ...message, slot: 0 }) },
   }),
-  // A client that has crashed does not ask again.
+  // A client does not retry after a crash.
   broken("sabotage-request-forgotten", clientCrashing, "answers", 13, { restart: () => ignore }, { who: "c" }),
-  // A client does not ask again, though its request may be lost.
+  // A client never retries, although its request may be lost.
   broken("sabotage-asked-once", patience, "answers", 10, { timers: { retry: () => ignore } }, { who: "c" }),
-  // A leader answers a request when it applies it, and never again.
+  // A leader responds when it applies a request, but not to retries.
   broken("sabotage-answered-once", leadingAgain, "answersWhileLed", 15, {
     receive: {
       Request: (usual, { applied }, { sequence }, { from }) =>
         applied.answers[from]?.sequence === sequence ? ignore : usual(),
     },
   }),
-  // A leader that is asked again answers with what the object would say now.
+  // A leader responds to a retry with the object's current value.
   broken("sabotage-answered-anew", { ...clientCrashing, clients: 2, requests: 1 }, "toldAlike", 16, {
     receive: {
       Request: (usual, state, { sequence }, { from }) =>
@@ -152,7 +152,7 @@ export const sabotages = [
           : usual(),
     },
   }),
-  // A server keeps each vote that it casts, also in the same slot.
+  // A server stores every vote that it casts, even within one slot.
   broken("sabotage-votes-hoarded", base, "oneVoteKept", 7, {
     receive: {
       Accept: (usual, state, message) =>
@@ -162,14 +162,14 @@ export const sabotages = [
         }),
     },
   }),
-  // A server learns again what it has in its log.
+  // A server buffers entries that are already in its log.
   broken("sabotage-learnt-again", base, "keptAhead", 9, {
     receive: {
       Chosen: (usual, state, { entry, slot }) =>
         slot < state.log.length ? next({ ...state, ahead: [...state.ahead, { slot, entry }] }) : usual(),
     },
   }),
-  // A candidate counts each promise that it hears.
+  // A candidate counts duplicate promises.
   broken("sabotage-counted-twice", { ...base, servers: 5 }, "heardOnce", 4, {
     receive: {
       Promise: (usual, { role, ...state }, _, { from }) =>
@@ -178,28 +178,28 @@ export const sabotages = [
           : usual(),
     },
   }),
-  // A leader takes an entry for chosen when all have voted, although a majority would do.
+  // A leader waits for all votes, although a majority suffices.
   broken("sabotage-all-awaited", fiveServers, "answers", 8, {}, {
     believes: ({ quorums, ...definition }) => ({ ...definition, quorums: unanimous(quorums.members) }),
   }),
-  // A follower does not learn what is chosen.
+  // A follower ignores chosen entries.
   broken("sabotage-deaf-follower", base, "learnsWhileLed", 9, { receive: { Chosen: () => ignore } }),
-  // A candidate asks once; a leader proposes once; it tells once what is chosen.
+  // A candidate never retransmits `Prepare`.
   broken("sabotage-prepared-once", { ...patience, losses: 2 }, "answers", 9, repeatingOnly("Accept", "Chosen")),
   broken("sabotage-proposed-once", { ...patience, losses: 2 }, "answers", 30, repeatingOnly("Prepare", "Chosen")),
   broken("sabotage-announced-once", patience, "learnsWhileLed", 18, repeatingOnly("Prepare", "Accept")),
-  // A server that has crashed does not make its object anew from its log.
+  // A recovering server does not rebuild its object from the log.
   broken("sabotage-object-lost", { ...leadingAgain, requests: 2 }, "linearizable", 17, {
     restart: (usual, { applied }) => andThen(usual(), (after) => next({ ...after, applied })),
   }),
-  // A leader takes an entry for chosen when one vote is missing.
+  // A leader treats an entry as chosen with one vote less than a quorum.
   broken("sabotage-vote-missing", base, "logIsChosen", 5, {}, {
     believes: ({ quorums, ...definition }) => ({
       ...definition,
       quorums: { ...quorums, phase2: quorums.phase2.map((quorum) => quorum.slice(0, -1)) },
     }),
   }),
-  // A leader goes on to phase 2 when one promise is missing.
+  // A leader starts phase 2 with one promise less than a quorum.
   broken("sabotage-promise-missing", changing, "linearizable", 14, {}, {
     believes: ({ quorums, ...definition }) => ({
       ...definition,
@@ -207,7 +207,7 @@ export const sabotages = [
     }),
   }),
   broken("sabotage-log-volatile", { ...base, crashes: 1 }, "grows", 8, { forgets: ["log"] }),
-  // A leader takes one request for two.
+  // A leader logs a request under the next sequence number.
   broken("sabotage-request-invented", base, "validity", 7, {
     receive: { Request: (usual, state, message) => usual(state, { ...message, sequence: message.sequence + 1 }) },
   }),

@@ -1,5 +1,5 @@
 /**
- * Services of Multi-Paxos as the suite explores them: what may go wrong, and what is claimed.
+ * The Multi-Paxos models of the suite, with their faults and properties.
  *
  * @module
  */
@@ -46,30 +46,30 @@ import { countingOnRepeats } from "../../repeats.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
 import { ballotsThatGrow, patient, timesRepeated, withTiming } from "../timers.ts"
 
-/** What a configuration of the suite says. */
+/** The constants of the suite. */
 export const constants = {
   servers: atLeast(1, "servers"),
-  leaders: atLeast(0, "servers that may become a leader, the first ones"),
+  leaders: atLeast(0, "servers that may lead, starting from the first"),
   clients: atLeast(1, "clients"),
-  requests: atLeast(0, "requests of each client, one after the other"),
+  requests: atLeast(0, "sequential requests per client"),
   decrements: Schema.Boolean.annotate({ description: "whether a client may choose to decrement the counter" }),
   contacts: Schema.Literals(["all", "own"]).annotate({
-    description: "the servers that a client asks: all, or the first client the first one, the second the second one",
+    description: "the servers that a client contacts: all, or only its own (c1 contacts s1, c2 contacts s2)",
   }),
-  candidacies: atLeast(1, "how often each of the leaders may become a candidate"),
+  candidacies: atLeast(1, "maximum candidacies per potential leader"),
   crashes: atLeast(0, "crashes, each followed by a recovery"),
-  crashing: atLeast(0, "servers that may crash, the first ones"),
+  crashing: atLeast(0, "servers that may crash, starting from the first"),
   clientsCrash: Schema.Boolean.annotate({ description: "whether clients may crash" }),
-  stops: atLeast(0, "servers that stop"),
+  stops: atLeast(0, "servers that crash permanently"),
   stopping: Schema.Literals(["all", "followers"]).annotate({
-    description: "the servers that may stop: all, or those that never lead",
+    description: "the servers that may crash permanently: all, or those that never lead",
   }),
   network: Schema.Literals(["kept", "dropped", "fifo"]).annotate({
     description:
-      "kept: what was sent may arrive again forever, or wait; dropped: it arrives once, and is gone; fifo: moreover in order",
+      "kept: a message can be redelivered forever, or stay pending; dropped: it is delivered once; fifo: once, and in order",
   }),
   losses: atLeast(0, "messages that may be lost"),
-  negativeAnswers: Schema.Boolean.annotate({ description: "whether servers tell who is outbid" }),
+  negativeAnswers: Schema.Boolean.annotate({ description: "whether servers send nacks" }),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -122,18 +122,20 @@ type Definition = ReturnType<typeof definitionOf>
 type Service = ReturnType<typeof withSlotVotes<typeof askedAndReplied>>
 type Claims = (service: Service, definition: Definition) => Properties
 
-/** Where nobody is missing for good, every request is answered. */
+/** All requests are answered. For configurations in which every needed process recovers. */
 export const answering: Claims = (service, { requests }) => ({
   answers: answers(service, { requests: requests.reduce((sum, count) => sum + count, 0) }),
 })
 
-/** Where somebody may be missing for good: all who were asked are answered while somebody leads, and all servers learn. */
+/**
+ * For configurations with permanent failures: a leader is elected, it answers all requests, and all servers catch up.
+ */
 export const led: Claims = (service, { quorums }) => whileLed(service, quorums.members)
 
-/** Where clients crash: they are told the same again. */
+/** For configurations in which clients crash: a retry returns the same result. */
 export const told: Claims = (service, { requests }) => ({ toldAlike: toldAlike(service, names("c", requests.length)) })
 
-/** Where whatever is sent stays on its way: all that is asked is answered. */
+/** For networks that retain messages: every `Prepare` and `Accept` gets a response. */
 export const asked: Claims = (service, { quorums }) => logAnswers(service, quorums.members)
 
 /** What holds of all services with these quorums. */
@@ -154,10 +156,12 @@ const serviceOf = ({ network }: Constants, definition: Definition, believed = de
   return system({ ...service.definition, ghosts: { ...service.definition.ghosts!, repeated } })
 }
 
-/** Nobody needs a message once more. */
+/** Marks a configuration whose properties must hold without redelivery. */
 export const unaided: Claims = () => ({})
 
-/** Unless that is claimed, what is said of how it ends counts on repeats, where what was sent may arrive again forever. */
+/**
+ * Unless that is claimed, what is said of how it ends counts on repeats, where what was sent may arrive again forever.
+ */
 const claimed = (
   { network }: Constants,
   service: Service,
@@ -172,7 +176,7 @@ const claimed = (
 const timed = ({ losses, network }: Constants, model: Model<any>, { quorums }: Definition): Model<any> =>
   network === "kept" ? model : patient(model, { losses, servers: quorums.members })
 
-/** The model of a service with these quorums, of which this is claimed besides what always holds. */
+/** Builds the model of a service with these quorums, and these properties in addition to the safety properties. */
 export const serve =
   (quorums: (servers: Servers) => QuorumSystem, ...claims: ReadonlyArray<Claims>) =>
   (constants: Constants): Model<any> => {
@@ -182,8 +186,8 @@ export const serve =
   }
 
 /**
- * A service in which somebody breaks a rule, servers unless given; or which `believes` in another definition than that of its
- * specification.
+ * A row with a seeded bug, in the servers by default. With `believes`, the processes are built from a different
+ * definition than their specification.
  */
 export const broken = (
   name: string,
@@ -211,16 +215,17 @@ export const broken = (
   return violated(name, constants, model, property, steps)
 }
 
-/** All servers must vote, so any one of them may take over. */
+/** All servers must vote, so any single server can take over. */
 export const anyoneLeads = (servers: Servers): QuorumSystem => flexible(servers, { phase1: 1, phase2: servers.length })
 
-/** Any server alone votes for all, so whoever leads must have heard all. */
+/** A single vote chooses an entry, so a leader needs promises from all servers. */
 export const oneVoteChooses = (servers: Servers): QuorumSystem =>
   flexible(servers, { phase1: servers.length, phase2: 1 })
 
 /**
- * The two servers of {@link anyoneLeads} lead in turn: the first one, when both clients have asked; the second one, when the first has
- * voted for both requests; and the first one again, when it has voted for the same request in two slots. It proposes both again.
+ * Makes the two servers of {@link anyoneLeads} lead in turn. The first leads once both clients have a request. The
+ * second leads once the first has voted for both requests. The first leads again once it has voted for one request in
+ * two slots, and re-proposes both.
  */
 export const inTurn = (
   { model, ...configuration }: Configuration<typeof constants>,
@@ -242,7 +247,7 @@ export const inTurn = (
     ),
 })
 
-/** Nobody asks a server that it has no contact with. */
+/** Clients send only to their contacts. */
 export const own: Claims = (service, { contacts, quorums }) => ({
   askingTheirOwn: service.always(
     { c: names("c", contacts.length), s: quorums.members },
@@ -252,7 +257,7 @@ export const own: Claims = (service, { contacts, quorums }) => ({
   ),
 })
 
-/** A request stands twice in a log. */
+/** A witness that a request can appear twice in a log. */
 export const repeating: Claims = (service, { quorums }) => ({
   mayStandTwice: service.reachable({ s: quorums.members }, ({ log }, { s }) => {
     const entries = (log[s] ?? []).filter(({ _tag }) => _tag === "Operation").map((entry) => encode(entry))
@@ -276,13 +281,13 @@ const endless = (
     : sabotage(system, { ...how, property: "everybodyIsAnswered" }, claims)
 }
 
-/** The first server leads, and any message may be lost at any time. Whoever waits repeats what it has said. */
+/** The first server leads, any message can be lost at any time, and waiting processes retransmit. */
 export const lossy = (how?: Omit<Sabotage, "property">) => (constants: Constants): Model<any> =>
   endless(constants, { rounds: [1, 0], network: unordered({ loss: "unbounded", duplication: "unbounded" }) }, how)
 
 /**
- * Two servers become candidates without end, each as soon as it follows the other. The client asks again once it has heard nothing, and servers
- * repeat nothing that will arrive.
+ * Two servers become candidates without bound, each as soon as it follows the other. The client retries when it has had
+ * no response, and servers do not retransmit messages that are still in flight.
  */
 export const outbidForEver = (constants: Constants): Model<any> => {
   const rounds = names("s", constants.servers).map(() => "unbounded" as const)
@@ -302,7 +307,7 @@ export const outbidForEver = (constants: Constants): Model<any> => {
   return view(near, ballotsThatGrow(constants.servers))
 }
 
-/** Three servers of which one leads, and a client with one request; nothing goes wrong. */
+/** Three servers with one leader, one client with one request, and no faults. */
 export const base = {
   servers: 3,
   leaders: 1,
@@ -324,21 +329,21 @@ export const base = {
 export const stable = { ...base, clients: 2 }
 /** Two servers lead in turn. */
 export const changing = { ...base, leaders: 2, requests: 2 }
-/** Whoever leads may crash, and lead again. */
+/** The leader can crash, and lead again. */
 export const leadingAgain = { ...base, candidacies: 2, crashes: 1, crashing: 1 } as const
 /** A client crashes between its requests. */
 export const clientCrashing = { ...base, requests: 2, crashes: 1, crashing: 0, clientsCrash: true } as const
-/** A message is lost, and what comes too early is dropped. */
+/** One message is lost, and early messages are dropped. */
 export const patience = { ...base, losses: 1, network: "dropped" } as const
 /** Two of five servers stop. */
 export const fiveServers = { ...base, servers: 5, stops: 2 } as const
 /** The first server leads again after the second. */
 export const twice = { ...stable, servers: 2, leaders: 2, candidacies: 2 } as const
-/** Whoever leads is asked for something else, so that there are two entries for one slot. */
+/** Each leader receives a different request, so two entries compete for one slot. */
 export const rivals = { ...base, leaders: 2, clients: 2, contacts: "own" } as const
 /** Two servers, which lead in turn. */
 export const pair = { ...rivals, servers: 2 } as const
-/** The first server crashes, which leads. */
+/** The first server, which leads, crashes. */
 export const oneCrash = { crashes: 1, crashing: 1 } as const
-/** Servers tell who is outbid. */
+/** Servers send nacks. */
 export const outbidding = { ...base, negativeAnswers: true } as const

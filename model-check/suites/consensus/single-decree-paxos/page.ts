@@ -1,5 +1,5 @@
 /**
- * What the page of single-decree Paxos says first.
+ * The text of the specification page for single-decree Paxos.
  *
  * @module
  */
@@ -15,19 +15,20 @@ const voteOf = (s: any, acceptor: string): string => {
 /** The page of single-decree Paxos. */
 export const singleDecreePaxosPage: ProtocolPage = {
   group: "consensus",
-  purpose: "Several servers agree on one value, although messages are lost and servers crash.",
+  keywords: ["Paxos", "Synod", "Flexible Paxos", "duelling proposers"],
+  usedIn: "Cassandra's lightweight transactions.",
+  purpose: "Paxos is a consensus protocol: servers agree on one value despite message loss and crashes.",
   idea:
-    "A proposer first asks a majority whether any server has voted. If so, it must propose that value, and not its own.",
-  surprise: "A proposer may have to propose the value of another one.",
+    "In phase 1, a proposer collects promises and earlier votes from a majority of acceptors. In phase 2, it proposes the value of the highest earlier vote, or its own if there is none.",
+  surprise: "A proposer may have to propose another proposer's value.",
   promises:
-    "No two proposers decide differently. Only a value that a proposer has proposed is decided. This holds whatever is lost, late or repeated.",
-  assumes:
-    "Servers remember in a crash what they have promised and voted. No server lies. Any two majorities have a server in common.",
-  doesNotPromise: "That anybody decides. Two proposers can outbid each other for ever.",
-  costs: "With n acceptors: 4n messages in 2 rounds there and back, and 4 writes to disk one after the other.",
+    "No two proposers decide differently, and only a proposed value is decided. This holds even if messages are lost, delayed or duplicated.",
+  assumes: "Promises and votes are persisted across crashes. There are no Byzantine faults. Any two quorums intersect.",
+  doesNotPromise: "Termination is not guaranteed: two proposers can preempt each other forever.",
+  costs: "With n acceptors: 4n messages in 2 round trips, and 4 sequential disk writes.",
   good: {
     configuration: "stop",
-    title: "When nothing fails: a majority is enough",
+    title: "A run without failures: a majority suffices",
     reaches: (s) => s.decided.p1 !== null && s.status.a1 === "up" && s.status.a2 === "up" && s.status.a3 === "up",
   },
   look: (s, process) =>
@@ -47,98 +48,98 @@ export const singleDecreePaxosPage: ProtocolPage = {
     decided: (s, process) => isProposer(process) ? s.state[process].decided ?? "none" : "–",
   },
   words: {
-    start: "Each proposer asks for promises.",
+    start: "Each proposer requests promises.",
     Prepare: ({ after, before, from, message, process }) =>
       after.state[process].promised === before.state[process].promised
-        ? `${process} has promised more than ballot ${message.ballot}.`
-        : `${process} gives ${from} its promise for ballot ${message.ballot}.`,
+        ? `${process} has promised a ballot above ${message.ballot}.`
+        : `${process} promises ballot ${message.ballot} to ${from}.`,
     Promise: ({ after, from, message, process }) => {
-      if (after.state[process].phase._tag !== "Proposing") return `${process} has the promise of ${from}.`
+      if (after.state[process].phase._tag !== "Proposing") return `${process} receives a promise from ${from}.`
       const { value } = after.state[process].phase
       return message.vote === null
-        ? `${process} may go on, and proposes ${value}.`
+        ? `${process} has a quorum, and proposes ${value}.`
         : `${process} must propose ${value}.`
     },
     Accept: ({ after, message, process }) =>
       after.state[process].vote?.ballot === message.ballot
         ? `${process} votes for ${message.value}.`
-        : `${process} refuses ${message.value}: it has promised.`,
+        : `${process} rejects ${message.value}: the ballot is too low.`,
     Accepted: ({ after, before, from, process }) =>
       after.state[process].decided !== null && before.state[process].decided === null
-        ? `${process} has enough votes: ${after.state[process].decided}.`
-        : `${process} has the vote of ${from}.`,
-    Preempted: ({ message, process }) => `${process} hears that ballot ${message.ballot} has begun.`,
-    timeout: ({ process }) => `${process} tries again, with a higher ballot.`,
+        ? `${process} has a quorum, and decides ${after.state[process].decided}.`
+        : `${process} receives a vote from ${from}.`,
+    Preempted: ({ message, process }) => `${process} is preempted by ballot ${message.ballot}.`,
+    timeout: ({ process }) => `${process} retries with a higher ballot.`,
     crash: ({ process }) => `${process} crashes.`,
-    restart: ({ process }) => `${process} is back.`,
+    restart: ({ process }) => `${process} restarts.`,
     lose: ({ message, process }) => `“${message._tag}” to ${process} is lost.`,
   },
   claims: {
-    agreement: "all decide alike",
-    validity: "only what was proposed is decided",
-    integrity: "a decision is never taken back",
-    decides: "each proposer decides in the end",
-    termination: "a proposer that is left alone decides",
-    decisionReplied: "a proposer that has decided says so",
-    allIsAnswered: "all is answered",
+    agreement: "all participants reach the same decision",
+    validity: "only a proposed value is decided",
+    integrity: "a decision is irrevocable",
+    decides: "every proposer eventually decides",
+    termination: "a proposer without competition decides",
+    decisionReplied: "a proposer reports its decision",
+    allIsAnswered: "every Prepare and Accept gets a response",
     heardOnce: "each vote counts once",
-    beginsAbove: "a new ballot is higher than all known",
+    beginsAbove: "a new ballot exceeds every nack",
     votes: "votes are safe",
   },
   configurations: {
-    "grid-stop": { fails: "One of four acceptors stops; a row and a column are enough" },
-    flexible: { fails: "One vote is enough, if all promise" },
-    grid: { fails: "Four acceptors, of which a row and a column are enough" },
-    outbid: { fails: "Two proposers disturb each other, and hear of it" },
-    "outbid-retries": { fails: "The same, and they try again" },
-    "outbid-crash": { fails: "The same, and a proposer crashes" },
-    "outbid-unaided": { fails: "The same, and no message is repeated" },
-    "outbid-loss": { fails: "The same, and a message is lost" },
-    undisturbed: { fails: "In the end, each is left undisturbed for a while" },
-    majority: { fails: "One crash, messages late or repeated" },
-    retries: { fails: "One proposer tries twice" },
-    "both-retry": { fails: "Both proposers try twice" },
-    "retry-after-crash": { fails: "A proposer crashes and tries again" },
-    stop: { fails: "An acceptor stops for ever" },
-    "fifo-stop": { fails: "An acceptor stops for ever" },
+    "grid-stop": { fails: "Grid quorums; one of four acceptors crashes permanently" },
+    flexible: { fails: "One vote chooses, and all acceptors must promise" },
+    grid: { fails: "Grid quorums of four acceptors" },
+    outbid: { fails: "Two competing proposers, with nacks" },
+    "outbid-retries": { fails: "Two competing proposers that retry" },
+    "outbid-crash": { fails: "Two competing proposers, and one crashes" },
+    "outbid-unaided": { fails: "Two competing proposers, without relying on redelivery" },
+    "outbid-loss": { fails: "Two competing proposers, and one lost message" },
+    undisturbed: { fails: "Timeouts are eventually long enough" },
+    majority: { fails: "One crash; delayed and duplicated messages" },
+    retries: { fails: "One proposer retries once" },
+    "both-retry": { fails: "Both proposers retry once" },
+    "retry-after-crash": { fails: "A proposer crashes and retries" },
+    stop: { fails: "An acceptor crashes permanently" },
+    "fifo-stop": { fails: "An acceptor crashes permanently" },
     lossy: { fails: "A message is lost" },
     "dropped-lossy": { fails: "Two messages are lost" },
-    fifo: { fails: "One crash, messages in order" },
-    "five-acceptors": { fails: "Two of five acceptors stop for ever" },
-    unanimous: { fails: "All must agree instead of a majority" },
+    fifo: { fails: "One crash on FIFO channels" },
+    "five-acceptors": { fails: "Two of five acceptors crash permanently" },
+    unanimous: { fails: "Unanimous quorums" },
     "outbid-forever": {
-      fails: "Two proposers disturb each other again and again",
+      fails: "Two proposers repeatedly preempt each other",
       story: {
         id: "outbid-forever",
-        title: "Two proposers outbid each other for ever",
-        why: "Each begins a higher ballot before the other has its votes. So no vote ever counts.",
-        end: "They begin again, and neither has decided.",
-        helps: "Let one of them lead, or wait for a random time before trying again.",
+        title: "Duelling proposers preempt each other forever",
+        why: "Each starts a higher ballot before the other has collected its votes, so no ballot ever succeeds.",
+        end: "The cycle repeats, and neither proposer decides.",
+        helps: "Elect one proposer as the leader, or retry after a random delay.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "sabotage-disjoint-quorums": {
       story: {
         id: "two-decisions",
-        title: "Without a majority, two values are chosen",
-        why: "Each proposer asks another server. No server has heard of both.",
-        end: "One has decided v1, and the other v2.",
-        rule: "Ask so many that any two groups have a server in common: a majority.",
+        title: "With disjoint quorums, two values are chosen",
+        why: "Each proposer contacts a different acceptor, so no acceptor sees both proposals.",
+        end: "One proposer has decided v1, and the other v2.",
+        rule: "Use quorums that always intersect, such as majorities.",
         troubles: ["There are two leaders: split brain"],
       },
     },
     "sabotage-promise-missing": {
       story: {
         id: "one-promise-missing",
-        title: "One promise missing, and two values chosen",
-        why: "A proposer does not wait for its majority. So it does not hear of the votes for another value.",
-        end: "One has decided v1, and the other v2.",
+        title: "With one promise missing, two values are chosen",
+        why: "A proposer does not wait for a majority of promises, so it misses the votes for another value.",
+        end: "One proposer has decided v1, and the other v2.",
         rule: "Propose only when a majority has promised.",
       },
     },
   },
   next: {
-    "consensus/multi-paxos": "agrees on one value after the other",
-    "tla/paxos": "the same in Lamport's own specification",
+    "consensus/multi-paxos": "agrees on a sequence of values",
+    "tla/paxos": "Lamport's own TLA+ specification",
   },
 }
