@@ -1,7 +1,8 @@
 /**
  * # Updates under a database lock
  *
- * What holds of `src/lock/database-lock.ts` beside {@link mutualExclusion}: no update of the number that the lock protects is lost.
+ * The properties of `src/lock/database-lock.ts` in addition to {@link mutualExclusion}: no update of the protected
+ * number is lost.
  *
  * @module
  */
@@ -12,17 +13,17 @@ import { lockClientsOf } from "./mutual-exclusion.ts"
 type DatabaseLocked = ReturnType<typeof databaseLock<Network<"connections">>>
 
 /**
- * The updates of the number in a database, each of which adds 1.
+ * The properties of the updates in a database, each of which adds 1.
  *
  * | property | formula |
  * |---|---|
  * | `noUpdateLost` | `Σ c : committed[c] ≤ value ≤ Σ c : committed[c] + uncertain[c] + (phase[c] = releasing ? 1 : 0)` |
- * | `locksNoMore` | `∀ c : committed[c] + uncertain[c] ≤` how often it has locked |
- * | `holdsWhoWaits` | only a client that waits is given the lock: one whose connection has died while it waited does not any more |
- * | `mayCommit` | some behaviour leads to `∀ c : committed[c] = entries` |
+ * | `locksNoMore` | `∀ c : committed[c] + uncertain[c] ≤ acquisitions[c]` |
+ * | `holdsWhoWaits` | `∀ c : phase′[c] = holding ⇒ phase[c] ∈ {waiting, holding}`: a client whose connection dropped while it waited is not granted the lock |
+ * | `mayCommit` | `∀ c : committed[c] = entries` in some run |
  *
  * @param system - the clients and their database.
- * @param entries - how often each of them locks.
+ * @param entries - the number of acquisitions per client.
  */
 export const databaseUpdates = (system: DatabaseLocked, entries: number): Properties => {
   const { always, reachable, step } = system

@@ -1,10 +1,10 @@
 /**
  * # Fencing tokens
  *
- * What must hold of fencing tokens, whatever lock gives them and whatever resource checks them. After Kleppmann, *How to do distributed
- * locking* (2016), section *Making the lock safe with fencing*.
+ * The properties of fencing tokens, for any lock that issues them and any resource that checks them. Follows Kleppmann,
+ * *How to do distributed locking* (2016), section *Making the lock safe with fencing*.
  *
- * Both servers and resources observe a `token`: the last that was given, and the greatest that was seen.
+ * Servers and resources both observe a `token`: the last one issued, and the highest one seen.
  *
  * @module
  */
@@ -14,16 +14,16 @@ import type { fencedLeaseClient, fencedLeaseServer, resource } from "../../src/l
 import { lockServersOf, type OwnerVariables } from "./mutual-exclusion.ts"
 import { resourcesOf } from "./resource.ts"
 
-/** What is observed of tokens. */
+/** The observed owners and tokens. */
 export type TokenVariables = OwnerVariables & { readonly token: RecordOf<string, Schema.Int> }
 
 /**
  * Fencing tokens increase.
  *
- * | property | meaning |
- * |---|---|
- * | `tokensIncrease` | a client that becomes the owner of the lock gets a greater token than all before |
- * | `tokensAreRemembered` | a resource never forgets a token that it has seen |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `tokensIncrease` | each new owner gets a higher token than all earlier ones | `∀ s : owner′[s] ∉ {null, owner[s]} ⇒ token′[s] > token[s]` |
+ * | `tokensAreRemembered` | a resource never forgets a token that it has seen | `∀ r : token′[r] ≥ token[r]` |
  */
 export const fencingTokens = (
   system: Pick<Language<TokenVariables>, "step"> & { readonly definition: { readonly processes: Processes } },
@@ -38,21 +38,21 @@ export const fencingTokens = (
   ),
 })
 
-/** What is looked at of a lease with fencing tokens. */
+/** The variable that the properties read: the local states. */
 export type GrantVariables = Pick<CommonVariables<Processes>, "state">
 
 /**
- * The tokens of a `fencedLease` are given out one by one, and to those who asked.
+ * A `fencedLease` issues its tokens one at a time, and only on request.
  *
- * | property | meaning |
- * |---|---|
- * | `grantsNoMore` | no more tokens are given than clients may ask for |
- * | `mayGrantAll` | in some behaviour so many are given |
- * | `tokensAreGiven` | a client has a token exactly as long as it holds the lock, and one that was given |
- * | `writesNoMore` | a client that holds the lock writes once |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `grantsNoMore` | no more tokens are issued than there are requests | `token[server] ≤ clients × requests` |
+ * | `mayGrantAll` | in some run, every request gets a token | |
+ * | `tokensAreGiven` | a client has a token exactly while it holds the lock, and that token was issued | `∀ c : IF phase[c] = holding THEN 0 < token[c] ≤ token[server] ELSE token[c] = 0` |
+ * | `writesNoMore` | each holder writes at most once | `value[resource] ≤ token[server]` |
  *
- * @param language - the constructors of properties over the variables of the system.
- * @param requests - how often each of them asks.
+ * @param language - the property constructors of the system.
+ * @param requests - the number of requests per client.
  */
 export const tokensGranted = (
   { always, reachable }: Pick<Language<GrantVariables>, "always" | "reachable">,

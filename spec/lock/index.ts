@@ -1,5 +1,5 @@
 /**
- * What must hold of locks.
+ * Safety and liveness properties of locks.
  *
  * @module touchstone/spec/lock
  */

@@ -1,8 +1,8 @@
 /**
  * # Leader election by lease
  *
- * What holds of `src/lock/leader-election.ts` beside {@link mutualExclusion}: the record changes as often as candidates want it to, and no candidate
- * ever stops looking at it.
+ * The properties of `src/lock/leader-election.ts` in addition to {@link mutualExclusion}: the record changes only
+ * through the candidates' updates, and no candidate stops polling it.
  *
  * @module
  */
@@ -19,21 +19,21 @@ import type {
 } from "../../src/index.ts"
 import type { leaderElectionCandidate, leaderElectionStore } from "../../src/lock/index.ts"
 
-/** What is looked at of candidates and the store. */
+/** The variables that the properties read: the states and status of the candidates and the store. */
 export type ElectionVariables = Pick<CommonVariables<Processes>, "state" | "status">
 
 /**
- * The properties of an election over a network that loses nothing.
+ * The properties of an election on a network without loss.
  *
- * | property | meaning |
- * |---|---|
- * | `changesNoMore` | the record changes no more often than candidates may change it |
- * | `mayChangeSoOften` | in some behaviour it does so often |
- * | `everybodyStands` | a candidate that does not lead waits to lead |
- * | `nobodyGoesBack` | a candidate that has seen the record at a version never takes an older one for news |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `changesNoMore` | the record changes no more often than the candidates may update it | `version[store] ≤ updates` |
+ * | `mayChangeSoOften` | in some run, that limit is reached | |
+ * | `everybodyStands` | a candidate that does not lead is waiting to lead | `∀ c : phase[c] ∈ {waiting, holding}` |
+ * | `nobodyGoesBack` | a candidate never accepts an older version of the record than it has seen | `∀ c : status′[c] = up ⇒ version′[c] ≥ version[c]` |
  *
- * @param language - the constructors of properties over the variables of the system.
- * @param updates - how often all of them may change the record: the updates of each life of each candidate.
+ * @param language - the property constructors of the system.
+ * @param updates - the total number of updates allowed, over all candidates and all their restarts.
  */
 export const electionGoesOn = (
   { always, reachable, step }: Pick<Language<ElectionVariables>, "always" | "reachable" | "step">,
@@ -57,8 +57,8 @@ export const electionGoesOn = (
 }
 
 /**
- * Another one is elected: when `gone` has stopped, and all that it has sent has arrived, `next` leads in the end, if it has asked for nothing yet. (It may
- * change the record only so often, and others before it may have used that up.)
+ * Failover: once `gone` has crashed permanently and all its messages have arrived, `next` eventually leads, provided
+ * that it has not yet attempted an update. (Its updates are bounded, and earlier conflicts may have used them up.)
  */
 export const electsAgain = (
   { leadsTo }: Pick<Language<ElectionVariables & { readonly network: BagOf<Envelope> }>, "leadsTo">,
@@ -75,10 +75,10 @@ export const electsAgain = (
 }
 
 /**
- * A healthy leader leads on: none steps down that may still renew its lease. So it is where nothing fails, and the `renewDeadline` is
- * longer than a renewal takes.
+ * A healthy leader does not step down while it has renewals left. This holds if nothing fails and the `renewDeadline`
+ * is longer than a renewal takes.
  *
- * @param updates - how often each candidate may change the record.
+ * @param updates - the maximum number of updates per candidate.
  */
 export const leadsOn = (
   { step }: Pick<Language<ElectionVariables>, "step">,

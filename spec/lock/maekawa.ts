@@ -1,8 +1,8 @@
 /**
- * # The leave of a request set
+ * # Permissions of a request set
  *
- * What holds of `src/lock/maekawa.ts` beside {@link mutualExclusion}: the holder of the lock has the leave of its whole request set. After
- * Maekawa, *A √N algorithm for mutual exclusion in decentralized systems* (1985).
+ * The properties of `src/lock/maekawa.ts` in addition to {@link mutualExclusion}: the lock holder has the permission of
+ * its whole request set. Follows Maekawa, *A √N algorithm for mutual exclusion in decentralized systems* (1985).
  *
  * @module
  */
@@ -12,7 +12,7 @@ import type { maekawa } from "../../src/lock/index.ts"
 type Maekawa = ReturnType<typeof maekawa<Network<"fifo">>>
 
 /**
- * The leave that members of request sets give.
+ * The properties of the permissions that members of request sets grant.
  *
  * | property | formula |
  * |---|---|
@@ -20,7 +20,7 @@ type Maekawa = ReturnType<typeof maekawa<Network<"fifo">>>
  * | `heard` | `∀ p, r ∈ queue[p] ∪ {lockedFor[p]} : number(r) ≤ highest[p]` |
  * | `nextNumber` | `∀ p : phase[p] = idle ∧ phase′[p] = waiting ⇒ highest′[p] = highest[p] + 1` |
  *
- * @param requestSets - for each node, whom it asks, as the system was given.
+ * @param requestSets - the request set of each node, as passed to the system.
  */
 export const requestSetLeave = (
   { always, definition, step }: Maekawa,
@@ -51,8 +51,8 @@ export const requestSetLeave = (
 }
 
 /**
- * Somebody may give back the leave that it has: some behaviour leads to a `Relinquish` on its way. Two nodes whose request sets share
- * one member never do, and then the lock is never in danger of a deadlock.
+ * A witness that a permission can be returned: in some run, a `Relinquish` is in flight. This never happens between two
+ * nodes whose request sets share a single member, and such a system cannot deadlock.
  */
 export const mayRelinquish = ({ definition, reachable }: Maekawa): Reachable => {
   const Node = definition.processes.map(({ name }) => name)

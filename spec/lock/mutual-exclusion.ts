@@ -1,15 +1,16 @@
 /**
  * # Mutual exclusion
  *
- * *What* a lock must achieve, whatever the protocol: its properties over what its clients believe, and over who owns the lock as
- * the servers see it, where there are servers. After Dijkstra, *Solution of a problem in concurrent programming control* (CACM
- * 8(9), 1965), Gray and Cheriton, *Leases* (SOSP 1989), and Kleppmann, *How to do distributed locking* (2016).
+ * The specification that every lock must satisfy, stated over what its clients believe and, if there are servers, over
+ * the owner that they record. Follows Dijkstra, *Solution of a problem in concurrent programming control* (CACM 8(9),
+ * 1965), Gray and Cheriton, *Leases* (SOSP 1989), and Kleppmann, *How to do distributed locking* (2016).
  *
- * A client is a process that observes its `phase`. It *believes* that it holds the lock while that is `holding`, also while it is paused:
- * it will go on in that belief. A client that has crashed believes nothing. A server is a process that observes the `owner` of the lock.
+ * A client is a process that observes its `phase`. It *believes* that it holds the lock while the phase is `holding`.
+ * That includes a paused client, which acts on the belief when it resumes, but not a crashed one. A server is a process
+ * that observes the lock's `owner`.
  *
- * What the lock protects is a resource, and whether that is used by one at a time is another question, asked by
- * {@link exclusiveAtResource}: a lock can be exclusive, and the resource be written by two; or the other way round.
+ * Exclusive use of the protected resource is a separate property, {@link exclusiveAtResource}. Either can hold without
+ * the other.
  *
  * @module
  */
@@ -29,12 +30,12 @@ import {
 import type { LockPhase, QueueLockPhase } from "../../src/lock/index.ts"
 import { withGhost } from "../with-ghost.ts"
 
-/** What is observed of clients. */
+/** The observed state of the clients. */
 export type LockVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly phase: RecordOf<string, Schema.Schema<LockPhase | QueueLockPhase>>
 }
 
-/** What the specification asks of a system: who its processes are, and the constructors of its properties. */
+/** The parts of a system that the specification needs: its processes and its property constructors. */
 export interface LockSystem extends Pick<Language<LockVariables>, "always" | "deadlockFree" | "reachable"> {
   readonly definition: { readonly processes: Processes }
 }
@@ -46,11 +47,11 @@ const observing = ({ definition }: Pick<LockSystem, "definition">, field: string
     .filter(({ process }) => (process.observed as ReadonlyArray<string>).includes(field))
     .map(({ name }) => name)
 
-/** The clients of a system: its processes that observe their phase, by name. */
+/** The names of a system's clients: the processes that observe `phase`. */
 export const lockClientsOf = (system: Pick<LockSystem, "definition">): ReadonlyArray<string> =>
   observing(system, "phase")
 
-/** The servers of a system: its processes that observe who owns the lock, by name. There may be several, or none. */
+/** The names of a system's servers: the processes that observe `owner`. There can be several, or none. */
 export const lockServersOf = (system: Pick<LockSystem, "definition">): ReadonlyArray<string> =>
   observing(system, "owner")
 
@@ -61,10 +62,10 @@ const believes = (s: Observed, client: string): boolean =>
 /**
  * Mutual exclusion at the lock.
  *
- * | property | meaning |
- * |---|---|
- * | `exclusive` | no two clients believe that they hold the lock |
- * | `c1MayHold`, … | some behaviour leads to this client holding the lock |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `exclusive` | no two clients believe that they hold the lock | `∀ c ≠ d : ¬(Holds(c) ∧ Holds(d))`, where `Holds(c) ≜ phase[c] = holding ∧ status[c] ∈ {up, paused}` |
+ * | `c1MayHold`, … | in some run, this client holds the lock | |
  *
  * @example
  * ```ts
@@ -94,8 +95,8 @@ export const mutualExclusion = (
 }
 
 /**
- * No client is paused while it holds the lock: an assumption about the world, for the `constraint` of a model. Within it, a client that is
- * paused before it has the lock must notice when it wakes up.
+ * The assumption that no client is paused while it holds the lock, for a model's `constraint`. A client that is paused
+ * before it gets the lock must still notice the delay when it resumes.
  */
 export const noHolderPaused = (system: Pick<LockSystem, "definition">): (s: Observed) => boolean => {
   const Client = lockClientsOf(system)
@@ -103,8 +104,8 @@ export const noHolderPaused = (system: Pick<LockSystem, "definition">): (s: Obse
 }
 
 /**
- * No deadlock: in a state in which nothing can happen any more, no client that is up waits for the lock, holds it, or is about to release
- * it. Where clients lock again and again, and there is no such state, it claims nothing.
+ * Deadlock freedom: in every terminal state, no live client is waiting for, holding or releasing the lock. This is
+ * vacuous if clients lock repeatedly, so that there is no terminal state.
  */
 export const noDeadlock = (system: LockSystem): DeadlockFree => {
   const Client = lockClientsOf(system)
@@ -112,11 +113,11 @@ export const noDeadlock = (system: LockSystem): DeadlockFree => {
 }
 
 /**
- * No client starves: one that waits for the lock holds it in the end, unless it fails meanwhile.
+ * Starvation freedom: every waiting client eventually holds the lock, unless it fails first.
  *
- * It takes for granted that each holder of the lock releases it, as the protocols say by `due`.
+ * It assumes that every holder releases the lock, which the protocols declare with `due`.
  *
- * @example Of two that want to enter, both do.
+ * @example Two nodes request the lock, and both get it.
  * ```ts
  * import { check, unordered } from "touchstone"
  * import { ricartAgrawala } from "touchstone/lock"
@@ -140,11 +141,12 @@ export const starvationFree = (
     (s, { client }) => s.phase[client] === "holding" || s.status[client] !== "up",
   )
 
-/** What is observed of servers. */
+/** The observed state of the servers. */
 export type OwnerVariables = { readonly owner: RecordOf<string, Schema.Schema<string | null>> }
 
 /**
- * Whoever believes that it holds the lock owns it, as all its servers see it: what they do for the next owner, it never meets.
+ * A client that believes that it holds the lock is the owner on all its servers, so it never overlaps with the next
+ * owner.
  */
 export const holdersOwn = (
   system: Pick<LockSystem, "definition"> & Pick<Language<LockVariables & OwnerVariables>, "always">,
@@ -157,8 +159,8 @@ export const holdersOwn = (
 }
 
 /**
- * A lock becomes free: in a state in which nothing can happen any more, no client owns it, although its owner may have crashed. Where
- * clients lock again and again, and there is no such state, it claims nothing.
+ * The lock becomes free: in every terminal state it has no owner, even if an owner crashed. This is vacuous if clients
+ * lock repeatedly, so that there is no terminal state.
  */
 export const becomesFree = (
   system: Pick<LockSystem, "definition"> & Pick<Language<OwnerVariables>, "deadlockFree">,
@@ -184,8 +186,8 @@ const isForeign = ({ before, event, reaction }: OwnedStep): boolean =>
   answered(reaction) !== before.owner
 
 /**
- * A system whose servers answer each release of the lock, with what {@link onlyTheOwnerReleases} must remember: whether another than its
- * owner has ever released it.
+ * Adds the ghost variable that {@link onlyTheOwnerReleases} needs: whether a client other than the owner has ever
+ * released the lock. The servers must respond to each release.
  */
 export const withReleases = withGhost("foreignRelease", lockServersOf, {
   schema: Schema.Boolean,
@@ -193,12 +195,11 @@ export const withReleases = withGhost("foreignRelease", lockServersOf, {
   next: (foreign, step: OwnedStep) => foreign || isForeign(step),
 })
 
-/** What {@link withReleases} remembers. */
+/** The ghost variable of {@link withReleases}. */
 export type ReleaseVariables = { readonly foreignRelease: RecordOf<string, typeof Schema.Boolean> }
 
 /**
- * Only the owner releases: as long as a lock has an owner, no message of another makes it free. What time does to it, or a restart, is
- * another matter.
+ * Only the owner releases the lock: no message from another client frees it. Expiry and restarts are not constrained.
  */
 export const onlyTheOwnerReleases = (
   system: Pick<LockSystem, "definition"> & Pick<Language<ReleaseVariables>, "always">,

@@ -1,7 +1,7 @@
 /**
  * # Updates under an optimistic lock
  *
- * What holds of `src/lock/optimistic-lock.ts`: no update is lost, no write is refused without cause.
+ * The properties of `src/lock/optimistic-lock.ts`: no update is lost, and no write is rejected without a conflict.
  *
  * @module
  */
@@ -31,13 +31,13 @@ const sums = ([first, ...rest]: ReadonlyArray<number>): ReadonlyArray<number> =>
  * | `noLostUpdate` | `∃ U ⊆ Pending : value = Σ u ∈ Updated ∪ U : update[u]` |
  * | `refusedForCause` | `∀ c : refusals[c] ≤ version` |
  * | `oneSucceeds` | `∀ c : phase[c] = givenUp ⇒ ∃ d ≠ c : d ∈ Updated ∪ Pending` |
- * | `mayUpdate` | some behaviour leads to `∀ c : phase[c] = updated` |
+ * | `mayUpdate` | `∀ c : phase[c] = updated` in some run |
  *
- * where `Updated` are the clients whose update was acknowledged, `phase = updated`, and `Pending` those whose update may or may not have
- * taken place: they are `writing`, have crashed, or are `unknown`. As the version counts the writes that took place, `refusedForCause` says
- * that each refusal needs another write.
+ * `Updated` is the set of clients whose update was acknowledged (`phase = updated`). `Pending` is the set whose update
+ * may or may not have been applied: those that are `writing`, have crashed, or are `unknown`. The version counts the
+ * applied writes, so `refusedForCause` says that each rejection needs another write.
  *
- * @param updates - what each client adds, as the system was given.
+ * @param updates - the number that each client adds, as passed to the system.
  */
 export const optimisticUpdates = ({ always, reachable }: OptimisticLock, updates: Updates): Properties => {
   const clients = clientsOf(updates)
@@ -64,14 +64,14 @@ export const optimisticUpdates = ({ always, reachable }: OptimisticLock, updates
 }
 
 /**
- * What conflicts lead to, where there are enough clients.
+ * Witnesses of conflicts, for systems with enough clients.
  *
  * | property | meaning |
  * |---|---|
- * | `maySucceedLater` | some behaviour leads to a client that has updated the record after it was refused |
- * | `mayStarve` | some behaviour leads to a client that has given up, while all others have updated the record |
+ * | `maySucceedLater` | in some run, a client updates the record after a rejection |
+ * | `mayStarve` | in some run, one client gives up while all others update the record |
  *
- * @param updates - what each client adds, as the system was given.
+ * @param updates - the number that each client adds, as passed to the system.
  */
 export const conflicts = ({ reachable }: OptimisticLock, updates: Updates): Properties => {
   const names = clientsOf(updates).map(({ name }) => name)
@@ -85,10 +85,10 @@ export const conflicts = ({ reachable }: OptimisticLock, updates: Updates): Prop
 }
 
 /**
- * Everybody is answered: where nothing can happen any more, each client that is up has updated the record or given up. It claims
- * nothing where messages are lost.
+ * In every terminal state, each client has updated the record or given up, unless it crashed. This does not hold if
+ * messages are lost.
  *
- * @param updates - what each client adds, as the system was given.
+ * @param updates - the number that each client adds, as passed to the system.
  */
 export const updatesEnd = ({ deadlockFree }: OptimisticLock, updates: Updates): DeadlockFree =>
   deadlockFree((s) =>

@@ -1,7 +1,7 @@
 /**
  * # Pessimistic lock among processes
  *
- * What holds of `src/lock/pessimistic-lock.ts` beside {@link mutualExclusion}: what an extension may do.
+ * The properties of `src/lock/pessimistic-lock.ts` in addition to {@link mutualExclusion}: the effect of an extension.
  *
  * @module
  */
@@ -16,7 +16,7 @@ interface Owned {
 }
 
 /**
- * A system with what {@link extensionsKeepTheOwner} must remember: whether an extension has ever given a lock to who did not own it.
+ * Adds the ghost variable that {@link extensionsKeepTheOwner} needs: whether an extension has ever changed the owner.
  */
 export const withExtensions = withGhost("revived", lockServersOf, {
   schema: Schema.Boolean,
@@ -26,11 +26,12 @@ export const withExtensions = withGhost("revived", lockServersOf, {
     (event._tag === "Message" && event.message._tag === "Extend" && reaction.state.owner !== before.owner),
 })
 
-/** What {@link withExtensions} remembers. */
+/** The ghost variable of {@link withExtensions}. */
 export type ExtensionVariables = { readonly revived: RecordOf<string, typeof Schema.Boolean> }
 
 /**
- * Extensions keep the owner: one that arrives when the lease has ended neither revives the lock nor takes it from another.
+ * An extension never changes the owner. One that arrives after the lease has expired neither revives the lock nor takes
+ * it from another client.
  */
 export const extensionsKeepTheOwner = (
   system: Pick<Language<ExtensionVariables>, "always"> & { readonly definition: { readonly processes: Processes } },

@@ -1,8 +1,8 @@
 /**
- * # The session of a lock through a pool
+ * # Sessions of an advisory lock behind a pool
  *
- * What holds of `src/lock/pooled-lock.ts` beside {@link mutualExclusion}: the lock that a client holds is had by a session, and it
- * becomes free.
+ * The properties of `src/lock/pooled-lock.ts` in addition to {@link mutualExclusion}: a holder's session owns the lock,
+ * and the lock becomes free.
  *
  * @module
  */
@@ -13,12 +13,12 @@ import { lockClientsOf } from "./mutual-exclusion.ts"
 type PooledLock = ReturnType<typeof pooledLock<Network<"unordered">>>
 
 /**
- * The session that has the lock.
+ * The properties of the session that owns the lock.
  *
  * | property | formula |
  * |---|---|
  * | `heldBySession` | `∀ c : phase[c] = holding ⇒ ∃ s : kept(c) = s ∧ owner = s` |
- * | `mayWaitInQueue` | some behaviour leads to `queue ≠ ∅` |
+ * | `mayWaitInQueue` | `queue ≠ ∅` in some run |
  */
 export const sessionOfLock = (system: PooledLock): Properties => {
   const { always, reachable } = system
@@ -35,14 +35,14 @@ export const sessionOfLock = (system: PooledLock): Properties => {
   }
 }
 
-/** A lock that its session has taken several times is free after as many unlocks, and not before. */
+/** A lock that a session has acquired n times is free after n unlocks, and not before. */
 export const freedByAsManyUnlocks = ({ step }: PooledLock): Step =>
   step((before, after) => {
     const { database: owner } = before.owner
     return owner === null || after.owner.database === owner || before.state.database.holds === 1
   })
 
-/** Nothing is left over: where nothing can happen any more, no session has the lock, waits for it or is kept. */
+/** Nothing leaks: in every terminal state, no session owns the lock, waits for it, or is kept by a client. */
 export const poolIsFree = ({ deadlockFree }: PooledLock): DeadlockFree =>
   deadlockFree((s) =>
     s.owner.database === null && s.state.database.queue.length === 0 && s.state.database.kept.length === 0

@@ -1,9 +1,9 @@
 /**
  * # The queue of a lock
  *
- * What holds of `src/lock/queue-lock.ts` beside {@link mutualExclusion}: the lock is held in the order of the queue, and when it moves on
- * the ensemble tells at most one client. After Hunt, Konar, Junqueira and Reed, *ZooKeeper: wait-free coordination for internet-scale
- * systems* (2010), section 2.4.
+ * The properties of `src/lock/queue-lock.ts` in addition to {@link mutualExclusion}: the lock is held in queue order,
+ * and each handover notifies at most one client. Follows Hunt, Konar, Junqueira and Reed, *ZooKeeper: wait-free
+ * coordination for internet-scale systems* (2010), section 2.4.
  *
  * @module
  */
@@ -21,11 +21,12 @@ type QueueLock = ReturnType<typeof queueLock<Network<"connections">>>
  * | `lowestHolds` | `∀ c : phase[c] = holding ∧ status[c] = up ∧ c ∉ expired ⇒ session(lowest(nodes)) = c` |
  * | `oneNodeEach` | `∀ m, n ∈ nodes : session(m) = session(n) ⇒ m = n` |
  * | `noHerd` | `∀ v, w ∈ watches : number(v) = number(w) ⇒ v = w` |
- * | `certain` | a client that holds the lock although its session has expired has not heard of that: a message on its way says so, or its connection has broken |
- * | `suspends` | a client that notices that its connection has broken does not hold the lock then |
- * | `mayWatch` | some behaviour leads to `watches ≠ ∅` |
+ * | `certain` | a client holds the lock after its session has expired only while the notification is in flight or its connection is broken |
+ * | `suspends` | a client stops holding the lock when it notices that its connection is broken |
+ * | `mayWatch` | `watches ≠ ∅` in some run |
  *
- * So of two that believe that they hold the lock, since the session of one has expired, the other has the greater number.
+ * If two clients believe that they hold the lock because one's session has expired, the other therefore has the higher
+ * number.
  */
 export const queueOrder = (system: QueueLock): Properties => {
   const { always, reachable, step } = system

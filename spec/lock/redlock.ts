@@ -1,8 +1,8 @@
 /**
  * # Redlock
  *
- * What holds of `src/lock/redlock.ts` beside {@link mutualExclusion}: what an attempt that fails leaves behind, and which client gets the
- * lock where a node is down. After the documentation of Redis, *Distributed Locks with Redis*.
+ * The properties of `src/lock/redlock.ts` in addition to {@link mutualExclusion}: a failed attempt cleans up, and a
+ * client can get the lock while a node is down. Follows the Redis documentation, *Distributed Locks with Redis*.
  *
  * @module
  */
@@ -21,7 +21,7 @@ import type {
 import type { LockPhase, redlockClient } from "../../src/lock/index.ts"
 import { lockClientsOf, lockServersOf, type LockSystem } from "./mutual-exclusion.ts"
 
-/** What is looked at of clients, and of what is on its way to the nodes. */
+/** The variables that the properties read: the clients' states, and the messages in flight. */
 export type RedlockVariables = Pick<CommonVariables<Processes>, "state" | "status"> & {
   readonly phase: RecordOf<string, Schema.Schema<LockPhase>>
   readonly network: BagOf<Envelope>
@@ -31,8 +31,8 @@ const requestOf = (state: unknown): StateOf<ReturnType<typeof redlockClient>> =>
   state as StateOf<ReturnType<typeof redlockClient>>
 
 /**
- * An attempt that fails gives back its keys at once: in the step in which a client no longer waits for the lock, and does not hold it, it tells
- * all nodes that it has asked, also those that have said nothing. Others need not wait until the keys expire.
+ * A failed attempt releases its keys immediately. In the step in which a client gives up, it sends `Del` to every node
+ * that it contacted, including those that did not respond. Other clients need not wait for the keys to expire.
  */
 export const failuresGiveBack = (
   system: Pick<LockSystem, "definition"> & Pick<Language<RedlockVariables>, "step">,
@@ -53,7 +53,8 @@ export const failuresGiveBack = (
 }
 
 /**
- * A majority that is up is enough: some behaviour leads to a client holding the lock at its `request`-th attempt while this node is down.
+ * A witness that a live majority suffices: in some run, a client holds the lock on attempt number `request` while this
+ * node is down.
  */
 export const heldWithout = (
   system: Pick<LockSystem, "definition"> & Pick<Language<Omit<RedlockVariables, "network">>, "reachable">,

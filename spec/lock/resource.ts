@@ -1,12 +1,12 @@
 /**
  * # The use of a resource
  *
- * What a lock is for: a client that reads the resource and then writes it has it alone meanwhile. It is asked of what the resource *does*,
- * not of what its users believe. After Kleppmann, *How to do distributed locking* (2016), and Berenson et al., *A Critique of ANSI SQL
- * Isolation Levels* (SIGMOD 1995), for lost updates.
+ * The purpose of a lock: a client that reads and then writes the resource has exclusive use of it in between. These
+ * properties are about what the resource *does*, not what its users believe. Follows Kleppmann, *How to do distributed
+ * locking* (2016), and Berenson et al., *A Critique of ANSI SQL Isolation Levels* (SIGMOD 1995), for lost updates.
  *
- * A resource is a process that observes its `value`. It answers `Value` to a read, and `Written` to a write. The specification looks at
- * these answers, so what is refused has not happened.
+ * A resource is a process that observes its `value`. It responds to a read with `Value`, and to a write with `Written`.
+ * The specification reads these responses, so rejected requests do not count.
  *
  * @module
  */
@@ -25,16 +25,19 @@ type Step = GhostStep<Resource>
 const answered = ({ reaction: { commands } }: Step, answer: "Value" | "Written"): string | undefined =>
   commands.flatMap((command) => command._tag === "Send" && command.message._tag === answer ? [command.to] : [])[0]
 
-/** The resources of a system: its processes that observe their value, by name. */
+/** The names of a system's resources: the processes that observe `value`. */
 export const resourcesOf = ({ definition }: { readonly definition: { readonly processes: Processes } }) =>
   definition.processes
     .filter(({ process }) => (process.observed as ReadonlyArray<string>).includes("value"))
     .map(({ name }) => name)
 
-/** What is remembered of a resource: who was the last that began to use it, and whether another than that has ever written it. */
+/**
+ * What is remembered of a resource: who was the last that began to use it, and whether another than that has ever
+ * written it.
+ */
 const Sections = Schema.Struct({ last: Schema.NullOr(Schema.String), interleaved: Schema.Boolean })
 
-/** A system with the use of its resources remembered, as {@link exclusiveAtResource} wants it. */
+/** Adds the ghost variable that {@link exclusiveAtResource} needs: the current user of each resource. */
 export const withSections = withGhost("sections", resourcesOf, {
   schema: Sections,
   initial: { last: null, interleaved: false },
@@ -47,12 +50,12 @@ export const withSections = withGhost("sections", resourcesOf, {
   },
 })
 
-/** What {@link withSections} remembers. */
+/** The ghost variable of {@link withSections}. */
 export type SectionVariables = { readonly sections: RecordOf<string, typeof Sections> }
 
 /**
- * Mutual exclusion at the resource: what it does for different users never interleaves. A client that begins, by reading it, has it until
- * another one begins; a write of who began earlier is never accepted after that.
+ * Mutual exclusion at the resource: the operations of different users never interleave. A client's use starts with its
+ * read, and lasts until another client reads. After that, the earlier client's write is never accepted.
  */
 export const exclusiveAtResource = (
   system: Pick<Language<SectionVariables>, "always"> & { readonly definition: { readonly processes: Processes } },
@@ -62,7 +65,7 @@ export const exclusiveAtResource = (
 /** What is remembered of a resource: who has read what is there now, and whether it was ever written by who had not. */
 const Readers = Schema.Struct({ readers: Schema.Array(Schema.String), lost: Schema.Boolean })
 
-/** A system with the readers of its resources remembered, as {@link noLostUpdate} wants it. */
+/** Adds the ghost variable that {@link noLostUpdate} needs: the readers of each resource's current value. */
 export const withReaders = withGhost("readers", resourcesOf, {
   schema: Readers,
   initial: { readers: [], lost: false },
@@ -76,13 +79,13 @@ export const withReaders = withGhost("readers", resourcesOf, {
   },
 })
 
-/** What {@link withReaders} remembers. */
+/** The ghost variable of {@link withReaders}. */
 export type ReaderVariables = { readonly readers: RecordOf<string, typeof Readers> }
 
 /**
- * No update is lost: a client that writes the resource has read what it overwrites. Others may have read it too, as long as they do not
- * write: so it can be asked where there is no lock, but a check of the version. Where {@link exclusiveAtResource} holds, and everybody
- * reads before it writes, this holds too.
+ * No update is lost: a client has read the value that it overwrites. Other clients may read it too, as long as they do
+ * not write, so this also applies to version checks without a lock. It follows from {@link exclusiveAtResource} if
+ * every client reads before it writes.
  */
 export const noLostUpdate = (
   system: Pick<Language<ReaderVariables>, "always"> & { readonly definition: { readonly processes: Processes } },

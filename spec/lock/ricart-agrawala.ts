@@ -1,8 +1,9 @@
 /**
  * # The order of Ricart and Agrawala's nodes
  *
- * What holds of `src/lock/ricart-agrawala.ts` beside {@link mutualExclusion}: nodes enter in the order of their requests. After Ricart and
- * Agrawala, *An optimal algorithm for mutual exclusion in computer networks* (1981), which shows that no node starves.
+ * The properties of `src/lock/ricart-agrawala.ts` in addition to {@link mutualExclusion}: nodes enter in the order of
+ * their requests. Follows Ricart and Agrawala, *An optimal algorithm for mutual exclusion in computer networks* (1981),
+ * which proves starvation freedom.
  *
  * @module
  */
@@ -20,8 +21,8 @@ type RicartAgrawala = ReturnType<typeof ricartAgrawala<Network<"unordered">>>
  * | `increasing` | `∀ p : phase[p] = idle ∧ phase′[p] = waiting ⇒ number′[p] > number[p]` |
  * | `heard` | `∀ p ≠ q : phase[p] = waiting ∧ status[p] = up ∧ status[q] ≠ stopped ∧ Request(p → q) ∉ network ⇒ highest[q] ≥ number[p]` |
  *
- * By the first two a request with the number *n* is overtaken by another node at most *n* times; by the third, at most once after
- * that node has heard of it, for its next request has a higher number. So there is bounded waiting.
+ * Together these give bounded waiting. By the first two, another node overtakes a request with the number *n* at most
+ * *n* times. By the third, it does so at most once after receiving the request, since its next number is higher.
  */
 export const requestOrder = ({ always, definition, step }: RicartAgrawala): Properties => {
   const Node = definition.processes.map(({ name }) => name)

@@ -1,9 +1,9 @@
 /**
- * # Locks that several hold
+ * # Shared locks
  *
- * What must hold of a semaphore and of a reader–writer lock. A client holds the lock while it believes so, also while it is paused. After
- * Dijkstra, *Cooperating sequential processes* (1965), and Courtois, Heymans and Parnas, *Concurrent control with "readers" and
- * "writers"* (1971).
+ * The properties of semaphores and reader–writer locks. A client counts as a holder while it believes that it is one,
+ * even if it is paused. Follows Dijkstra, *Cooperating sequential processes* (1965), and Courtois, Heymans and Parnas,
+ * *Concurrent control with "readers" and "writers"* (1971).
  *
  * @module
  */
@@ -35,14 +35,14 @@ const believes = (s: Pick<Observed, "phase" | "status">, client: string): boolea
 }
 
 /**
- * The permits of a semaphore, where `Holders` are the clients that believe that they have one.
+ * The properties of a semaphore. `Holders` is the set of clients that believe that they have a permit.
  *
  * | property | formula |
  * |---|---|
- * | `atMost` | `|Holders| ≤ permits` |
- * | `mayShare` | some behaviour leads to `|Holders| = permits` |
+ * | `atMost` | `Cardinality(Holders) ≤ permits` |
+ * | `mayShare` | `Cardinality(Holders) = permits` in some run |
  *
- * @param permits - how many there are, as the system was given.
+ * @param permits - the number of permits, as passed to the system.
  */
 export const permitsHeld = (system: Semaphore, permits: number): Properties => {
   const Client = lockClientsOf(system)
@@ -54,14 +54,15 @@ export const permitsHeld = (system: Semaphore, permits: number): Properties => {
 }
 
 /**
- * Readers and writers, where `Readers` and `Writers` are those that believe that they hold the lock.
+ * The properties of a reader–writer lock. `Readers` and `Writers` are the sets of clients that believe that they hold
+ * it.
  *
  * | property | formula |
  * |---|---|
- * | `oneWriter` | `|Writers| ≤ 1` |
+ * | `oneWriter` | `Cardinality(Writers) ≤ 1` |
  * | `noReaderWithWriter` | `Writers = ∅ ∨ Readers = ∅` |
- * | `mayRead` | some behaviour leads to `Readers ≠ ∅` |
- * | `mayWrite` | some behaviour leads to `Writers ≠ ∅` |
+ * | `mayRead` | `Readers ≠ ∅` in some run |
+ * | `mayWrite` | `Writers ≠ ∅` in some run |
  */
 export const readersAndWriters = (system: ReaderWriterLock): Properties => {
   const { always, reachable } = system
@@ -78,18 +79,18 @@ export const readersAndWriters = (system: ReaderWriterLock): Properties => {
   }
 }
 
-/** Several may read at once: some behaviour leads to two readers that believe that they hold the lock. */
+/** A witness of concurrent reads: in some run, two readers believe that they hold the lock. */
 export const mayReadTogether = (system: ReaderWriterLock): Reachable => {
   const Reader = lockClientsOf(system).filter((client) => client.startsWith("r"))
   return system.reachable((s) => Reader.filter((reader) => believes(s, reader)).length > 1)
 }
 
 /**
- * No client is overtaken: one that waits in the queue of the server is served before those behind it, and before those who are not in the
- * queue yet. So each waits for no more than those before it.
+ * FIFO order: a queued client is served before those behind it and those not yet queued, so it waits only for its
+ * predecessors.
  *
- * In each step, what stays of the queue is its end as it was, and its beginning as it is then; and while a client stays in it, none is
- * served that was not in it.
+ * In each step, the requests that stay queued are a suffix of the old queue and a prefix of the new one. While any
+ * request stays queued, no request from outside the queue is served.
  */
 export const notOvertaken = ({ step }: Pick<Language<QueueVariables>, "step">): Step =>
   step((before, after) => {

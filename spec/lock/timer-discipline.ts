@@ -1,8 +1,8 @@
 /**
  * # Timers of locks
  *
- * What holds of the timers of locks: the lease of an owner ends by itself, and each client that relies on it knows when; none is woken for
- * nothing. Each of these gives the properties of one kind of lock.
+ * The timer invariants of each kind of lock: an owner's lease expires automatically, each client that relies on a lease
+ * has a timer for its end, and no timer is set needlessly.
  *
  * @module
  */
@@ -26,18 +26,17 @@ import type {
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { lockClientsOf, lockServersOf, type LockSystem } from "./mutual-exclusion.ts"
 
-/** A lock whose processes wait. */
+/** A lock system whose processes have timers. */
 export type WaitingLock = Pick<LockSystem, "definition"> & TimerLanguage
 
-/** What is looked at of who waits for an answer. */
+/** The variables that the property reads: the clients' phases, and the messages in flight. */
 export type AnswerVariables = {
   readonly phase: RecordOf<string, Schema.Schema<LockPhase>>
   readonly network: BagOf<Envelope>
 }
 
 /**
- * No client waits for the lock in vain: there is a message on its way, from it or to it. So it is where no message is lost, and no process
- * crashes.
+ * Every waiting client has a request or a response in flight. This holds if no message is lost and no process crashes.
  */
 export const answersAreDue = (
   system: Pick<LockSystem, "definition"> & Pick<Language<AnswerVariables>, "always">,
@@ -50,8 +49,8 @@ export const answersAreDue = (
   )
 
 /**
- * The server of a `fencedLease` waits for the end of a lease as long as a client has one, and a client for the end of its term from when it asks until
- * it is done.
+ * The server of a `fencedLease` has its expiry timer set exactly while the lock has an owner. A client has its term
+ * timer set from its request until it is done.
  */
 export const fencedLeaseWaits = (system: WaitingLock): Properties => ({
   serverWaits: waits(
@@ -67,8 +66,8 @@ export const fencedLeaseWaits = (system: WaitingLock): Properties => ({
 })
 
 /**
- * The server of a `pessimisticLock` waits for the end of a lease as long as a client has one, and a client for the end of the lease that it relies on, and of
- * that which it has asked for.
+ * The server of a `pessimisticLock` has its expiry timer set exactly while the lock has an owner. A client has timers
+ * for the lease that it relies on and for the one that it has requested.
  */
 export const pessimisticLockWaits = (system: WaitingLock): Properties => ({
   serverWaits: waits(
@@ -89,8 +88,9 @@ export const pessimisticLockWaits = (system: WaitingLock): Properties => ({
 })
 
 /**
- * A node of `redlock` waits for the end of a lease as long as a client has one, and after a restart until it takes part again; a client waits for
- * the end of its term from when it asks until it is done, and for the node that it has asked last until it holds the lock.
+ * A `redlock` node has its expiry timer set exactly while it holds a key, and its rejoin timer while it stays out after
+ * a restart. A client has its term timer set from its request until it is done, and a timer for the current node until
+ * it holds the lock.
  */
 export const redlockWaits = (system: WaitingLock): Properties => ({
   nodesWait: waits(
@@ -112,8 +112,8 @@ export const redlockWaits = (system: WaitingLock): Properties => ({
 })
 
 /**
- * The server of a `semaphore` or a `readerWriterLock` waits for the end of each lease that a client has, and a client for the end of its
- * term as long as it holds the lock.
+ * The server of a `semaphore` or a `readerWriterLock` has a timer for each current lease. A client has its term timer
+ * set exactly while it holds the lock.
  */
 export const sharedLockWaits = (system: WaitingLock): Properties => ({
   serverWaits: waits(
@@ -128,7 +128,7 @@ export const sharedLockWaits = (system: WaitingLock): Properties => ({
   ),
 })
 
-/** All but the primary of a `replicatedLock` watch it until it has failed, as far as they know. */
+/** The replica and the clients of a `replicatedLock` monitor the primary until they suspect it. */
 export const replicatedLockWaits = (system: WaitingLock): Properties => ({
   replicaWaits: waits(
     system,
@@ -142,7 +142,7 @@ export const replicatedLockWaits = (system: WaitingLock): Properties => ({
   ),
 })
 
-/** The ensemble of a `queueLock` watches each client until its session has expired. */
+/** The ensemble of a `queueLock` monitors each client until its session expires. */
 export const queueLockWaits = (system: WaitingLock): Properties => ({
   ensembleWaits: waits(
     system,
@@ -153,8 +153,8 @@ export const queueLockWaits = (system: WaitingLock): Properties => ({
 })
 
 /**
- * A candidate of a `leaderElection` waits for the end of a lease from when it has seen the record change, and for its own deadline as long as it leads. When it
- * looks at the record again is up to it.
+ * A candidate of a `leaderElection` has an expiry timer from the last change that it saw, and a deadline timer while it
+ * leads. Its polling timer is always set, for any interval.
  */
 export const leaderElectionWaits = (system: WaitingLock): Properties => ({
   candidatesWait: waits(

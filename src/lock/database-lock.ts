@@ -1,48 +1,48 @@
 /**
  * # Database locks
  *
- * A lock that a relational database keeps, in the ways in which applications use it, and what becomes of each when the connection
- * dies in the middle. A client locks, reads a number, writes one more, and releases. After Gray and Reuter, *Transaction Processing:
- * Concepts and Techniques* (1993), chapter 7, for locks that end with their transaction, and PostgreSQL's documentation, chapter
- * *Explicit Locking*, for the statements.
+ * The ways in which applications use a relational database as a lock, and what happens to each when the connection
+ * drops. A client acquires the lock, reads a number, writes the number plus one, and releases the lock. Follows Gray
+ * and Reuter, *Transaction Processing: Concepts and Techniques* (1993), chapter 7, for transaction-scoped locks, and
+ * the chapter *Explicit Locking* of the PostgreSQL documentation for the statements.
  *
- * | lock | taken by | ends with |
+ * | lock | acquired by | released by |
  * |---|---|---|
- * | `row` | `SELECT … FOR UPDATE` in a transaction | the transaction, and so with the session |
+ * | `row` | `SELECT … FOR UPDATE` in a transaction | the end of the transaction, and thus of the session |
  * | `uniqueRow` | `INSERT` of a row with a unique key, committed | `DELETE` of the row |
  * | `none` | `SELECT`, which locks nothing | |
  *
- * An advisory lock is like a `row` as long as a client has a connection of its own: `pg_advisory_xact_lock` ends with the transaction,
- * `pg_advisory_lock` with the session, if it is not unlocked. Where the two differ is in {@link pooledLock}.
+ * An advisory lock behaves like `row` if each client has its own connection: `pg_advisory_xact_lock` ends with the
+ * transaction, and `pg_advisory_lock` with an unlock or the session. {@link pooledLock} shows where the two differ.
  *
- * **Promises**, with any lock but `none`: no update of the number is lost, however many connections die, for a client writes over the
- * connection over which it has locked; what it does over a connection that is dead does not happen. A `row` becomes free when
- * its client is gone.
+ * **Guarantees**, with any lock but `none`, that no update is lost, however many connections drop. A client writes over
+ * the connection on which it locked, and statements on a dead connection have no effect. A `row` lock is released when
+ * its client disappears.
  *
- * **Does not promise**, with a `row`, that a client that believes that it holds the lock does so: when the connection dies, the database
- * may notice first. So it is no protection for what is done *outside* of the database meanwhile. A `uniqueRow` is, and stays when its
- * client is gone, forever: an operator must judge whether that client is gone. Nor does any of them promise that a client knows whether it
- * has committed: the answer may be lost.
+ * **Does not guarantee**, with `row`, that a client holds the lock whenever it believes so: the database may notice a
+ * dropped connection first. The lock therefore does not protect work *outside* the database. A `uniqueRow` does, but it
+ * stays forever if its client disappears, so an operator must decide whether that client is gone. With any lock, a
+ * client may not know whether it committed, since the response can be lost.
  *
- * **Assumes** a database that does not fail, and one connection at a time between a client and it.
+ * **Assumes** that the database keeps its committed data, and that each client has one connection to it at a time.
  *
- * **Costs** 4 messages in 4 rounds: lock and read, and the answer; write and release, and the answer. For a transaction one forced write, for
- * a `uniqueRow` two.
+ * **Costs** 4 messages in 4 rounds: a request and a response to lock and read, and the same to write and release. A
+ * transaction forces one write, and a `uniqueRow` two.
  *
- * | the connection closes | and then |
+ * | when a connection closes | action |
  * |---|---|
- * | the database notices | it rolls back; it ends what ends with the session, and the next in the queue has the lock |
- * | the client notices | it does not know whether it has committed, if it was committing; it does not begin again by itself |
+ * | the database notices | rolls back, releases the session's locks, and grants the lock to the next client in the queue |
+ * | the client notices | does not retry; if it was committing, the outcome is unknown |
  *
- * | PostgreSQL | here | shown by |
+ * | PostgreSQL | result | shown by |
  * |---|---|---|
- * | a row lock ends with its transaction | so, and the next in the queue has it: no client starves | `row-3`, `row-dies-3`; otherwise `sabotage-silent-grant` |
- * | | a client may believe that it has the lock after that | `connection-dies` |
- * | a row that is inserted stays when its client is gone | so, and others wait for ever | `unique-row-owner-stops` |
- * | `SELECT` alone locks nothing | so: an update is lost | `read-unlocked` |
+ * | a row lock ends with its transaction | confirmed; the next client in the queue gets it, so none starves | `row-3`, `row-dies-3`; otherwise `sabotage-silent-grant` |
+ * | | a client may still believe that it holds the lock afterwards | `connection-dies` |
+ * | an inserted row outlives its client | confirmed; other clients wait forever | `unique-row-owner-stops` |
+ * | a plain `SELECT` locks nothing | confirmed; an update is lost | `read-unlocked` |
  *
- * A pool of connections is another matter, see {@link pooledLock}. **Not in the sources**: a bound on how often a client locks,
- * without which there would be no end to the states.
+ * For connection pools, see {@link pooledLock}. **Differences from the sources.** The number of acquisitions per client
+ * is bounded, to keep the state space finite.
  *
  * @module
  */
@@ -57,27 +57,27 @@ import { andThen, ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
-/** How a database keeps a lock. */
+/** The way in which the database stores a lock. */
 export const DatabaseLock = Schema.Literals(["row", "uniqueRow", "none"])
 /** The type of {@link DatabaseLock}. */
 export type DatabaseLock = typeof DatabaseLock.Type
 
 /** The messages between a client and a database. */
 export const DatabaseLockMessage = Schema.TaggedUnion({
-  /** Takes the lock, waiting for it, and reads the number. */
+  /** Waits for the lock, and reads the number. */
   LockAndRead: {},
-  /** The lock is taken, and this is the number. */
+  /** The lock is granted, with the current number. */
   Locked: { value: Schema.Int },
   /** Writes the number, commits, and releases the lock. */
   WriteAndRelease: { value: Schema.Int },
-  /** It is written. */
+  /** The write is committed. */
   Committed: {},
 })
 
 /**
- * A database with one number, 0 at first, and one lock.
+ * A database with one lock, and one number that starts at 0.
  *
- * @param lock - how it keeps the lock.
+ * @param lock - the way in which it stores the lock.
  *
  * @example
  * ```ts
@@ -135,10 +135,10 @@ export const lockingDatabase = (lock: DatabaseLock) => {
 }
 
 /**
- * A client of a database that locks. Its environment lets it `acquire` the lock; when it has it, it may do something outside of the
- * database, until its environment lets it `release` it with what it writes.
+ * A client of a database lock. After the input `acquire` succeeds, the application may work outside the database. The
+ * input `release` writes the update and releases the lock.
  *
- * @param entries - how often it takes the lock.
+ * @param entries - the number of times that it acquires the lock.
  *
  * @example
  * ```ts
@@ -156,13 +156,13 @@ export const databaseLockClient = (database: string, entries: number) => {
   const { due, input, next, process, send } = machine({
     volatile: {
       phase: LockPhase,
-      /** The number that it has read, while it holds the lock. */
+      /** The number that it read, while it holds the lock. */
       read: Schema.NullOr(Schema.Int),
-      /** How often it may lock yet. */
+      /** The remaining acquisitions. */
       entries: Schema.Int,
-      /** Of how many writes it knows that they were committed. */
+      /** The number of writes that it knows to be committed. */
       committed: Schema.Int,
-      /** Of how many writes it does not know whether they were. */
+      /** The number of writes with an unknown outcome. */
       uncertain: Schema.Int,
     },
     messages: DatabaseLockMessage,
@@ -197,11 +197,12 @@ export const databaseLockClient = (database: string, entries: number) => {
 }
 
 /**
- * A system in which clients `c1`, `c2`, … lock in a `database`.
+ * A system in which clients `c1`, `c2`, … use a lock in a `database`.
  *
- * @param definition - `lock`: how the database keeps the lock; `clients`: how many; `entries`: how often each locks; the `network`, of
- *   `connections`, and the `faults`, which are none unless given.
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there is no client, or one may not lock even once.
+ * @param definition - `lock`: the way in which the database stores the lock; `clients`: their number; `entries`:
+ *   acquisitions per client; the `network`, of `connections`; optional `faults`.
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients` or `entries` is not a positive
+ *   integer.
  *
  * @example
  * ```ts

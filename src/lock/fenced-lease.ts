@@ -1,34 +1,35 @@
 /**
  * # Lease with a fencing token
  *
- * A lock that ends by itself, and gives each holder a number that is greater than all before: the *fencing token*. The holder shows it in
- * every request to the resource that the lock protects, and the resource refuses a request with a smaller one than it has seen. So it does
- * not matter whether a client notices in time that its lease has ended. After Kleppmann, [*How to do distributed
- * locking*](https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html) (2016), section *Making the lock safe with
- * fencing*, and Burrows, *The Chubby lock service for loosely-coupled distributed systems* (OSDI 2006), section 2.4.
+ * A lease that gives each holder a monotonically increasing number, the *fencing token*. The holder sends the token
+ * with every request to the protected resource, which rejects any token lower than the highest that it has seen. Safety
+ * therefore does not depend on a client noticing in time that its lease has expired. Follows Kleppmann, [*How to do
+ * distributed locking*](https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html) (2016), section
+ * *Making the lock safe with fencing*, and Burrows, *The Chubby lock service for loosely-coupled distributed systems*
+ * (OSDI 2006), section 2.4.
  *
- * **Promises** that what the resource does for different holders never interleaves, and so that no update is lost: however slow messages
- * are, however long a client is paused, whichever processes crash, and whatever clocks show. The lease only sees to it that the lock
- * becomes free again. The resource tells a client that it refuses.
+ * **Guarantees** that the resource never interleaves the operations of different holders, so no update is lost. This
+ * holds under any message delay, process pause, crash or clock error. The lease only ensures that the lock becomes free
+ * again. The resource notifies a client whose request it rejects.
  *
- * **Assumes** that the server never gives a token twice, not even after a crash; that the resource forgets no token that it has seen;
- * and that it checks *every* request, also those that only read.
+ * **Assumes** that the server never issues a token twice, even after a crash; that the resource never forgets a token;
+ * and that it checks *every* request, including reads.
  *
- * **Does not promise** that only one client believes that it holds the lock: that takes bounds of time, and no client may be paused. Nor
- * anything of a resource that checks no tokens. Nor that every client gets the lock: the server has no queue, so one client may starve, as
+ * **Does not guarantee** that only one client believes that it holds the lock, which would need timing bounds and no
+ * pauses. It does not protect a resource that checks no tokens. The server has no queue, so a client can starve, as
  * with a {@link pessimisticLock}.
  *
- * | the resource checks the tokens of | and is used | shown by |
+ * | the resource checks the tokens of | result | shown by |
  * |---|---|---|
- * | all requests | by one after the other | `paused-2`, `slow-2`, `crashes-2` |
- * | writes alone | by a paused client until the next holder writes: a client that has read meanwhile overwrites that | `reads-unfenced-2` |
- * | none | by every client | `stale-write-2`, `lost-update-2` |
+ * | all requests | holders use it sequentially | `paused-2`, `slow-2`, `crashes-2` |
+ * | writes only | a paused client can write until the next holder does, which then overwrites that update | `reads-unfenced-2` |
+ * | none | any client can use it at any time | `stale-write-2`, `lost-update-2` |
  *
- * **Costs** 2 messages in 2 rounds to acquire the lock, as many to release it, and nothing more at the resource than without the token.
- * The server forces a write for each change of the owner, and the resource one for each new token.
+ * **Costs** 2 messages in 2 rounds to acquire the lock, and the same to release it. The token adds no message at the
+ * resource. The server forces a write for each change of owner, and the resource for each new token.
  *
- * **Not in the article**: it has only writes in its pictures. That reads must show the token too, follows from what a lock is for: the
- * holder writes what it has made of what it has read. Clients bound their requests, without which there would be no end to the states.
+ * **Differences from the article.** Its diagrams show only writes. Reads must carry the token too, because the holder's
+ * write depends on what it read. The number of requests per client can be bounded, to keep the state space finite.
  *
  * @module
  */
@@ -66,10 +67,10 @@ export const fencedLeaseProcesses = <N extends string>(
 /**
  * A system that uses a lease with a fencing token: a `server`, a `resource`, and clients `c1`, `c2`, ….
  *
- * @param definition - `clients`: how many; the `lease`, and the `term` for which a client relies on it; which tokens the resource checks:
- *   `fencing`; how many `requests` for the lock each client makes; the `network`, the `clock`, and the `faults`, which are none unless
- *   given.
- * @throws LeaseTooShort when the lease may end at the server while a client still relies on it, with these clocks.
+ * @param definition - `clients`: their number; the `lease`, with the `term` for which a client relies on it; `fencing`:
+ *   the requests whose tokens the resource checks; `requests`: lock requests per client; the `network`; the `clock`;
+ *   optional `faults`.
+ * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Locks: at most one client at a time may do something.
+ * Distributed locks, leases and leader election: protocols for mutual exclusion.
  *
  * @module touchstone/lock
  */

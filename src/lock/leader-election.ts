@@ -1,44 +1,44 @@
 /**
  * # Leader election by lease
  *
- * Several copies of a program run, and one of them leads. It has written its name into a record, and renews that again and again; when the
- * record has not changed for the duration of a lease, another one takes it. After the package
- * [`leaderelection`](https://pkg.go.dev/k8s.io/client-go/tools/leaderelection) of client-go, the library of Kubernetes, and
+ * Several replicas of a program run, and one of them leads. The leader writes its name into a shared record and renews
+ * it periodically. If the record does not change for the lease duration, another replica takes over. Follows the
+ * package [`leaderelection`](https://pkg.go.dev/k8s.io/client-go/tools/leaderelection) of Kubernetes' client-go, and
  * Gray and Cheriton, *Leases* (SOSP 1989).
  *
- * **Promises** that no two believe that they lead, and that another one may lead when the leader is gone.
+ * **Guarantees** that no two candidates believe that they lead, and that another can take over when the leader fails.
  *
- * **Assumes** that messages take no longer than is known, that clocks run apart no further than is known, and that no leader is paused.
- * Then a leader that gets no answer to a renewal steps down before any other may take over.
+ * **Assumes** known bounds on message delay and clock drift, and that no leader is paused. A leader whose renewal gets
+ * no response then steps down before another can take over.
  *
- * **Does not promise** that without these: the package itself says that it does not guarantee that only one client acts as a leader. What a
- * leader does to others needs a fencing token; the record's version is one.
+ * **Does not guarantee** a single leader without these assumptions, as the package's documentation also states. A
+ * leader's actions on other systems need a fencing token, and the record's version can serve as one.
  *
- * | what is | must be |
+ * | setting | constraint |
  * |---|---|
- * | `retryPeriod`: every copy looks at the record so often | at least 1 |
- * | `renewDeadline`: a leader tries for so long to renew its lease, and begins a `retryPeriod` after the last renewal | more than 1.2 × `retryPeriod`, and than four messages take |
- * | `duration`: without a change of the record for so long, others may lead | more than `retryPeriod`, `renewDeadline` and the longest delay together: {@link leastDuration} |
- * | `timeout`: a copy that gets no answer from the record for so long looks at it again | at least 1; less than an answer takes costs messages |
+ * | `retryPeriod`: the interval at which each candidate polls the record | at least 1 |
+ * | `renewDeadline`: how long a leader tries to renew, starting one `retryPeriod` after the last renewal | more than 1.2 × `retryPeriod`, and more than four message delays |
+ * | `duration`: how long the record must be unchanged before another candidate may lead | more than the sum of `retryPeriod`, `renewDeadline` and the maximum delay: {@link leastDuration} |
+ * | `timeout`: how long a candidate waits for the store before polling again | at least 1; less than a round trip wastes messages |
  *
- * | client-go | here | shown by |
+ * | client-go | result | shown by |
  * |---|---|---|
- * | a leader waits for `RetryPeriod` after a renewal, and only then counts `RenewDeadline` | so: it leads for the sum of both | `in-time-2`; where the lease is shorter, `wait-forgotten-2` |
- * | when a leader is gone, another one leads | so, in the end | `elected-again-2`; otherwise `sabotage-never-over` |
- * | `LeaseDuration` must be greater than `RenewDeadline` | that is not enough: the wait and the delay come on top | `no-margin-2` |
- * | `RenewDeadline` must be greater than 1.2 × `RetryPeriod`, or it is refused | a warning, or refused with `strict` | `healthy-1`; otherwise `too-short-to-renew-1` |
- * | 15, 10 and 2 seconds are usual | safe, as long as a message takes less than 3 seconds | |
- * | only one's own clock says whether the lease of another is over | so | `stamp-with-skew-2`, `stamp-store-crashes-2` |
+ * | a leader waits for `RetryPeriod` after a renewal, and only then counts `RenewDeadline` | confirmed: it leads for the sum of both | `in-time-2`; with a shorter lease, `wait-forgotten-2` |
+ * | when a leader fails, another takes over | confirmed, eventually | `elected-again-2`; otherwise `sabotage-never-over` |
+ * | `LeaseDuration` must be greater than `RenewDeadline` | insufficient: the retry period and the delay must be added | `no-margin-2` |
+ * | `RenewDeadline` must be greater than 1.2 × `RetryPeriod`, or it is rejected | a warning here, or an error with `strict` | `healthy-1`; otherwise `too-short-to-renew-1` |
+ * | the defaults are 15, 10 and 2 seconds | safe if a message takes less than 3 seconds | |
+ * | a candidate uses only its own clock to decide that a lease has expired | confirmed to be necessary | `stamp-with-skew-2`, `stamp-store-crashes-2` |
  *
- * **A lease is judged by its change**, and not by the time that is written in it: that is a time of *another* machine's clock. A candidate
- * counts from when it has seen the record change, by its own clock. That is later than it was, and so the candidate is late and never
- * early. A candidate that compares the stamp with its own clock needs clocks that show the same, and a store that is always there: while it
- * is down, an update waits for it, and its stamp grows old.
+ * **Expiry is measured from an observed change**, not from the timestamp in the record, which comes from *another*
+ * machine's clock. A candidate counts on its own clock from the moment it sees the record change. That is after the
+ * actual change, so the candidate can be late but never early. Comparing the timestamp with the local clock requires
+ * synchronised clocks and a store that is always up: while the store is down, a pending update's timestamp grows stale.
  *
- * **Costs** 4 messages in 4 rounds for each renewal, and 2 messages for each look of a candidate.
+ * **Costs** 4 messages in 4 rounds per renewal, and 2 messages per poll.
  *
- * **Not in the package**: a leader there may write without reading first, and it may give the lease back when it stops. Candidates bound
- * their updates, without which there would be no end to the states.
+ * **Differences from the package.** There, a leader may write without reading first, and may release the lease when it
+ * shuts down. Here the number of updates can be bounded, to keep the state space finite.
  *
  * @module
  */
@@ -59,40 +59,44 @@ export { leaderElectionCandidate, type LeaderLease } from "./leader-election/can
 export { LeaderElectionMessage } from "./leader-election/message.ts"
 export { leaderElectionStore } from "./leader-election/store.ts"
 
-/** Another one may lead before a leader has stepped down. */
+/** The lease is so short that another candidate can take over before the leader has stepped down. */
 export class NoTimeToStepDown extends Data.TaggedError("NoTimeToStepDown")<{
   readonly duration: number
   readonly renewDeadline: number
   readonly retryPeriod: number
-  /** The least that the duration must be. */
+  /** The minimum safe duration. */
   readonly least: number
 }> {
   override get message(): string {
     const after = this.retryPeriod + this.renewDeadline
-    return `a leader may be told of a renewal late, and steps down ${after} ticks after that, when its lease of ${this.duration} ` +
-      `may be over for others; give a duration of ${this.least} or more, or say mayOverlap if that is what you want`
+    return `a leader may receive a renewal late, and steps down ${after} ticks after that, when its lease of ${this.duration}` +
+      `may have expired for others; ${
+        this.least === Infinity ? "no duration is safe with these clocks" : `give a duration of ${this.least} or more`
+      }, or set mayOverlap to allow it`
   }
 }
 
-/** A leader has no time to renew its lease: it steps down although nothing fails. */
+/** The `renewDeadline` is too short for a renewal, so a leader steps down although nothing has failed. */
 export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
   readonly renewDeadline: number
   readonly retryPeriod: number
 }> {
   override get message(): string {
-    return `a leader steps down although nothing fails: it tries to renew its lease for ${this.renewDeadline} ticks, and looks at the record every ` +
-      `${this.retryPeriod}; give a renewDeadline of more than 1.2 × the retryPeriod, as client-go asks for`
+    return `a leader steps down although nothing fails: it tries to renew its lease for ${this.renewDeadline} ticks, and polls the record every` +
+      `${this.retryPeriod}; give a renewDeadline of more than 1.2 × the retryPeriod, as client-go requires`
   }
 }
 
 /**
- * The least duration after which others may lead: a leader that hears of a renewal late has stepped down by then.
+ * The minimum safe lease duration: by then, even a leader that received its renewal late has stepped down. Like
+ * {@link leastLease}, it rounds up, so it is safe in continuous time too.
  *
- * A stamp is older than the renewal by the time that its message took, and is compared with another clock, which may have run away from
- * that of the leader all the time up to the horizon.
+ * With `judgedBy: "stamp"`, the timestamp is older than the renewal by one message delay, and is compared with another
+ * clock, which may have drifted from the leader's for the whole time up to the horizon. Without a horizon, drifting
+ * clocks diverge without bound, and the result is `Infinity`.
  *
- * @param lease - without a `retryPeriod` it is taken to be as long as the `renewDeadline`: client-go allows no such long one.
- * @param delay - how long messages take.
+ * @param lease - `retryPeriod` defaults to the `renewDeadline`, which is more than client-go allows.
+ * @param delay - the message delay, in ticks of the global clock.
  *
  * @example
  * ```ts
@@ -118,10 +122,11 @@ export const leastDuration = (
 /**
  * A system that elects a leader by a lease: a `store`, and candidates `c1`, `c2`, ….
  *
- * @param definition - `candidates`: how many; the `lease`, and `mayOverlap`, which permits one without time to step down; how many
- *   `updates` of the record each candidate makes; the `network`, whose delay must be known; the `clock`, and the `faults`, which are none
- *   unless given. With `strict` it refuses each lease with which two may lead, or none for long. Without it, a duration that only forgets
- *   the `retryPeriod`, and a `renewDeadline` that is too short, are a warning in the report.
+ * @param definition - `candidates`: their number; the `lease`; `mayOverlap` allows a lease that leaves no time to step
+ *   down; `updates`: the maximum updates of the record per candidate; the `network`, with a bounded delay; the `clock`;
+ *   optional `faults`. `strict` rejects every lease that allows two leaders or makes a healthy leader step down.
+ *   Without it, a duration that only omits the `retryPeriod`, or a `renewDeadline` that is too short, gives a warning
+ *   in the report.
  * @throws {@link NoTimeToStepDown}; {@link NoTimeToRenew} if it is `strict`.
  *
  * @example

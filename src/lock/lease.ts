@@ -1,11 +1,11 @@
 /**
- * Leases: a lock that ends by itself. Gray and Cheriton, *Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache
- * Consistency* (SOSP 1989), say what it rests on: bounds of how far clocks run apart.
+ * Leases: locks that expire automatically. They depend on a bound on clock drift: Gray and Cheriton, *Leases: An
+ * Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency* (SOSP 1989).
  *
- * Two clocks measure a lease. The client stops to rely on it after a *term*, counted from when it has *asked* for it: it cannot know when
- * it was granted, but not before that. The server counts from when it has *granted* it. So the client is always early, however long the
- * messages take, as long as the clock of the one does not run away from that of the other: that is what the margin between term and
- * lease is for.
+ * Two clocks measure a lease. The client relies on it for a *term* that starts when it *sends* the request, the
+ * earliest moment at which the lease can have been granted. The server counts from the *grant*. The client therefore
+ * always stops first, whatever the message delay, provided that the clocks do not drift too far apart. The margin
+ * between the term and the lease covers that drift.
  *
  * @module
  */
@@ -14,38 +14,44 @@ import { range } from "../model/domain.ts"
 import { type Clock, clock as clockOf } from "../system/clock.ts"
 import { wholeTicks } from "../system/ticks.ts"
 
-/** How long a lock is granted, and for how long a client relies on it. */
+/** The duration of a lease at the server, and the term for which a client relies on it. */
 export interface Lease {
-  /** In ticks of the client's clock, from when it has asked. */
+  /** In ticks of the client's clock, from sending the request. */
   readonly term: number
-  /** In ticks of the server's clock, from when it has granted. */
+  /** In ticks of the server's clock, from the grant. */
   readonly lease: number
-  /** Permits a lease that is too short. Nothing is safe then; it shows why there must be a margin. */
+  /** Allows a lease that is too short. This is unsafe, and serves only to show why a margin is needed. */
   readonly mayOverlap?: boolean
 }
 
-/** A lease may end at the server while a client still relies on it. */
+/** A lease can expire at the server while a client still relies on it. */
 export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
   readonly term: number
   readonly lease: number
-  /** The least that the lease must be; `Infinity` where none is long enough. */
+  /** The minimum safe lease, or `Infinity` if there is none. */
   readonly least: number
 }> {
   override get message(): string {
-    const remedy = this.least === Infinity ? "give their jumps a total" : `give a lease of ${this.least} or more`
-    return `a lease of ${this.lease} ticks may end at the server while a client still relies on it for its term of ${this.term}, with ` +
-      `clocks that run apart as these do; ${remedy}, or say mayOverlap if that is what you want`
+    const remedy = this.least === Infinity
+      ? "give the clock jumps a finite total"
+      : `give a lease of ${this.least} or more`
+    return `a lease of ${this.lease} ticks may expire at the server while a client still relies on it for its term of ${this.term}, with` +
+      `these clocks; ${remedy}, or set mayOverlap to allow it`
   }
 }
 
 /**
- * The least lease that is longer than a client relies on it: how far the fastest clock goes on until the slowest one has shown the
- * term, and the client's timer, which may be late, has fired; and one tick more, since what happens in the same tick happens in any
- * order. Clocks with a skew may each be set forward or back by twice the skew meanwhile, from one end of it to the other. Each jump may set back the
- * client's clock or set forward the server's, whichever is worse; where there is no bound to jumps that do, no lease is long enough, and it is
- * `Infinity`.
+ * The minimum lease that outlasts a client's term. It is the time that the fastest clock advances until the slowest
+ * clock has measured the term and the client's timer has fired, possibly late, plus one tick, because events within a
+ * tick are unordered. With a skew, each clock can move by twice the skew in the meantime. Each jump either sets the
+ * client's clock back or the server's forward, whichever is worse. With unbounded jumps no lease is long enough, and
+ * the result is `Infinity`.
  *
- * @param term - for how many ticks of its clock the client relies on it.
+ * The result is rounded up to whole ticks of the global clock, so it is also safe for real clocks, which run
+ * continuously. It can exceed the continuous minimum by up to `rate.max` ticks: a term of 150 with rates of 99 to 100
+ * gives 201, where 153 would do.
+ *
+ * @param term - how long the client relies on the lease, in ticks of its own clock.
  *
  * @example
  * ```ts
@@ -72,8 +78,8 @@ export const leastLease = (term: number, clock: Clock): number => {
  * Checks that a lease is long enough for its term, and returns it.
  *
  * @param clock - the clocks of the client and of the server.
- * @throws {@link LeaseTooShort} when it is not, unless it `mayOverlap`; InvalidDefinition when a time is not a whole number of
- *   ticks, at least 1, or the clocks are none.
+ * @throws {@link LeaseTooShort} when it is too short and `mayOverlap` is not set; InvalidDefinition when a time is not
+ *   a positive integer, or the clock is invalid.
  *
  * @example
  * ```ts

@@ -1,44 +1,47 @@
 /**
  * # Maekawa
  *
- * Mutual exclusion with the leave of some √*n* nodes in the place of all. Each node asks a *request set* of its own; any two of these
- * have a member in common, which gives its leave to one node at a time. After Maekawa, *A √N algorithm for mutual exclusion in
- * decentralized systems* (ACM TOCS 3(2), 1985).
+ * Quorum-based mutual exclusion, in which a node needs the permission of about √*n* nodes instead of all. Each node
+ * asks its own *request set*. Any two request sets share a member, which grants its permission to one node at a time.
+ * Follows Maekawa, *A √N algorithm for mutual exclusion in decentralized systems* (ACM TOCS 3(2), 1985).
  *
- * **Promises.** No two nodes hold the lock at once, and of the nodes that wait one gets it, as long as the holder releases it.
+ * **Guarantees.** No two nodes hold the lock concurrently. One of the waiting nodes gets it, provided that the holder
+ * releases it.
  *
- * **Assumes** that every message arrives, once, and those from one node to another in their order; and that no node fails.
+ * **Assumes** reliable FIFO channels without duplication, and no node failures.
  *
- * **Does not promise** the order of the requests among all nodes: only members of a request set order those that they know.
+ * **Does not guarantee** a global order of requests: each member of a request set orders only those that it receives.
  *
- * **Costs**, where request sets have *K* members, the node itself among them: `3(K − 1)` messages where no other node competes (request,
- * locked, release), and some `5(K − 1)` where all do (inquire, relinquish, locked again; or failed). With the points and lines of a
- * projective plane, `n = K(K − 1) + 1`, so *K* is some √*n*. A message to itself is not counted. No node writes to a disk.
+ * **Costs**, for request sets of *K* members including the node itself: `3(K − 1)` messages without contention
+ * (request, locked, release), and about `5(K − 1)` when all nodes compete (inquire, relinquish, locked again; or
+ * failed). With the points and lines of a projective plane, `n = K(K − 1) + 1`, so *K* is about √*n*. Messages to the
+ * node itself are not counted. No node writes to a disk.
  *
- * | in its plain form | then |
+ * | basic form | consequence |
  * |---|---|
- * | a member gives its leave to the node that asks first, and lets all others wait | three nodes, each with the leave of one member and waiting for that of the next, wait forever |
+ * | a member grants its permission to the first requester, and queues the others | deadlock: three nodes each hold one permission and wait for the next |
  *
- * So a member that has given its leave, and then hears of an earlier request, *inquires* of the node that has it. A node that cannot get
- * the lock now, since another member has answered that it *failed*, *relinquishes* the leave.
+ * To avoid this, a member that has granted its permission and then receives an earlier request *inquires* of the
+ * current grantee. A node that cannot get the lock now, because another member has answered *failed*, *relinquishes*
+ * the permission.
  *
- * | message | a member |
+ * | message | meaning |
  * |---|---|
- * | `Locked` | gives its leave |
- * | `Failed` | says that an earlier request goes first |
- * | `Inquire` | asks for its leave back, unless the lock will be had |
+ * | `Locked` | the member grants its permission |
+ * | `Failed` | an earlier request goes first |
+ * | `Inquire` | the member asks for its permission back, unless the node is going to get the lock |
  *
- * | the paper | here | shown by |
+ * | the paper | result | shown by |
  * |---|---|---|
- * | no two hold the lock at once | so, if no member forgets to which node it has given its leave | `all-compete-3`; otherwise `leave-forgotten` |
- * | in its plain form it deadlocks | so | `plain-form-deadlocks` |
- * | with `Inquire` and `Relinquish` it does not | it does; not so here, where members also answer `Failed` to a node that is overtaken | `published-form-deadlocks`; `all-ask-two-3` |
- * | no node starves | so: each node that waits has the lock in the end, if each holder releases it | `all-compete-3`, `two-compete-twice-3`; otherwise `never-released` |
+ * | no two nodes hold the lock concurrently | confirmed, if no member forgets its grant | `all-compete-3`; otherwise `leave-forgotten` |
+ * | the basic form deadlocks | confirmed | `plain-form-deadlocks` |
+ * | `Inquire` and `Relinquish` prevent deadlock | refuted; this implementation avoids it by also sending `Failed` to an overtaken node | `published-form-deadlocks`; `all-ask-two-3` |
+ * | no node starves | confirmed, if each holder releases the lock | `all-compete-3`, `two-compete-twice-3`; otherwise `never-released` |
  *
- * **Not in the paper**: a member also tells a request that it `Failed` when a still earlier one overtakes it in the queue. Without that
- * the node goes on believing that it is next, relinquishes nothing, and there is a deadlock again; that the algorithm as published has
- * one is known since Sanders, *The information structure of distributed mutual exclusion algorithms* (ACM TOCS 5(3), 1987). Nor a
- * bound on how often a node enters, without which there would be no end to the states.
+ * **Differences from the paper.** A member also sends `Failed` to a queued request when an earlier one overtakes it.
+ * Without this, the overtaken node still expects to be next and relinquishes nothing, which deadlocks. The deadlock of
+ * the published algorithm has been known since Sanders, *The information structure of distributed mutual exclusion
+ * algorithms* (ACM TOCS 5(3), 1987). The number of entries per node is bounded, to keep the state space finite.
  *
  * @module
  */
@@ -56,18 +59,18 @@ import { LockPhase } from "./phase.ts"
 /** The messages of Maekawa's algorithm. */
 export const MaekawaMessage = Schema.TaggedUnion({
   Request: { number: Schema.Int },
-  /** A member gives its leave. */
+  /** A member grants its permission. */
   Locked: {},
   /** An earlier request goes first. */
   Failed: {},
-  /** A member asks for its leave back. */
+  /** A member asks for its permission back. */
   Inquire: {},
-  /** It gets it back. */
+  /** A node returns the permission. */
   Relinquish: {},
   Release: {},
 })
 
-/** A request as the members of a request set know it. */
+/** A request, as the members of a request set store it. */
 export const MaekawaRequest = Schema.Struct({ number: Schema.Int, from: Schema.String })
 /** The type of {@link MaekawaRequest}. */
 export type MaekawaRequest = typeof MaekawaRequest.Type
@@ -79,11 +82,11 @@ const inOrder = (requests: ReadonlyArray<MaekawaRequest>): ReadonlyArray<Maekawa
   requests.toSorted((one, other) => isEarlier(one, other) ? -1 : 1)
 
 /**
- * A node of Maekawa's algorithm: it asks for the lock, and is a member of request sets. Its environment lets it `acquire` the lock and
- * `release` it.
+ * A node of Maekawa's algorithm, which both requests the lock and serves as a member of request sets. Its inputs are
+ * `acquire` and `release`.
  *
- * @param requestSet - the nodes whose leave it needs; itself, if it is among them.
- * @param entries - how often it asks for the lock.
+ * @param requestSet - the nodes whose permission it needs, which may include itself.
+ * @param entries - the number of times that it requests the lock.
  *
  * @example
  * ```ts
@@ -101,21 +104,21 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
   const node = machine({
     volatile: {
       phase: LockPhase,
-      /** How often it may ask yet. */
+      /** The remaining requests. */
       entries: Schema.Int,
-      /** The highest number of a request that it has sent or received. */
+      /** The highest request number that it has sent or received. */
       highest: Schema.Int,
-      /** Who has given it their leave. */
+      /** The members that have granted it their permission. */
       locked: Schema.Array(Schema.String),
-      /** Who lets another go first. */
+      /** The members that have put another request first. */
       failed: Schema.Array(Schema.String),
-      /** Who has asked for their leave back, and waits until it knows whether it will get the lock. */
+      /** The members whose `Inquire` is deferred until it knows whether it will get the lock. */
       inquired: Schema.Array(Schema.String),
-      /** As a member of request sets, to whom it has given its leave. */
+      /** As a member: the request that holds its permission. */
       lockedFor: Schema.NullOr(MaekawaRequest),
-      /** Who waits for its leave, the earliest first. */
+      /** As a member: the waiting requests, earliest first. */
       queue: Schema.Array(MaekawaRequest),
-      /** Whether it has asked for its leave back. */
+      /** As a member: whether it has asked for its permission back. */
       inquires: Schema.Boolean,
     },
     messages: MaekawaMessage,
@@ -214,14 +217,14 @@ export class RequestSetsDoNotIntersect extends Data.TaggedError("RequestSetsDoNo
   override get message(): string {
     return `the request sets {${this.one.join(", ")}} and {${
       this.other.join(", ")
-    }} have no member in common, so two nodes could hold the lock at once; let any two share one`
+    }} have no member in common, so two nodes could hold the lock concurrently; make every two sets intersect`
   }
 }
 
 /**
- * Request sets as the lines of a finite projective plane: that of the node `i` are the nodes `i + d`, modulo their number, for all
- * numbers `d` of a perfect difference set (Singer, Transactions of the AMS 43(3), 1938). Such are `0, 1` for 3 nodes, `0, 1, 3` for 7 and
- * `0, 1, 3, 9` for 13.
+ * Builds request sets from the lines of a finite projective plane. The set of node `i` contains the nodes `i + d`,
+ * modulo the number of nodes, for each `d` of a perfect difference set (Singer, Transactions of the AMS 43(3), 1938).
+ * Examples are `0, 1` for 3 nodes, `0, 1, 3` for 7, and `0, 1, 3, 9` for 13.
  *
  * @param differences - the difference set.
  *
@@ -239,12 +242,13 @@ export const lines = (
   nodes.map((_, index) => differences.map((difference) => nodes[(index + difference) % nodes.length] as string))
 
 /**
- * A system of nodes `p1`, `p2`, … that exclude each other by Maekawa's algorithm.
+ * A system of nodes `p1`, `p2`, … that run Maekawa's algorithm.
  *
- * @param definition - `requestSets`: for each node, whom it asks; `entries`: how often it does; the `network`, which keeps the order, and
- *   the `faults`, which are none unless given.
- * @throws {@link RequestSetsDoNotIntersect} when two of the request sets have no member in common, and {@link touchstone!InvalidDefinition
- *   | InvalidDefinition} when there are fewer than two, when one has a node twice or somebody that is no node, or when no node may enter.
+ * @param definition - `requestSets`: the request set of each node; `entries`: the number of requests of each node; the
+ *   `network`, which must be FIFO; optional `faults`.
+ * @throws {@link RequestSetsDoNotIntersect} when two request sets are disjoint, and
+ *   {@link touchstone!InvalidDefinition | InvalidDefinition} when there are fewer than two, when one has a duplicate or
+ *   unknown node, or when no node has any entries.
  *
  * @example
  * ```ts
@@ -258,7 +262,7 @@ export const lines = (
  */
 export const maekawa = <N extends Network>({ entries, faults = {}, network, requestSets }: {
   readonly requestSets: ReadonlyArray<ReadonlyArray<string>>
-  /** Of nodes for which nothing is given, never. */
+  /** A node without an element in this list never requests the lock. */
   readonly entries: ReadonlyArray<number>
   readonly network: N
   readonly faults?: Faults

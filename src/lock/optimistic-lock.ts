@@ -1,41 +1,44 @@
 /**
  * # Optimistic lock
  *
- * No client waits. To change a record, a client reads it, computes, and writes on the condition that the record has not changed since. If
- * it has, the store refuses the write, and the client begins again with what is there now. After Kung and Robinson, *On Optimistic Methods
- * for Concurrency Control* (ACM TODS 6(2), 1981), for one record, whose read set is validated by its version. `If-Match` with an entity tag
- * is the same in HTTP (RFC 9110, section 13.1.1), a version column in object-relational mappers.
+ * Optimistic concurrency control, in which no client waits. A client reads a record, computes, and writes with a
+ * compare-and-set that succeeds only if the record is unchanged. On a conflict, the client retries with the current
+ * value. Follows Kung and Robinson, *On Optimistic Methods for Concurrency Control* (ACM TODS 6(2), 1981), for a single
+ * record whose read set is validated by its version. HTTP's `If-Match` with an entity tag (RFC 9110, section 13.1.1)
+ * and the version columns of object-relational mappers work in the same way.
  *
- * **Promises.** No update is lost: each one that was acknowledged is in the record once, and each other one at most once. A write is
- * refused only because another one took place, so of the clients that compete one always succeeds.
+ * **Guarantees.** No update is lost: each acknowledged update is applied exactly once, and every other at most once. A
+ * write is rejected only because another succeeded, so one of the competing clients always makes progress.
  *
- * **Assumes** that the store compares and writes in one atomic step, keeps the record through a crash, and never uses a version again; and
- * that a refusal does not overtake an acknowledgement, where a write may arrive twice: the second arrival is refused because of the first,
- * and a client that hears of the refusal alone updates the record again. Messages may be lost, and every process may crash.
+ * **Assumes** that the store compares and writes atomically, persists the record, and never reuses a version. If writes
+ * can be duplicated, a rejection must not overtake an acknowledgement: the duplicate is rejected because of the
+ * original, and a client that sees only the rejection applies its update again. Messages may be lost, and any process
+ * may crash.
  *
- * **Does not promise** that a given client ever succeeds: one whose reads are always outdated by the time it writes *starves*, and
- * the more compete, the more work is thrown away. Nor that a client knows what it has done: when the answer to a write is lost, the
- * write may have taken place or not. To send it once more does no harm; but a refusal says nothing then.
+ * **Does not guarantee** that a given client ever succeeds. One whose reads are always stale by the time it writes
+ * *starves*, and more contention wastes more work. If the response to a write is lost, the client does not know whether
+ * the write took effect. Resending it is harmless, but a rejection then proves nothing.
  *
- * **Costs** 4 messages in 4 rounds (read, value, compare-and-set, answer), and 2 messages more for each conflict. One forced write.
+ * **Costs** 4 messages in 4 rounds (read, value, compare-and-set, response), plus 2 messages per conflict. There is one
+ * forced write.
  *
- * | the store compares | and then |
+ * | the store compares | result |
  * |---|---|
  * | the version | no update is lost |
- * | the value | a write that arrives twice takes place twice, when another client has brought the old value back in between (*ABA*) |
- * | nothing | of two that have read the same, the later write takes away the earlier: the *lost update* |
+ * | the value | a duplicated write is applied twice if another client has restored the old value in between (the *ABA problem*) |
+ * | nothing | if two clients read the same value, the later write overwrites the earlier (a *lost update*) |
  *
- * A value that has come back does no harm to a client that computes from the value alone, and whose writes arrive once. It harms all
- * others. The best known example compares the head of a linked list, while what comes after it has changed.
+ * A restored value is harmless only if the client computes from the value alone and its writes are never duplicated.
+ * The best-known counterexample compares the head of a linked list whose tail has changed.
  *
- * | the paper | here | shown by |
+ * | the paper | result | shown by |
  * |---|---|---|
- * | a client that was overtaken begins again, and no update is lost | so, if versions are compared | `conflict-3`; otherwise `lost-update`, `aba` |
- * | of the clients that compete one succeeds | so | `conflict-3`; otherwise `sabotage-nobody-succeeds` |
- * | a transaction may starve | so: one that is disturbed again and again never succeeds. It does when it is left undisturbed | `starves`; `undisturbed-in-the-end-2` |
+ * | a client retries after a conflict, and no update is lost | confirmed, if versions are compared | `conflict-3`; otherwise `lost-update`, `aba` |
+ * | one of the competing clients succeeds | confirmed | `conflict-3`; otherwise `sabotage-nobody-succeeds` |
+ * | a transaction may starve | confirmed: a client that conflicts repeatedly never succeeds, but it does once the contention ends | `starves`; `undisturbed-in-the-end-2` |
  *
- * **Not in the paper**: a bound on how often a client tries, without which there would be no end to the states; the number of the
- * attempt in its write and in the answer, without which an answer that arrives again is taken for one to a later attempt.
+ * **Differences from the paper.** The number of attempts is bounded, to keep the state space finite. Writes and
+ * responses carry the attempt number, so that a duplicated response is not mistaken for that of a later attempt.
  *
  * @module
  */
@@ -49,7 +52,7 @@ import type { Network } from "../system/network.ts"
 import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 
-/** What a store compares before it writes. */
+/** The part of the record that a store compares before it writes. */
 export const OptimisticComparison = Schema.Literals(["version", "value", "nothing"])
 /** The type of {@link OptimisticComparison}. */
 export type OptimisticComparison = typeof OptimisticComparison.Type
@@ -57,24 +60,24 @@ export type OptimisticComparison = typeof OptimisticComparison.Type
 /** The messages of an optimistic lock. */
 export const OptimisticLockMessage = Schema.TaggedUnion({
   Read: {},
-  /** What is in the record. */
+  /** The current content of the record. */
   Current: { value: Schema.Int, version: Schema.Int },
-  /** Writes the `value`, if the record is still what the client has read. */
+  /** Writes `value` if the record still matches what the client read. */
   CompareAndSet: {
     attempt: Schema.Int,
     read: Schema.Struct({ value: Schema.Int, version: Schema.Int }),
     value: Schema.Int,
   },
-  /** The write of this attempt has taken place. */
+  /** The write of this attempt succeeded. */
   Written: { attempt: Schema.Int },
-  /** The write of this attempt was refused; this is in the record. */
+  /** The write of this attempt was rejected. The response carries the current record. */
   Refused: { attempt: Schema.Int, value: Schema.Int, version: Schema.Int },
 })
 
 /**
- * A store with one record, a number that is 0 at first.
+ * A store with one record, a number that starts at 0.
  *
- * @param compares - what of the record must still be as the client has read it.
+ * @param compares - the part of the record that must be unchanged since the client read it.
  *
  * @example
  * ```ts
@@ -111,18 +114,18 @@ export const optimisticStore = (compares: OptimisticComparison) => {
 }
 
 /**
- * How far a client is: it is `reading`, then `writing` until it is answered. In the end it has `updated` the record, or has
- * `givenUp` since all its writes were refused. After a crash it does not know which: `unknown`.
+ * The phase of a client: `reading`, then `writing` until it receives a response. It ends as `updated`, or as `givenUp`
+ * if all its writes were rejected. After a crash, the outcome is `unknown`.
  */
 export const OptimisticPhase = Schema.Literals(["reading", "writing", "updated", "givenUp", "unknown"])
 /** The type of {@link OptimisticPhase}. */
 export type OptimisticPhase = typeof OptimisticPhase.Type
 
 /**
- * A client that adds a number to the record, once. It begins at the start.
+ * A client that adds a number to the record once, starting immediately.
  *
- * @param update - what it adds.
- * @param maxAttempts - how often it writes before it gives up.
+ * @param update - the number to add.
+ * @param maxAttempts - the maximum number of writes before it gives up.
  *
  * @example
  * ```ts
@@ -141,7 +144,7 @@ export const optimisticClient = (store: string, update: number, maxAttempts: num
   const { next, process, send } = machine({
     volatile: {
       phase: OptimisticPhase,
-      /** How many of its writes were refused: the number of the present attempt. */
+      /** The number of its rejected writes, which is also the current attempt number. */
       refusals: Schema.Int,
     },
     messages: OptimisticLockMessage,
@@ -184,10 +187,10 @@ export const optimisticLockProcesses = <N extends string>(
 /**
  * A system in which clients `c1`, `c2`, … each update the record of a `store` once.
  *
- * @param definition - `updates`: what each client adds; `maxAttempts`: how often each writes before it gives up; `compares`: what the
- *   store compares, the version unless given; the `network` and the `faults`, which are none unless given.
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there is no client, when an update is no whole number or
- *   is 0, or when a client may not write even once.
+ * @param definition - `updates`: the number that each client adds; `maxAttempts`: the maximum writes per client;
+ *   `compares`: what the store compares (default: the version); the `network`; optional `faults`.
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there is no client, an update is 0 or not an
+ *   integer, or `maxAttempts` is not a positive integer.
  *
  * @example
  * ```ts

@@ -1,22 +1,22 @@
 /**
  * # Pessimistic lock
  *
- * A lock on one server, with a lease: it is set only if it is free, in one atomic step with its expiry; it has an owner token, and only a
- * client that shows that may extend or release it. After the documentation of Redis, [*Distributed Locks with
- * Redis*](https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/), section *Correct Implementation with a Single
- * Instance*, and Gray and Cheriton, *Leases* (SOSP 1989).
+ * A lock with a lease on a single server. It is acquired only if it is free, atomically with its expiry. Only the
+ * client with the matching owner token can extend or release it. Follows the Redis documentation, [*Distributed Locks
+ * with Redis*](https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/), section *Correct
+ * Implementation with a Single Instance*, and Gray and Cheriton, *Leases* (SOSP 1989).
  *
- * **Promises** that no two clients believe that they hold the lock, that only the owner releases it, that an extension comes too late or
- * extends the owner's own lease, and that a lock whose owner has crashed is free again when the lease has ended: with any delay of
- * messages, with loss and duplication, and with crashes of clients and of the server.
+ * **Guarantees** that no two clients believe that they hold the lock, that only the owner releases it, that an
+ * extension either fails or extends the owner's own lease, and that a crashed owner's lock becomes free when the lease
+ * expires. This holds under any message delay, loss and duplication, and crashes of clients and the server.
  *
- * **Assumes** that clocks run apart by no more than a known factor; that a client that is up looks at its clock in time; and that the server
- * forgets nothing in a crash.
+ * **Assumes** a known bound on clock drift, that a live client checks its clock in time, and that the server's state
+ * survives crashes.
  *
- * **Does not promise** anything of a client that is *paused while it holds the lock*: it wakes up, and believes what it believed before. A
- * client that is paused earlier looks at its clock when the answer arrives, and knows better. Nor of the resource that the lock protects:
- * what a client has sent there may arrive when its lease has ended. For both see the lease with a fencing token. Nor that every client gets
- * the lock, however often it asks.
+ * **Does not guarantee** mutual exclusion if a client is *paused while it holds the lock*: when it resumes, it still
+ * believes that it is the holder. (A client that is paused earlier checks its clock when the response arrives.) Nor
+ * does it protect the resource, since a client's request can arrive there after the lease has expired. A lease with a
+ * fencing token solves both problems. A client can also starve, however often it retries.
  *
  * | `SET … NX EX` and two scripts | here |
  * |---|---|
@@ -24,26 +24,26 @@
  * | if the value is the token, `EXPIRE lock lease` | `Extend` |
  * | if the value is the token, `DEL lock` | `Release` |
  *
- * | Redis' documentation | here | shown by |
+ * | Redis documentation | result | shown by |
  * |---|---|---|
- * | the key is set only if it is not there | so | `slow-2`; otherwise `sabotage-given-twice` |
- * | only a client that knows its value deletes it | so | `slow-2`; otherwise `sabotage-released-by-anybody` and `sabotage-released-by-name` |
- * | the validity time is that of the key, and the time that a client has | less: there must be a margin for clocks that run apart | `clocks-run-apart-2`; otherwise `margin-too-small-2` |
- * | the time that it took to acquire the lock counts (of *Redlock*) | so, by the client's clock | `paused-before-check-2`; otherwise `sabotage-no-check` |
- * | a client may work for longer than that | then another has the lock | `paused-2` |
- * | a client that is refused tries again | so it may starve: the server has no queue, and others may always be earlier | `starves-2` |
+ * | the key is set only if it does not exist | confirmed | `slow-2`; otherwise `sabotage-given-twice` |
+ * | only a client that knows its value deletes it | confirmed | `slow-2`; otherwise `sabotage-released-by-anybody` and `sabotage-released-by-name` |
+ * | a client may use the lock for the key's whole validity time | it has less, because clock drift needs a margin | `clocks-run-apart-2`; otherwise `margin-too-small-2` |
+ * | the time taken to acquire the lock counts (stated for *Redlock*) | confirmed, on the client's clock | `paused-before-check-2`; otherwise `sabotage-no-check` |
+ * | a client may work for longer than that | another client then holds the lock too | `paused-2` |
+ * | a rejected client retries | it can starve: the server has no queue, so others can always be first | `starves-2` |
  *
- * | a client | relies on a lease |
+ * | operation | the client's term starts |
  * |---|---|
- * | that acquires the lock | from when it has sent `Acquire` |
- * | that extends the lease | from when it has sent `Extend`, and until the answer arrives, on the lease that it has |
+ * | acquiring the lock | when it sends `Acquire` |
+ * | extending the lease | when it sends `Extend`; until the response arrives, it relies on the previous lease |
  *
- * **Costs** 2 messages in 2 rounds to acquire the lock, and as many to extend and to release it. The server forces a write for each
- * change of the owner.
+ * **Costs** 2 messages in 2 rounds each to acquire, extend and release the lock. The server forces a write for each
+ * change of owner.
  *
- * **Not in the documentation**: an owner token there is a random value; here it is the client's name and the number of its request, which
- * is forced to the client's disk. Clients bound their requests and extensions, without which there would be no end to the states. A
- * client there subtracts two times; here it asks whether the timer is due that it has set when it asked.
+ * **Differences from the documentation.** There, the owner token is a random value; here it is the client's name and a
+ * request number that the client persists. There, a client subtracts two timestamps; here it checks whether the timer
+ * that it set with the request is due. Requests and extensions can be bounded, to keep the state space finite.
  *
  * @module
  */
@@ -76,9 +76,9 @@ export const pessimisticLockProcesses = <N extends string>(
 /**
  * A system that uses the pessimistic lock: a `server`, and clients `c1`, `c2`, ….
  *
- * @param definition - `clients`: how many; the `lease`, and the `term` for which a client relies on it; how many `requests` each
- *   client makes, and how many `extensions` of each; the `network`, the `clock`, and the `faults`, which are none unless given.
- * @throws LeaseTooShort when the lease may end at the server while a client still relies on it, with these clocks.
+ * @param definition - `clients`: their number; the `lease`, with the `term` for which a client relies on it; `requests`
+ *   per client, and `extensions` per request; the `network`; the `clock`; optional `faults`.
+ * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
  * @example
  * ```ts

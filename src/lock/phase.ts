@@ -1,16 +1,16 @@
 /**
- * The phase in which a client of a lock is.
+ * The phases of a lock client.
  *
  * @module
  */
 import { Schema } from "effect"
 
 /**
- * The phase in which a client of a lock is: it is `idle`; it is `waiting` for the lock; it is `holding` it, as far as it knows; it is
- * `releasing` it, and holds it no longer.
+ * The phase of a lock client: `idle`, `waiting` for the lock, `holding` it as far as it knows, or `releasing` it, when
+ * it no longer holds it.
  *
- * A client that is `holding` *believes* that it holds the lock. Whether the lock agrees is another matter, and the subject of
- * most of what can be wrong with locks.
+ * A client that is `holding` only *believes* that it holds the lock. Most lock bugs are cases in which the server
+ * disagrees.
  */
 export const LockPhase = Schema.Literals(["idle", "waiting", "holding", "releasing"])
 /** The type of {@link LockPhase}. */

@@ -1,43 +1,46 @@
 /**
- * # A lock through a pool
+ * # Advisory locks behind a connection pool
  *
- * An advisory lock belongs to a session of the database. An application that has its connections from a pool does not say which
- * session it means: each statement, or each transaction, is given one that is free. So it may lock in one session and unlock in another.
- * After the documentation of PostgreSQL, *Explicit Locking* (advisory locks) and *Advisory Lock Functions*, and that of PgBouncer, whose
- * `pool_mode` has these names.
+ * An advisory lock belongs to a database session. An application behind a connection pool does not choose its session:
+ * each statement or transaction gets any free one. It can therefore lock in one session and unlock in another. Follows
+ * the PostgreSQL documentation, *Explicit Locking* (advisory locks) and *Advisory Lock Functions*, and that of
+ * PgBouncer, whose `pool_mode` values are used here.
  *
  * | pooling | a client keeps its session |
  * |---|---|
  * | `statement` | for one statement |
  * | `transaction` | until the transaction ends |
- * | `session` | until it gives it back: it is pinned |
+ * | `session` | until it disconnects: the session is pinned |
  *
- * | lock | is taken by | ends with | if it is taken again by the session that has it |
+ * | lock | acquired by | released by | if the owning session acquires it again |
  * |---|---|---|---|
- * | `session` | `pg_advisory_lock` | as many `pg_advisory_unlock`, in that session | it is had once more |
- * | `transaction` | `pg_advisory_xact_lock` | the transaction | it is had all the same |
+ * | `session` | `pg_advisory_lock` | the same number of `pg_advisory_unlock` calls in that session | the lock is stacked |
+ * | `transaction` | `pg_advisory_xact_lock` | the end of the transaction | the call succeeds |
  *
- * **Promises.** At most one client holds the lock, and it becomes free when that releases it, if the client keeps its session for as long
- * as the lock is to last: a `session` lock with `session` pooling, a `transaction` lock with that or with `transaction` pooling. Clients
- * that wait have it in the order in which they asked.
+ * **Guarantees.** At most one client holds the lock, and it becomes free when that client releases it, provided that
+ * the client keeps its session for the lifetime of the lock. That is the case for a `session` lock with `session`
+ * pooling, and for a `transaction` lock with `session` or `transaction` pooling. Waiting clients are served in FIFO
+ * order.
  *
- * **Does not promise** anything with any other pair. A `session` lock that is unlocked in another session stays: the statement answers no,
- * with a warning in the log. A client that is given the session that has the lock gets it at once, although another one holds it. A
- * `transaction` lock that is taken by a statement alone ends with that statement.
+ * **Does not guarantee** anything for other combinations. Unlocking a `session` lock in another session has no effect:
+ * the call returns false and logs a warning. A client that is assigned the owning session acquires the lock
+ * immediately, although another client holds it. A `transaction` lock that is acquired outside a transaction ends with
+ * the statement.
  *
- * **Assumes** that no process fails; see {@link databaseLock} for connections that die.
+ * **Assumes** that no process fails. See {@link databaseLock} for dropped connections.
  *
- * **Costs** 2 messages to lock and 2 to release. While a client waits for the lock, or keeps its session, no other can use that session:
- * clients that wait may use up the pool.
+ * **Costs** 2 messages to lock and 2 to release. A session is unavailable to others while its client waits for the lock
+ * or keeps it, so waiting clients can exhaust the pool.
  *
- * | PgBouncer | here | shown by |
+ * | PgBouncer | result | shown by |
  * |---|---|---|
- * | gives the session that was freed *last*, unless it has `server_round_robin` | `reuse: "last"`; `"first"`, unless given, shows what is wrong in fewer steps | |
- * | so one client that is alone always meets the session in which it has locked: a test with one client sees nothing wrong | so | `lone-tester` |
- * | with two clients it goes wrong all the same | so | `two-testers` |
- * | with `pool_mode` `session`, a client keeps its session | so: each client that waits has the lock in the end | `pinned-3`; otherwise `others-wait-forever` |
+ * | reuses the *most recently* freed session, unless `server_round_robin` is set | `reuse: "last"`; the default, `"first"`, shows the bugs in fewer steps | |
+ * | a single client therefore always gets the session in which it locked, so a test with one client passes | confirmed | `lone-tester` |
+ * | with two clients the lock fails | confirmed | `two-testers` |
+ * | with `pool_mode` `session`, a client keeps its session | confirmed: every waiting client eventually gets the lock | `pinned-3`; otherwise `others-wait-forever` |
  *
- * **Not in the sources**: a bound on how often a client locks. The pool and the database are one process.
+ * **Differences from the sources.** The number of acquisitions per client is bounded. The pool and the database are one
+ * process.
  *
  * @module
  */
@@ -51,28 +54,28 @@ import { andThen, defer, ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
-/** For how long a client keeps the session that it is given. */
+/** The pooling mode: how long a client keeps its assigned session. */
 export const Pooling = Schema.Literals(["statement", "transaction", "session"])
 /** The type of {@link Pooling}. */
 export type Pooling = typeof Pooling.Type
 
-/** What an advisory lock belongs to, and ends with. */
+/** The scope of an advisory lock. */
 export const AdvisoryLock = Schema.Literals(["session", "transaction"])
 /** The type of {@link AdvisoryLock}. */
 export type AdvisoryLock = typeof AdvisoryLock.Type
 
 /** The messages between a client and a database behind a pool. */
 export const PooledLockMessage = Schema.TaggedUnion({
-  /** `pg_advisory_lock`; or the beginning of a transaction, with `pg_advisory_xact_lock`. */
+  /** `pg_advisory_lock`, or the start of a transaction with `pg_advisory_xact_lock`. */
   Lock: {},
   Locked: {},
   /** `pg_advisory_unlock`; or the end of the transaction. */
   Unlock: {},
-  /** Whether the session had the lock. */
+  /** Whether the session held the lock. */
   Unlocked: { wasLocked: Schema.Boolean },
 })
 
-/** Which of the free sessions a pool gives: the one that was freed first, or last. */
+/** The free session that a pool assigns next: the one freed first, or the one freed last. */
 export type PoolReuse = "first" | "last"
 
 /** A client and the session that it has been given. */
@@ -82,10 +85,10 @@ type Given = typeof Given.Type
 /**
  * A database behind a pool.
  *
- * @param pooling - for how long a client keeps its session.
- * @param lock - what the lock belongs to.
- * @param sessions - how many sessions there are: `s1`, `s2`, ….
- * @param reuse - which of those that are free it gives: the one that was freed first, unless given.
+ * @param pooling - how long a client keeps its session.
+ * @param lock - the scope of the lock.
+ * @param sessions - the number of sessions, named `s1`, `s2`, ….
+ * @param reuse - the free session to assign next. Default: the one freed first.
  *
  * @example
  * ```ts
@@ -108,15 +111,15 @@ export const pooledDatabase = (
 ) => {
   const database = machine({
     volatile: {
-      /** The sessions that nobody has, the one that is given next first. */
+      /** The free sessions, in the order in which they are assigned. */
       free: Schema.Array(Schema.String),
-      /** Who keeps which session between two statements: nobody but the owner of the lock does. */
+      /** The sessions that clients keep between statements. Only the lock's owner keeps one. */
       kept: Schema.Array(Given),
-      /** Which session has the lock. */
+      /** The session that holds the lock. */
       owner: Schema.NullOr(Schema.String),
-      /** How often it has it. */
+      /** The number of times that it has acquired the lock. */
       holds: Schema.Int,
-      /** Whose sessions wait for it, the first one first. */
+      /** The waiting sessions, in FIFO order. */
       queue: Schema.Array(Given),
     },
     messages: PooledLockMessage,
@@ -180,9 +183,9 @@ export const pooledDatabase = (
 }
 
 /**
- * A client of a database behind a pool. Its environment lets it `acquire` the lock and `release` it.
+ * A client of a database behind a pool. Its inputs are `acquire` and `release`.
  *
- * @param entries - how often it locks.
+ * @param entries - the number of times that it acquires the lock.
  *
  * @example
  * ```ts
@@ -201,7 +204,7 @@ export const pooledClient = (database: string, entries: number) => {
   const { due, input, next, process, send } = machine({
     volatile: {
       phase: LockPhase,
-      /** How often it may lock yet. */
+      /** The remaining acquisitions. */
       entries: Schema.Int,
     },
     messages: PooledLockMessage,
@@ -229,12 +232,12 @@ export const pooledClient = (database: string, entries: number) => {
 }
 
 /**
- * A system in which clients `c1`, `c2`, … lock in a `database` behind a pool.
+ * A system in which clients `c1`, `c2`, … use an advisory lock of a `database` behind a pool.
  *
- * @param definition - `pooling`: for how long a client keeps its session; `lock`: what the lock belongs to; `clients`, `sessions`: how
- *   many; `entries`: how often each client locks; the `network`.
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there is no client, no session, or a client may not lock even
- *   once.
+ * @param definition - `pooling`: how long a client keeps its session; `lock`: the scope of the lock; `clients` and
+ *   `sessions`: their numbers; `entries`: acquisitions per client; the `network`.
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients`, `sessions` or `entries` is not a
+ *   positive integer.
  *
  * @example
  * ```ts

@@ -1,47 +1,48 @@
 /**
  * # Queue lock
  *
- * A lock in the manner of ZooKeeper's recipe: a client that wants it creates a node in a directory, numbered in sequence, and has the lock
- * when its own number is the lowest. The node is *ephemeral*: it goes with the session of its client. A client that waits watches the node
- * before its own, and no other. After Hunt, Konar, Junqueira and Reed, *ZooKeeper: wait-free coordination for internet-scale systems*
- * (USENIX ATC 2010, section 2.4, locks without herd effect), and the page *ZooKeeper Recipes and Solutions*.
+ * ZooKeeper's lock recipe. A client creates a sequential node in a directory, and holds the lock when its number is the
+ * lowest. The node is *ephemeral*: it is deleted when the client's session ends. A waiting client watches only the node
+ * before its own. Follows Hunt, Konar, Junqueira and Reed, *ZooKeeper: wait-free coordination for internet-scale
+ * systems* (USENIX ATC 2010, section 2.4, locks without herd effect), and *ZooKeeper Recipes and Solutions*.
  *
- * **Promises.** At most one client holds the lock, in the order of the numbers. When a client is gone, its session expires, and the next in
- * the queue has the lock. When a node is deleted, the ensemble tells at most one client: there is no *herd*.
+ * **Guarantees.** At most one client holds the lock, in sequence order. When a client fails, its session expires and
+ * the next client gets the lock. Deleting a node notifies at most one client, so there is no *herd effect*.
  *
- * **Assumes** that a session expires only when its client is down. That cannot be known: the ensemble goes by heartbeats, and
- * expires the session of a client that is paused or cut off for long enough. It holds the lock until it hears of that, and so may two:
- * a lock for safety needs a resource that checks the number of the node as a fencing token, see {@link fencedLease}. The ensemble is
- * one process here, which comes back from a crash with what is on its disk; ZooKeeper keeps it on several.
+ * **Assumes** that a session expires only if its client is down. A real ensemble cannot know that: it relies on
+ * heartbeats, and also expires a client that is paused or partitioned for long enough. That client holds the lock until
+ * it learns of the expiry, so there can be two holders. For safety, the resource must check the node's number as a
+ * fencing token; see {@link fencedLease}. The ensemble is a single process here, which recovers from its disk;
+ * ZooKeeper replicates it.
  *
- * **Does not promise** anything of how long a client waits for one that is alive.
+ * **Does not guarantee** a bound on how long a client waits for a live holder.
  *
- * **Costs** 4 messages in 4 rounds where no other client competes (create, and get the children), and 2 to release. A client that waits
- * needs 5 more: it asks for the node before its own, hears when that is deleted, and gets the children again.
+ * **Costs** 4 messages in 4 rounds without contention (create, and list the children), and 2 to release. A waiting
+ * client needs 5 more: it watches its predecessor, is notified of the deletion, and lists the children again.
  *
- * | a connection closes while a client | and then it |
+ * | a connection closes while a client | the client then |
  * |---|---|
- * | creates its node | gets the children, and looks for an identifier of its own in their names; creates a node only if there is none |
- * | waits | gets the children again |
- * | holds the lock | no longer knows that it does: it is *suspended*, and gets the children again. It holds the lock again if its node is still the lowest |
+ * | creates its node | lists the children, looks for its identifier in their names, and creates a node only if there is none |
+ * | waits | lists the children again |
+ * | holds the lock | is *suspended*, since it no longer knows whether it holds the lock, and lists the children again. It resumes if its node is still the lowest |
  * | deletes its node | deletes it again |
  *
- * So a client that waits watches anew when the ensemble has restarted, which has forgotten all watches.
+ * A waiting client thus sets its watch again after the ensemble restarts and loses all watches.
  *
- * | ZooKeeper's and Curator's pages | here | shown by |
+ * | ZooKeeper and Curator documentation | result | shown by |
  * |---|---|---|
- * | a client that is disconnected cannot be certain of its lock until it is connected again (*Error Handling*) | so | `disconnected-2`; otherwise `sabotage-goes-on` |
- * | a client whose session has expired has certainly lost it | so, from when it hears of that | `one-expires-3`; otherwise `sabotage-deaf-to-expiry` |
- * | a client that waits has the lock when those before it are gone | so: no client starves, if each holder releases the lock, and sessions of clients that stop expire | `served-2`, `served-although-one-stops-2`; otherwise `never-released`, `never-expires` |
- * | until it hears of that, two may hold the lock (*Tech Note 10*) | so | `expired-too-early` |
- * | the identifier must name the session: the node of an earlier one may still be there (CURATOR-498) | so: each client has one session, and its name is in the identifier | |
- * | a server that is behind may not list a node that was created: two nodes of one session, and no leader (CURATOR-264) | the ensemble is one process, and never behind. With ZooKeeper call `sync` first | `sabotage-stale-list` |
+ * | a disconnected client cannot be certain of its lock until it reconnects (*Error Handling*) | confirmed | `disconnected-2`; otherwise `sabotage-goes-on` |
+ * | a client whose session has expired has certainly lost the lock | confirmed, once it learns of the expiry | `one-expires-3`; otherwise `sabotage-deaf-to-expiry` |
+ * | a waiting client gets the lock when its predecessors are gone | confirmed: no client starves, if holders release the lock and the sessions of crashed clients expire | `served-2`, `served-although-one-stops-2`; otherwise `never-released`, `never-expires` |
+ * | until a client learns of the expiry, two may hold the lock (*Tech Note 10*) | confirmed | `expired-too-early` |
+ * | the identifier must name the session, since an earlier session's node may still exist (CURATOR-498) | each client has one session, and the identifier contains its name | |
+ * | a lagging server may omit a new node, which leaves two nodes of one session and no leader (CURATOR-264) | the single ensemble process never lags. With ZooKeeper, call `sync` first | `sabotage-stale-list` |
  *
- * Without the identifier, a client whose node was created while the answer was lost creates another one. Then it waits for the first,
- * which is its own, and which will be there as long as its session: forever.
+ * Without the identifier, a client that loses the response to its create request creates a second node. It then waits
+ * forever for its own first node, which lives as long as the session.
  *
- * **Not in the recipe**: a bound on how often a client asks for the lock, without which there would be no end to the states. A client
- * whose session has expired does not ask again; it would open another session.
+ * **Differences from the recipe.** The number of requests per client is bounded, to keep the state space finite. A
+ * client whose session has expired makes no further request; a real one would open a new session.
  *
  * @module
  */
@@ -57,28 +58,31 @@ import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
-/** The phase in which a client of a queue lock is: that of any lock, or `suspended`, which has held the lock and cannot be certain of it. */
+/**
+ * The phase of a queue lock client: a {@link LockPhase}, or `suspended` if it held the lock and is no longer certain of
+ * it.
+ */
 export const QueueLockPhase = Schema.Literals([...LockPhase.literals, "suspended"])
 /** The type of {@link QueueLockPhase}. */
 export type QueueLockPhase = typeof QueueLockPhase.Type
 
-/** A node in the directory of a lock: its number, and the identifier that its client has put into its name. */
+/** A node in the lock's directory: its sequence number, and the identifier that its client put in its name. */
 export const QueueNode = Schema.Struct({ number: Schema.Int, identifier: Schema.String })
 /** The type of {@link QueueNode}. */
 export type QueueNode = typeof QueueNode.Type
 
-/** The messages of a queue lock: ZooKeeper's requests, and what they are answered. */
+/** The messages of a queue lock: ZooKeeper's requests and responses. */
 export const QueueLockMessage = Schema.TaggedUnion({
-  /** Creates a node that is ephemeral and numbered in sequence. */
+  /** Creates an ephemeral sequential node. */
   Create: { identifier: Schema.String },
   Created: { number: Schema.Int },
   GetChildren: {},
   Children: { nodes: Schema.Array(QueueNode) },
-  /** Asks for a node, and watches it if it exists. */
+  /** Checks whether a node exists, and watches it if so. */
   Exists: { number: Schema.Int },
   Present: {},
   Absent: {},
-  /** A node that was watched is deleted. */
+  /** A watched node was deleted. */
   NodeDeleted: {},
   Delete: { number: Schema.Int },
   Deleted: {},
@@ -87,8 +91,8 @@ export const QueueLockMessage = Schema.TaggedUnion({
 })
 
 /**
- * The ensemble that keeps the directory of a lock. Each client has a session from the start, which expires when the timer of its name
- * fires.
+ * The ensemble that stores the lock's directory. Each client has a session from the start, which expires when the timer
+ * with the client's name fires.
  *
  * @example
  * ```ts
@@ -104,15 +108,15 @@ export const QueueLockMessage = Schema.TaggedUnion({
 export const queueEnsemble = (clients: ReadonlyArray<string>) => {
   const ensemble = machine({
     durable: {
-      /** The nodes that exist, in the order of their numbers. */
+      /** The existing nodes, in sequence order. */
       nodes: Schema.Array(Schema.Struct({ ...QueueNode.fields, session: Schema.String })),
-      /** How many nodes were ever created. */
+      /** The number of nodes created so far. */
       created: Schema.Int,
-      /** Whose session has expired. */
+      /** The clients whose session has expired. */
       expired: Schema.Array(Schema.String),
     },
     volatile: {
-      /** Who is to be told when a node is deleted. */
+      /** The clients to notify when a node is deleted. */
       watches: Schema.Array(Schema.Struct({ watcher: Schema.String, number: Schema.Int })),
     },
     messages: QueueLockMessage,
@@ -186,10 +190,11 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
 }
 
 /**
- * A client of a queue lock. Its environment lets it `acquire` the lock and `release` it.
+ * A client of a queue lock. Its inputs are `acquire` and `release`.
  *
- * @param self - its name, of which it makes the identifiers.
- * @param options - `entries`: how often it asks for the lock; `identifies`: whether it puts an identifier into the names of its nodes.
+ * @param self - its name, from which it builds its identifiers.
+ * @param options - `entries`: the number of times that it requests the lock; `identifies`: whether it puts an
+ *   identifier in the names of its nodes.
  *
  * @example
  * ```ts
@@ -216,7 +221,7 @@ export const queueClient = (
       watches: Schema.Boolean,
       /** The number of its node. */
       number: Schema.NullOr(Schema.Int),
-      /** How often it may ask yet. */
+      /** The remaining requests. */
       entries: Schema.Int,
     },
     messages: QueueLockMessage,
@@ -270,12 +275,13 @@ export const queueClient = (
 }
 
 /**
- * A system in which clients `c1`, `c2`, … lock by a queue that an `ensemble` keeps.
+ * A system in which clients `c1`, `c2`, … use a lock queue that an `ensemble` stores.
  *
- * @param definition - `clients`: how many; `entries`: how often each asks for the lock; `identifies`: whether clients put an identifier
- *   into the names of their nodes, as they should; the `network`, of `connections`; the `faults`; the `detector`, which decides when a
- *   session expires: it may be that of a client that is down, unless given.
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there is no client, or one may not ask even once.
+ * @param definition - `clients`: their number; `entries`: lock requests per client; `identifies`: whether clients put
+ *   an identifier in their node names, as they should; the `network`, of `connections`; the `faults`; the `detector`,
+ *   which decides when a session expires (default: only if its client is down).
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients` or `entries` is not a positive
+ *   integer.
  *
  * @example
  * ```ts

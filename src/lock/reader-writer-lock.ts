@@ -1,30 +1,30 @@
 /**
  * # Reader–writer lock
  *
- * A lock that is held by any number of readers, or by one writer. After Courtois, Heymans and Parnas, *Concurrent control with "readers"
- * and "writers"* (CACM 14(10), 1971), with leases, after Gray and Cheriton, *Leases* (SOSP 1989): a lock whose client is gone comes
- * back by itself.
+ * A lock that any number of readers can share, or one writer can hold exclusively. Follows Courtois, Heymans and
+ * Parnas, *Concurrent control with "readers" and "writers"* (CACM 14(10), 1971). It uses leases (Gray and Cheriton,
+ * *Leases*, SOSP 1989), so a crashed client's lock is released automatically.
  *
- * **Promises.** While a writer relies on the lock, no other client does. Readers and writers are admitted in the order in which they ask,
- * so neither starve: a reader that comes after a writer that waits, waits too.
+ * **Guarantees.** While a writer relies on the lock, no other client does. Readers and writers are admitted in FIFO
+ * order, so neither starves: a reader that arrives after a waiting writer also waits.
  *
- * **Assumes** what a {@link semaphore} assumes of delays, clocks and the server.
+ * **Assumes** the same of delays, clocks and the server as a {@link semaphore}.
  *
- * **Does not promise** anything of a client that is *paused*, as a semaphore does not. The paper has two solutions, which let readers or
- * writers go first; in the first writers may starve, in the second readers. Neither is this one.
+ * **Does not guarantee** exclusion if a client is *paused*, just like a semaphore. The paper has two solutions: one
+ * prefers readers and can starve writers, and the other does the opposite. This implementation is neither.
  *
- * Its server and its clients are those of a {@link semaphore}, whose server admits others.
+ * It uses the server and clients of a {@link semaphore}, with a different admission rule.
  *
  * **Costs** 2 messages to acquire the lock, and 1 to release it. The server forces a write for each change.
  *
- * | the papers | here | shown by |
+ * | the papers | result | shown by |
  * |---|---|---|
- * | a writer excludes all others, a reader only writers | so | `two-readers`, `two-writers`; otherwise `sabotage-reader-beside-writer` |
- * | where readers go first, writers may starve | so; here they do not, for a reader that comes after a writer waits too | `writers-starve`; `nobody-starves` |
- * | the lease of a client that is gone ends | so | `stops` |
+ * | a writer excludes all other clients, and a reader only writers | confirmed | `two-readers`, `two-writers`; otherwise `sabotage-reader-beside-writer` |
+ * | if readers have priority, writers may starve | confirmed; here a reader queues behind a waiting writer, so they do not | `writers-starve`; `nobody-starves` |
+ * | a crashed client's lease expires | confirmed | `stops` |
  *
- * **Not in the papers**: the queue at the server, and a bound on how often a client asks, without which there would be no end to the
- * states.
+ * **Differences from the papers.** The server has a queue. The number of requests per client is bounded, to keep the
+ * state space finite.
  *
  * @module
  */
@@ -41,7 +41,7 @@ import { longEnoughGranted } from "./semaphore/lease.ts"
 import { type Admission, sharedLockServer } from "./semaphore/server.ts"
 
 /**
- * Whom a reader–writer lock admits: a reader beside readers, a writer alone.
+ * The admission rule of a reader–writer lock: readers share the lock, and a writer holds it alone.
  *
  * @example
  * ```ts
@@ -55,13 +55,12 @@ export const admitsReadersOrWriter: Admission = (held, mode) =>
   mode === "write" ? held.length === 0 : !held.includes("write")
 
 /**
- * A system in which clients read or write under a lock, which a `server` keeps: readers `r1`, `r2`, …, and writers `w1`, `w2`, ….
+ * A system in which readers `r1`, `r2`, … and writers `w1`, `w2`, … use a lock on a `server`.
  *
- * @param definition - `readers` and `writers`: how many; the `lease` of the lock, and the `term` for which a client relies on it;
- *   `requests`: how often each client asks; the `delay` of messages, in ticks of the global clock, the `clock`, and the `faults`, which
- *   are none unless given.
- * @throws LeaseTooShort when the lease may end at the server while a client still relies on it, and InvalidDefinition when there is no
- *   client, or one may not ask even once.
+ * @param definition - `readers` and `writers`: their numbers; the `lease`, with the `term` for which a client relies on
+ *   it; `requests` per client; the message `delay`, in ticks of the global clock; the `clock`; optional `faults`.
+ * @throws LeaseTooShort when the lease can expire at the server while a client still relies on it, and
+ *   InvalidDefinition when there is no client or `requests` is not a positive integer.
  *
  * @example
  * ```ts

@@ -1,41 +1,42 @@
 /**
  * # Redlock
  *
- * A lock on several servers of Redis that know nothing of each other. A client that has set the key on a majority of them within its
- * validity time holds the lock. After the documentation of Redis, [*Distributed Locks with
- * Redis*](https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/), section *The Redlock Algorithm*; Kleppmann, [*How to
- * do distributed locking*](https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html) (2016); and Antirez, [*Is Redlock
- * safe?*](https://antirez.com/news/101) (2016).
+ * A distributed lock on several independent Redis servers. A client holds the lock if it sets the key on a majority of
+ * them within the validity time. Follows the Redis documentation, [*Distributed Locks with
+ * Redis*](https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/), section *The Redlock Algorithm*;
+ * Kleppmann, [*How to do distributed
+ * locking*](https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html) (2016); and Antirez, [*Is
+ * Redlock safe?*](https://antirez.com/news/101) (2016).
  *
- * **Promises** that no two clients believe that they hold the lock, as long as what it assumes is true.
+ * **Guarantees** that no two clients believe that they hold the lock, provided that its assumptions hold.
  *
- * **Assumes** that clocks run apart by no more than a known factor, and *never jump*; that a client is *never paused while it holds the lock*;
- * and that a node does not forget a key in a crash, or takes no part for a lease after it.
+ * **Assumes** that clock drift has a known bound and clocks *never jump*; that a client is *never paused while it holds
+ * the lock*; and that a node either persists its key, or stays out for one lease after a crash.
  *
- * **Does not promise** anything else. It gives no fencing token: its values are random, and do not increase, so a resource cannot tell an
- * old holder from a new one.
+ * **Does not guarantee** anything else. It has no fencing token: its values are random, not increasing, so a resource
+ * cannot distinguish an old holder from a new one.
  *
- * | source | what it says | here | shown by |
+ * | source | claim | result | shown by |
  * |---|---|---|---|
- * | Redis | as long as a majority of the nodes is up, clients get the lock | so, again and again: a client gives up on a node after a short time-out | `one-down-3` |
- * | Redis | clients that ask at the same time may split the votes, so each tries again after a random delay | so: with the same delay no client ever has the lock, and with different ones one has | `split-for-ever-3`; `tried-again-at-different-times-3` |
- * | Redis | a client that fails to get a majority unlocks all nodes | so, in the same step, also at nodes that have said nothing | `slow-3`; otherwise `sabotage-keeps-keys` |
- * | Redis | a majority counts only if the clock then shows that the validity time has not ended | so | `paused-before-check-3`; without it, `sabotage-no-check` |
- * | Kleppmann | a client that is paused with the answers on their way breaks it | not so: it is paused *before* it looks at its clock | `paused-before-check-3` |
- * | Kleppmann | a client that is paused while it holds the lock breaks it | so: it is paused *after* it has looked | `paused-3` |
- * | Kleppmann | a clock that jumps on one node breaks it | so, unless the lease is longer by the jump | `clock-jumps-3` |
- * | Kleppmann | a message that is slow breaks it | not so, at the lock. What was sent to a resource may be slow all the same | `slow-3` |
- * | Antirez | the time that the answers took is subtracted, so delays do no harm | so | `slow-3` |
- * | Antirez | clocks need not agree, if they only run at about the same rate | so; with too small a margin not | `clocks-run-apart-3`; `margin-too-small-3` |
- * | Antirez | a node that has lost its key must stay away for a lease | so | `delayed-restart-3`; otherwise `restarts-at-once-3` |
+ * | Redis | clients get the lock as long as a majority of the nodes is up | confirmed, repeatedly: a client skips a node after a short timeout | `one-down-3` |
+ * | Redis | concurrent clients may split the vote, so each retries after a random delay | confirmed: with equal delays no client ever gets the lock, and with different delays one does | `split-for-ever-3`; `tried-again-at-different-times-3` |
+ * | Redis | a client that fails to get a majority unlocks all nodes | confirmed, in the same step, including nodes that did not respond | `slow-3`; otherwise `sabotage-keeps-keys` |
+ * | Redis | a majority counts only if the validity time has not yet elapsed | confirmed | `paused-before-check-3`; without the check, `sabotage-no-check` |
+ * | Kleppmann | a client that is paused while the responses are in flight breaks it | refuted: the pause comes *before* the clock check | `paused-before-check-3` |
+ * | Kleppmann | a client that is paused while it holds the lock breaks it | confirmed: the pause comes *after* the clock check | `paused-3` |
+ * | Kleppmann | a clock jump on one node breaks it | confirmed, unless the lease is longer by the size of the jump | `clock-jumps-3` |
+ * | Kleppmann | a delayed message breaks it | refuted for the lock itself; a request to a resource can still be delayed | `slow-3` |
+ * | Antirez | the acquisition time is subtracted, so delays are harmless | confirmed | `slow-3` |
+ * | Antirez | clocks need not agree, only run at about the same rate | confirmed, if the margin is large enough | `clocks-run-apart-3`; `margin-too-small-3` |
+ * | Antirez | a node that has lost its key must stay out for one lease | confirmed | `delayed-restart-3`; otherwise `restarts-at-once-3` |
  *
- * **Costs** `2q` messages in `2q` rounds to acquire a lock that is free, for a quorum of `q` nodes, and `q` messages in 1 round to release it;
- * a forced write at each of these nodes for each, where the nodes keep the key on their disks. Each node that is down adds a message and a
- * time-out.
+ * **Costs** `2q` messages in `2q` rounds to acquire a free lock with a quorum of `q` nodes, and `q` messages in 1 round
+ * to release it. Nodes that persist the key force a write for each of the two. Each node that is down adds a message
+ * and a timeout.
  *
- * **Not in the documentation**: a client there asks all nodes; here it asks no more when it has a quorum. It subtracts two times; here it asks
- * whether the timer is due that it has set before it asked. Clients bound their requests, without which there would be no end to the states.
- * There is no retry after a random delay: that is a request like any other.
+ * **Differences from the documentation.** There, a client contacts all nodes; here it stops at a quorum. There, it
+ * subtracts two timestamps; here it checks whether the timer that it set before the first request is due. Requests can
+ * be bounded, to keep the state space finite. A retry after a random delay is modelled as an ordinary new request.
  *
  * @module
  */
@@ -55,7 +56,7 @@ export { redlockClient } from "./redlock/client.ts"
 export { RedlockMessage } from "./redlock/message.ts"
 export { redlockNode, type RedlockPersistence } from "./redlock/node.ts"
 
-/** Two clients may each have a quorum of the nodes. */
+/** The quorum is so small that two clients can each have one. */
 export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")<{
   readonly nodes: number
   readonly quorum: number
@@ -63,20 +64,20 @@ export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")
   override get message(): string {
     return `two clients may each have ${this.quorum} of ${this.nodes} nodes; give a quorum of ${
       Math.floor(this.nodes / 2) + 1
-    } or more, or say mayBeDisjoint if that is what you want`
+    } or more, or set mayBeDisjoint to allow it`
   }
 }
 
 /**
  * A system that uses Redlock: nodes `n1`, `n2`, …, and clients `c1`, `c2`, ….
  *
- * @param definition - `nodes` and `clients`: how many; the `quorum`, a majority unless given, and `mayBeDisjoint`, which permits one
- *   that is too small; the `lease` of the nodes, and the `term` for which a client relies on it; what a node does about crashes:
- *   `persistence`; how many `requests` each client makes; the `timeout` after which it gives up on a node, in ticks
- *   of its clock: as long as an answer may take unless given, or less than a tick where the network has no bound for that; the
- *   `network`, the `clock`, and the `faults`, which are none unless given.
- * @throws {@link DisjointNodeQuorums}; LeaseTooShort when the lease may end at a node while a client still relies on it, with these
- *   clocks.
+ * @param definition - `nodes` and `clients`: their numbers; the `quorum` (default: a majority); `mayBeDisjoint` allows
+ *   a quorum that is too small; the `lease` of the nodes, with the `term` for which a client relies on it;
+ *   `persistence`: how a node handles crashes; `requests` per client; `timeout`: how long a client waits for a node, in
+ *   ticks of its own clock (default: the maximum round trip, or less than a tick if the delay is unbounded); the
+ *   `network`; the `clock`; optional `faults`.
+ * @throws {@link DisjointNodeQuorums}; LeaseTooShort when, with these clocks, the lease can expire at a node while a
+ *   client still relies on it.
  *
  * @example
  * ```ts

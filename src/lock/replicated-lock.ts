@@ -1,35 +1,36 @@
 /**
  * # A lock with a replica
  *
- * A lock on a server of Redis, which copies what it does to another one. When the first one, the *primary*, fails, the *replica* takes
- * over. After the documentation of Redis,
- * [*Distributed Locks with Redis*](https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/), section *Why Failover-based
- * Implementations Are Not Enough*, and [*Replication*](https://redis.io/docs/latest/operate/oss_and_stack/management/replication/).
+ * A lock on a Redis *primary* that replicates to a *replica*, which takes over when the primary fails. Follows the
+ * Redis documentation, [*Distributed Locks with
+ * Redis*](https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/), section *Why Failover-based
+ * Implementations Are Not Enough*, and
+ * [*Replication*](https://redis.io/docs/latest/operate/oss_and_stack/management/replication/).
  *
- * | the primary answers | and then | shown by |
+ * | the primary responds | result | shown by |
  * |---|---|---|
- * | `atOnce`, as Redis does | what it has not copied when it fails is lost: the replica gives the lock away once more | `lost-in-failover-2`, `only-slow-2` |
- * | `afterCopy`, when the replica has the copy | the replica knows the holder of the lock | `fails-over-2`, `wrongly-suspected-2`; otherwise `sabotage-late-copy` |
+ * | `atOnce`: asynchronous replication, as in Redis | a failover loses unreplicated grants, so the replica grants the lock again | `lost-in-failover-2`, `only-slow-2` |
+ * | `afterCopy`: synchronous replication | the replica knows the holder | `fails-over-2`, `wrongly-suspected-2`; otherwise `sabotage-late-copy` |
  *
- * **Promises**, where it answers after the copy: no two clients believe that they hold the lock, also when a primary that is only slow is taken
- * for failed.
+ * **Guarantees**, with synchronous replication, that no two clients believe that they hold the lock, even if a slow
+ * primary is wrongly suspected.
  *
- * **Assumes** that messages from one process to another arrive in their order, and that the replica does not fail. Servers keep the lock in memory, so
- * one that restarts after a crash serves no more.
+ * **Assumes** FIFO channels, and that the replica does not fail. The servers keep the lock in memory, so one that
+ * restarts after a crash no longer serves.
  *
- * **Does not promise** anything where the primary answers at once. Nor, in either case, that the lock becomes free when a client fails: it
- * has no lease here, since what goes wrong has nothing to do with time; and nor that a primary that is wrongly taken for failed can give
- * the lock to any client. Nor that every client gets the lock: servers have no queue, so one client may starve, as with a {@link
- * pessimisticLock}.
+ * **Does not guarantee** anything with asynchronous replication. In either mode, the lock stays taken if its holder
+ * fails: there is no lease here, because the failure shown does not depend on time. A wrongly suspected primary may be
+ * unable to grant the lock at all. The servers have no queue, so a client can starve, as with a
+ * {@link pessimisticLock}.
  *
- * **Costs** 2 messages in 2 rounds to acquire the lock where it answers at once, and one copy; 4 messages in 4 rounds where it answers after the
- * copy.
+ * **Costs** 2 messages in 2 rounds to acquire the lock with asynchronous replication, plus one to the replica; 4
+ * messages in 4 rounds with synchronous replication.
  *
- * **Not in Redis**: `WAIT` makes a client wait for copies, but what was written is there all the same, and others see it before. How many
- * requests a client makes has a bound, without which there would be no end to the states. A client finds out by itself that the
- * primary has failed, and repeats to the replica what it has told the primary last; in practice a sentinel tells it, and a lease frees
- * what was not released. A client that restarts after a crash gives the lock back, and does not ask again; in practice it asks under another name, and
- * the lease ends.
+ * **Differences from Redis.** `WAIT` makes a client wait for replication, but the write is already applied and visible
+ * to others. The number of requests per client can be bounded, to keep the state space finite. A client detects the
+ * primary's failure itself, and repeats its last request to the replica; in practice Sentinel notifies it, and a lease
+ * frees an unreleased lock. A client that restarts releases the lock and makes no further request; in practice it would
+ * use a new name, and the lease would expire.
  *
  * @module
  */
@@ -48,11 +49,11 @@ export { ReplicatedLockMessage } from "./replicated-lock/message.ts"
 export { type ReplicatedLockAnswers, replicatedLockServer } from "./replicated-lock/server.ts"
 
 /**
- * A system that uses a lock with a replica: `primary` and `replica`, and clients `c1`, `c2`, …. Messages keep their order, and none is
- * lost.
+ * A system that uses a lock with a replica: `primary` and `replica`, and clients `c1`, `c2`, …. Channels are reliable
+ * and FIFO.
  *
- * @param definition - `clients`: how many; when the primary `answers`; how many `requests` each client makes; the `detector` by which it is
- *   found out that the primary has failed, and the `faults`, which are none unless given.
+ * @param definition - `clients`: their number; `answers`: when the primary responds; `requests` per client; the
+ *   `detector` of the primary's failure; optional `faults`.
  *
  * @example
  * ```ts

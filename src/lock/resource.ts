@@ -1,41 +1,42 @@
 /**
- * The resource that a lock protects: a number, which its users read, and write again as one more.
+ * The resource that a lock protects: a number that its users read and then increment.
  *
- * A resource may check *fencing tokens*: numbers that the lock gives, a greater one to each holder. The resource remembers the greatest
- * that it has seen, and refuses requests with a smaller one. After Kleppmann, *How to do distributed locking* (2016). The idea comes from
- * Chubby, where such a number is called a *sequencer* (Burrows, *The Chubby lock service for loosely-coupled distributed systems*, OSDI 2006, section
- * 2.4).
+ * A resource can check *fencing tokens*, increasing numbers that the lock issues to its holders. It stores the highest
+ * token that it has seen, and rejects requests with a lower one. Follows Kleppmann, *How to do distributed locking*
+ * (2016). The idea comes from Chubby's *sequencers* (Burrows, *The Chubby lock service for loosely-coupled distributed
+ * systems*, OSDI 2006, section 2.4).
  *
  * @module
  */
 import { Schema } from "effect"
 import { machine } from "../system/machine.ts"
 
-/** The messages between a resource and its users, by tag. Each answer has the token of the request that it is for. */
+/** The messages between a resource and its users, by tag. Each response carries the token of its request. */
 export const resourceMessages = {
-  /** A user asks for the number, with its fencing token. */
+  /** A user reads the number, with its fencing token. */
   Read: { token: Schema.Int },
   /** The number. */
   Value: { token: Schema.Int, value: Schema.Int },
   /** A user writes the number, with its fencing token. */
   Write: { token: Schema.Int, value: Schema.Int },
-  /** It is written. */
+  /** The write succeeded. */
   Written: { token: Schema.Int },
-  /** The resource has seen a greater token, and has done nothing. */
+  /** The request was rejected, because the resource has seen a higher token. */
   Stale: { token: Schema.Int },
 } as const
 
 /** The messages between a resource and its users. */
 export const ResourceMessage = Schema.TaggedUnion(resourceMessages)
 
-/** Which requests a resource checks the tokens of: none, only the writes, or all. */
+/** The requests whose tokens a resource checks: none, only writes, or all. */
 export type Fencing = "none" | "writes" | "all"
 
 /**
- * A resource.
+ * A resource that holds one number, and optionally checks fencing tokens.
  *
- * With `"all"` it refuses every request whose token is smaller than the greatest that it has seen. With `"writes"` it looks at no token of
- * a client that reads, and so does not know of a new holder until that writes. With `"none"` it does whatever it is asked to.
+ * With `"all"`, it rejects every request whose token is lower than the highest that it has seen. With `"writes"`, it
+ * ignores the tokens of reads, and so learns of a new holder only at that holder's first write. With `"none"`, it
+ * executes every request.
  *
  * @example
  * ```ts
@@ -53,7 +54,7 @@ export const resource = (fencing: Fencing) => {
   const { next, process, send } = machine({
     durable: {
       value: Schema.Int,
-      /** The greatest that it has seen. */
+      /** The highest token that it has seen. */
       token: Schema.Int,
     },
     messages: ResourceMessage,

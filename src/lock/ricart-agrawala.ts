@@ -1,21 +1,22 @@
 /**
  * # Ricart–Agrawala
  *
- * Mutual exclusion among nodes that know each other, without a server. A node that wants to enter asks all others, and enters when all have
- * replied. A node that is inside, or has asked earlier, replies when it has left. After Ricart and Agrawala, *An optimal algorithm for
- * mutual exclusion in computer networks* (CACM 24(1), 1981).
+ * Distributed mutual exclusion among peers, without a server. A node sends a request to all others, and enters its
+ * critical section when all have replied. A node that is inside, or has an earlier request, defers its reply until it
+ * leaves. Follows Ricart and Agrawala, *An optimal algorithm for mutual exclusion in computer networks* (CACM 24(1),
+ * 1981).
  *
- * **Promises.** No two nodes are inside at once. A node that waits gets in, as long as each node that is inside leaves. Nodes enter in the
- * order of their requests, each of which has a number that is greater than all that its node has seen; so a node that has heard of a
- * request enters at most once before it.
+ * **Guarantees.** No two nodes are in the critical section concurrently. Every waiting node enters, provided that every
+ * node eventually leaves. Nodes enter in the order of their request numbers, each of which exceeds all that its node
+ * has seen. After receiving a request, a node therefore overtakes it at most once.
  *
- * **Assumes** that every message arrives, once, in any order, and that no node fails. A single node that is down stops all others; a
- * reply that arrives twice lets two in.
+ * **Assumes** that every message is delivered exactly once, in any order, and that no node fails. One node that is down
+ * blocks all others, and a duplicated reply lets two nodes in.
  *
- * **Does not promise** anything of time: a request that is long on its way may be overtaken as often as the others like, until it
- * arrives.
+ * **Does not guarantee** any time bound: a delayed request can be overtaken any number of times until it arrives.
  *
- * **Costs** `2(n − 1)` messages for `n` nodes in 2 rounds: a request to each other node, and a reply from each. No node writes to a disk.
+ * **Costs** `2(n − 1)` messages for `n` nodes in 2 rounds: a request to each other node, and a reply from each. No node
+ * writes to a disk.
  *
  * | in the paper | here |
  * |---|---|
@@ -25,17 +26,17 @@
  * | `Outstanding_Reply_Count` | `awaited`, by name |
  * | `Reply_Deferred` | `deferred` |
  *
- * The program in the paper counts the requests that a node receives, and not those that it sends. Here it counts both: otherwise it
- * may ask with the same number again and again, and overtake without end a request that is on its way.
+ * The paper's program updates the highest number only for received requests. This one includes sent requests too.
+ * Otherwise a node could reuse a number repeatedly, and overtake an in-flight request forever.
  *
- * | the paper | here | shown by |
+ * | the paper | result | shown by |
  * |---|---|---|
- * | no two are inside at once | so; if no reply arrives twice | `enter-once-3`, `one-stops-3`; otherwise `reply-repeated` |
- * | no node starves | so: each node that waits is inside in the end, if every message arrives, no node stops, and each one leaves | `enter-twice-2`, `enter-once-3`; otherwise `message-lost`, `one-stops-all`, `never-released` |
- * | only received requests are counted | sent ones too | `enter-twice-2`; otherwise `sabotage-sent-not-counted` |
+ * | no two nodes are inside concurrently | confirmed, if no reply is duplicated | `enter-once-3`, `one-stops-3`; otherwise `reply-repeated` |
+ * | no node starves | confirmed, if every message arrives, no node crashes, and every node leaves | `enter-twice-2`, `enter-once-3`; otherwise `message-lost`, `one-stops-all`, `never-released` |
+ * | only received requests are counted | sent requests must be counted too | `enter-twice-2`; otherwise `sabotage-sent-not-counted` |
  *
- * **Not in the paper**: a bound on how often a node enters, without which there would be no end to the states. Its section on nodes
- * that fail is left out.
+ * **Differences from the paper.** The number of entries per node is bounded, to keep the state space finite. The
+ * paper's section on node failures is not implemented.
  *
  * @module
  */
@@ -52,18 +53,18 @@ import { LockPhase } from "./phase.ts"
 
 /** The messages of Ricart and Agrawala's algorithm. */
 export const RicartAgrawalaMessage = Schema.TaggedUnion({
-  /** A node asks for leave to enter. */
+  /** A node requests permission to enter. */
   Request: { number: Schema.Int },
-  /** A node gives it. */
+  /** A node grants permission. */
   Reply: {},
 })
 
 /**
- * A node of Ricart and Agrawala's algorithm. Its environment lets it `acquire` the lock and `release` it.
+ * A node of Ricart and Agrawala's algorithm. Its inputs are `acquire` and `release`.
  *
- * @param self - its name, which decides between requests of the same number: the lesser goes first.
+ * @param self - its name, which breaks ties between equal request numbers: the lower name goes first.
  * @param others - the names of all other nodes.
- * @param entries - how often it enters.
+ * @param entries - the number of times that it enters.
  *
  * @example
  * ```ts
@@ -83,13 +84,13 @@ export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, 
       phase: LockPhase,
       /** The number of its last request. */
       number: Schema.Int,
-      /** The highest number of a request that it has sent or received. */
+      /** The highest request number that it has sent or received. */
       highest: Schema.Int,
-      /** Whose replies are missing. */
+      /** The nodes whose reply is outstanding. */
       awaited: Schema.Array(Schema.String),
-      /** Who is to be replied when it leaves. */
+      /** The nodes to reply to when it leaves. */
       deferred: Schema.Array(Schema.String),
-      /** How often it may enter yet. */
+      /** The remaining entries. */
       entries: Schema.Int,
     },
     messages: RicartAgrawalaMessage,
@@ -138,12 +139,11 @@ export const ricartAgrawalaProcesses = <N extends string>(nodes: ReadonlyArray<N
   nodes.map((name) => named(name, ricartAgrawalaNode(name, nodes.filter((other) => other !== name), entries)))
 
 /**
- * A system of nodes `p1`, `p2`, … that exclude each other by Ricart and Agrawala's algorithm.
+ * A system of nodes `p1`, `p2`, … that run Ricart and Agrawala's algorithm.
  *
- * @param definition - `nodes`: how many; `entries`: how often each of them enters; the `network` and the `faults`, which are none
- *   unless given.
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there are fewer than two nodes, or a node may not enter even
- *   once.
+ * @param definition - `nodes`: their number; `entries` per node; the `network`; optional `faults`.
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there are fewer than two nodes, or `entries` is
+ *   not a positive integer.
  *
  * @example
  * ```ts

@@ -1,33 +1,35 @@
 /**
  * # Semaphore
  *
- * A lock that so many clients may hold at once, each with a *permit*. After Dijkstra, *Cooperating sequential processes* (1965), with
- * leases for the permits, after Gray and Cheriton, *Leases* (SOSP 1989): one whose client is gone comes back by itself.
+ * A counting semaphore: a lock that up to N clients can hold concurrently, each with a *permit*. Follows Dijkstra,
+ * *Cooperating sequential processes* (1965). Permits are leases (Gray and Cheriton, *Leases*, SOSP 1989), so a crashed
+ * client's permit is returned automatically.
  *
- * **Promises.** No more clients rely on a permit than there are permits. A client that waits is not overtaken: it waits only for those
- * before it, each of which has a permit for one lease at most.
+ * **Guarantees.** No more clients rely on a permit than there are permits. A waiting client is never overtaken: it
+ * waits only for its predecessors, each of which holds a permit for at most one lease.
  *
- * **Assumes** that messages take no longer than a bound, that clocks run apart by no more than a known factor, and that a client that
- * is up looks at its clock in time. The server forgets nothing in a crash; a lease begins again then.
+ * **Assumes** known bounds on message delay and clock drift, and that a live client checks its clock in time. The
+ * server's state survives crashes. After a restart it renews the current leases and resends their grants, which the
+ * crash may have lost.
  *
- * **Does not promise** anything of a client that is *paused*: it wakes up, and believes that it has a permit that another one has. A number
- * of permits is no protection of a resource; see {@link fencedLease} for one.
+ * **Does not guarantee** the limit if a client is *paused*: when it resumes, it believes that it has a permit that was
+ * reassigned. Permits do not protect a resource against this; see {@link fencedLease}.
  *
  * **Costs** 2 messages to acquire a permit, and 1 to release it. The server forces a write for each change.
  *
- * | a lease must be longer than | since |
+ * | a lease must cover | because |
  * |---|---|
- * | the term for which a client relies on it | the clock of the server may be the faster one, and the timer of the client late |
- * | and the delay of a message | the client counts from when it hears of it, for it may have waited for long |
+ * | the term for which a client relies on it | the server's clock can be faster, and the client's timer late |
+ * | plus one message delay | the client counts from receiving the grant, since it may have queued for long |
  *
- * | the papers | here | shown by |
+ * | the papers | result | shown by |
  * |---|---|---|
- * | no more pass than there are permits | no more *rely* on one, with a margin between term and lease | `two-of-three`, `uneven-clocks-2`; otherwise `lease-too-short`, `paused` |
- * | one that waits gets through in the end | so, also where the others ask again and again: the server has a queue | `nobody-starves-2`; otherwise `sabotage-last-first` |
- * | the lease of a client that is gone ends | so | `stops-2`; otherwise `sabotage-endless-lease` |
+ * | no more clients pass than there are permits | no more *rely* on one, given a margin between term and lease | `two-of-three`, `uneven-clocks-2`; otherwise `lease-too-short`, `paused` |
+ * | every waiting client eventually passes | confirmed, even if the others request repeatedly: the server has a queue | `nobody-starves-2`; otherwise `sabotage-last-first` |
+ * | a crashed client's lease expires | confirmed | `stops-2`; otherwise `sabotage-endless-lease` |
  *
- * **Not in the papers**: the queue at the server, and a bound on how often a client asks, without which there would be no end to the
- * states. A client that is gone while it waits is granted its permit all the same, for one lease.
+ * **Differences from the papers.** The server has a queue. The number of requests per client is bounded, to keep the
+ * state space finite. A client that crashes while waiting is still granted its permit, for one lease.
  *
  * @module
  */
@@ -50,13 +52,13 @@ export { SharedLockMessage, SharedLockMode } from "./semaphore/message.ts"
 export { type Admission, sharedLockServer } from "./semaphore/server.ts"
 
 /**
- * A system in which clients `c1`, `c2`, … acquire permits of a semaphore, which a `server` keeps.
+ * A system in which clients `c1`, `c2`, … acquire permits from a semaphore on a `server`.
  *
- * @param definition - `permits`: how many there are; `clients`: how many; the `lease` of a permit, and the `term` for which a client
- *   relies on it; `requests`: how often each client asks; the `delay` of messages, in ticks of the global clock, the `clock`, and the
- *   `faults`, which are none unless given.
- * @throws LeaseTooShort when the lease may end at the server while a client still relies on it, and InvalidDefinition when there is no
- *   permit, no client, or one may not ask even once.
+ * @param definition - `permits` and `clients`: their numbers; the `lease` of a permit, with the `term` for which a
+ *   client relies on it; `requests` per client; the message `delay`, in ticks of the global clock; the `clock`;
+ *   optional `faults`.
+ * @throws LeaseTooShort when the lease can expire at the server while a client still relies on it, and
+ *   InvalidDefinition when `permits`, `clients` or `requests` is not a positive integer.
  *
  * @example
  * ```ts

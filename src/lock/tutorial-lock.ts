@@ -1,29 +1,30 @@
 /**
  * # Redis lock
  *
- * A lock as many a page teaches it in three lines: `SET lock 1 EX 10`, do the work, `DEL lock`. It is here to be broken, and each
- * repair is an option, to see what is left to repair. After the page of Redis about
- * [`SET`](https://redis.io/docs/latest/commands/set/), which names the last two repairs, and Kleppmann, *How to do distributed
- * locking* (2016), for what is wrong after them.
+ * The Redis lock that many tutorials teach in three lines: `SET lock 1 EX 10`, do the work, `DEL lock`. This version is
+ * deliberately flawed. Each fix is an option, so that the checker can show which bugs remain. Follows the Redis
+ * documentation of [`SET`](https://redis.io/docs/latest/commands/set/), which describes the last two fixes, and
+ * Kleppmann, *How to do distributed locking* (2016), for the remaining flaw.
  *
- * **Promises** nothing where a process or a message is slow. With all repairs, no two clients hold it at once as long as a client needs
- * less time than the lease lasts, from when its request arrives until it has done its work: that is a promise of the machines, and of the
- * network, not of the lock.
+ * **Guarantees** nothing if a process or a message is slow. With all fixes, no two clients hold the lock concurrently,
+ * provided that each finishes its work within one lease of its request's arrival. That depends on the machines and the
+ * network, not on the lock.
  *
- * | option | as taught | repaired |
+ * | option | as taught | fixed |
  * |---|---|---|
- * | `answer` | `ignored`: a client that has asked for the lock goes on, whatever the answer is | `heeded`, unless given: it goes on after `OK` alone |
- * | `set` | `always`: the key is set, whether it is there or not | `ifAbsent`: `SET … NX`, which says no while it is there |
- * | `del` | `always`: the key is deleted, whichever client has set it | `ifOwner`: the server compares, and deletes only what the client has set |
+ * | `answer` | `ignored`: a client proceeds regardless of the response | `heeded` (default): it proceeds only after `OK` |
+ * | `set` | `always`: the key is set even if it exists | `ifAbsent`: `SET … NX`, which fails while the key exists |
+ * | `del` | `always`: the key is deleted, whichever client set it | `ifOwner`: the server deletes the key only if this client set it |
  *
- * Without the first repair the others are none: Redis says no, and the client does not listen.
+ * Without the first fix, the others are useless: Redis rejects the request, and the client ignores that.
  *
- * **What remains** after all repairs: the lease ends, and the client does not notice. A client can look at its clock; a resource that checks
- * fencing tokens need not rely on that: see {@link resource}. And there is no queue, so one client may starve, as with a {@link pessimisticLock}.
+ * **Remaining flaw.** Even with all fixes, the lease can expire without the client noticing. A client can check its
+ * clock, and a resource that checks fencing tokens does not depend on that; see {@link resource}. There is also no
+ * queue, so a client can starve, as with a {@link pessimisticLock}.
  *
- * **Costs** 2 messages in 2 rounds to lock, and as many to unlock.
+ * **Costs** 2 messages in 2 rounds to lock, and the same to unlock.
  *
- * **Not in the tutorials**: that the server compares the *name* of the client. Pages teach to compare a random value.
+ * **Differences from the tutorials.** The server compares the client's *name*. Tutorials compare a random value.
  *
  * @module
  */
@@ -39,35 +40,35 @@ import { system } from "../system/system.ts"
 import { wholeTicks } from "../system/ticks.ts"
 import { LockPhase } from "./phase.ts"
 
-/** The commands of Redis that the lock of the tutorials uses, and the answers. */
+/** The Redis commands that the tutorials' lock uses, and their responses. */
 export const TutorialLockMessage = Schema.TaggedUnion({
   /** `SET lock … EX …`, with or without `NX`. */
   Set: {},
   /** The key is set. */
   Ok: {},
-  /** It was there, and is as it was. */
+  /** The key already exists, and is unchanged. */
   Nil: {},
   /** `DEL lock`, or the script that compares first. */
   Del: {},
-  /** How many keys are deleted. */
+  /** The number of deleted keys. */
   Deleted: { keys: Schema.Literals([0, 1]) },
 })
 
-/** What of the lock of the tutorials is repaired. */
+/** The fixes to apply to the tutorials' lock. */
 export interface TutorialLockRules {
-  /** Whether a key that is there is set all the same. */
+  /** Whether an existing key is overwritten. */
   readonly set: "always" | "ifAbsent"
-  /** Whether a key is deleted that somebody else has set. */
+  /** Whether a client can delete a key that another client set. */
   readonly del: "always" | "ifOwner"
-  /** Whether a client looks at the answer to its `SET`; `heeded` unless given. */
+  /** Whether a client checks the response to its `SET`. Default: `heeded`. */
   readonly answer?: "ignored" | "heeded"
 }
 
 /**
- * The server of the lock of the tutorials: one key, which expires.
+ * The server of the tutorials' lock: one key with an expiry.
  *
- * @param lease - for how many ticks of its clock the key is there, unless it is set again or deleted.
- * @throws InvalidDefinition when the lease is not a whole number of ticks, at least 1.
+ * @param lease - the key's time to live, in ticks of the server's clock.
+ * @throws InvalidDefinition when the lease is not a positive integer.
  *
  * @example
  * ```ts
@@ -83,7 +84,7 @@ export interface TutorialLockRules {
 export const tutorialLockServer = ({ del, set }: TutorialLockRules, lease: number) => {
   wholeTicks("the lease of a lock", lease, 1)
   const { cancelTimer, next, process, send, setTimer } = machine({
-    /** Who has set the key. */
+    /** The client that set the key. */
     volatile: { owner: Schema.NullOr(Schema.String) },
     messages: TutorialLockMessage,
     timers: ["expire"],
@@ -106,12 +107,12 @@ export const tutorialLockServer = ({ del, set }: TutorialLockRules, lease: numbe
 }
 
 /**
- * A client of the lock of the tutorials. Its environment lets it lock: input `lock`. What it does with the lock takes it some time,
- * and it does not look at a clock meanwhile.
+ * A client of the tutorials' lock, with the input `lock`. Its work takes some time, during which it does not check a
+ * clock.
  *
- * @param work - how many ticks of its clock its work takes.
- * @param answer - whether it looks at the answer to its `SET`, or takes whatever comes for a yes.
- * @throws InvalidDefinition when the work is not a whole number of ticks.
+ * @param work - the duration of its work, in ticks of its own clock.
+ * @param answer - whether it checks the response to its `SET`, or treats any response as success.
+ * @throws InvalidDefinition when `work` is not a non-negative integer.
  *
  * @example
  * ```ts
@@ -152,10 +153,11 @@ export const tutorialLockClient = (
 }
 
 /**
- * A system that uses the lock of the tutorials: a `server`, and clients `c1`, `c2`, ….
+ * A system that uses the tutorials' lock: a `server`, and clients `c1`, `c2`, ….
  *
- * @param definition - `clients`: how many; the `rules`: what is repaired; the `lease`, in ticks of the server's clock; the `work` that a
- *   client does with the lock, in ticks of its own; the `network`, the `clock`, and the `faults`, which are none unless given.
+ * @param definition - `clients`: their number; `rules`: the fixes to apply; the `lease`, in ticks of the server's
+ *   clock; `work`: how long a client uses the lock, in ticks of its own clock; the `network`; the `clock`; optional
+ *   `faults`.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Locks that a database keeps, while connections die and clients stop: what each becomes.
+ * The suite for database locks, with dropped connections and crashing clients.
  *
  * @module
  */
@@ -15,11 +15,11 @@ import { next, saying } from "../sabotage.ts"
 import { databaseLockPage } from "./database-lock/page.ts"
 
 const constants = {
-  lock: DatabaseLock.annotate({ description: "how the database keeps the lock" }),
+  lock: DatabaseLock.annotate({ description: "the way in which the database stores the lock" }),
   clients: atLeast(1, "clients"),
-  entries: atLeast(1, "how often each of them locks"),
-  disconnects: atLeast(0, "connections that die although both ends are up"),
-  stops: atLeast(0, "clients that stop"),
+  entries: atLeast(1, "acquisitions per client"),
+  disconnects: atLeast(0, "connections that drop while both ends are up"),
+  stops: atLeast(0, "clients that crash permanently"),
   crashes: atLeast(0, "crashes of the database, each followed by a recovery"),
 }
 
@@ -68,7 +68,7 @@ export const databaseLockSuite: Suite = suite({
   name: "lock/database-lock",
   page: databaseLockPage,
   aliases: ["database-lock"],
-  description: "Clients that lock in a database over connections that die",
+  description: "Database locks over connections that can drop",
   source:
     "Gray and Reuter, Transaction Processing: Concepts and Techniques (1993), and the documentation of PostgreSQL",
   constants,
@@ -95,27 +95,27 @@ export const databaseLockSuite: Suite = suite({
       WALKS,
       `uniqueRow + ${FAULTS}`,
     ),
-    // The database notices first that a connection is dead, and gives the lock to the next client.
+    // The database notices a dropped connection first, and grants the lock to the next client.
     violating("connection-dies", { ...row, disconnects: 1 }, "exclusive", 8, {}),
     // A client reads without a lock, and another one writes before it does.
     violating("read-unlocked", { ...row, lock: "none" }, "noUpdateLost", 12, {}),
-    // The connection of the client that has inserted the row dies, and the client does not know whether it has committed.
+    // The connection of the client that inserted the row drops, so the client does not know whether it committed.
     violating("unique-row-connection-dies", { ...uniqueRow, disconnects: 1 }, "noDeadlock", 7, {}),
-    // The client that has inserted the row is gone, and nobody deletes it.
+    // The client that inserted the row crashes, and the row is never deleted.
     violating("unique-row-owner-stops", { ...uniqueRow, stops: 1 }, "starvationFree", 7, {}),
-    // The database does not notice that a connection is dead.
+    // The database does not notice dropped connections.
     broken("sabotage-unnoticed", { ...row, stops: 1 }, "noDeadlock", 7, "database", {
       closed: (_, state) => next(state),
     }),
-    // The database ends the lock of a client whose connection is alive, when another connection dies.
+    // When a connection drops, the database releases another client's lock.
     broken("sabotage-wrong-session", { ...row, clients: 3, disconnects: 1 }, "noUpdateLost", 14, "database", {
       closed: (usual, state, { from }) => usual({ ...state, owner: from }),
     }),
-    // The database gives the lock to the next, and forgets to say so.
+    // The database grants the lock to the next client without notifying it.
     broken("sabotage-silent-grant", row, "noDeadlock", 8, "database", {
       receive: { WriteAndRelease: (usual) => saying(usual(), ([committed]) => [committed]) },
     }),
-    // The database gives a number that it read when the client began to wait.
+    // The database returns the value that it read when the client started waiting.
     broken("sabotage-stale-read", row, "noUpdateLost", 12, "database", {
       receive: {
         WriteAndRelease: (usual, { value }) =>
@@ -130,12 +130,12 @@ export const databaseLockSuite: Suite = suite({
           ),
       },
     }),
-    // The database gives the lock to a client whose connection has died while it waited.
+    // The database grants the lock to a client whose connection dropped while it waited.
     broken("sabotage-grants-the-dead", { ...row, disconnects: 1 }, "holdsWhoWaits", 11, "database", {
       closed: (usual, { owner, queue }, { from }) =>
         owner === from ? usual() : andThen(usual(), (after) => next({ ...after, queue })),
     }),
-    // The database says that it has committed what it has not.
+    // The database acknowledges a write that it has not applied.
     broken("sabotage-write-dropped", { ...row, clients: 1 }, "noUpdateLost", 6, "database", {
       receive: { WriteAndRelease: (usual, state, message) => usual(state, { ...message, value: state.value }) },
     }),

@@ -1,6 +1,6 @@
 /**
- * The lease with a fencing token: what the resource does is exclusive whatever happens. The lease alone is unsafe under a pause, and with
- * slow messages.
+ * The suite for the lease with a fencing token. With fencing, the resource is used exclusively under all faults. The
+ * lease alone is unsafe under pauses and message delays.
  *
  * @module
  */
@@ -32,7 +32,7 @@ import { fencedLeasePage } from "./fenced-lease/page.ts"
 const constants = {
   clients: atLeast(1, "clients"),
   term: atLeast(1, "ticks for which a client relies on its lease"),
-  requests: atLeast(1, "requests of each client"),
+  requests: atLeast(1, "requests per client"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -118,7 +118,10 @@ const slow = claiming({ fencing: "all" }, all, answered, {
 /** A client is paused, at any moment and for any time. */
 const pause: Circumstances = { fencing: "all", faults: { pause: { total: 1, of: ["c1"] } } }
 
-/** All messages arrive within a tick, and the lease is so long that what a client has sent before the end of its term arrives in time. */
+/**
+ * All messages arrive within a tick, and the lease is so long that what a client has sent before the end of its term
+ * arrives in time.
+ */
 const bounded = (fencing: Fencing) => ({ term }: Constants): Circumstances => ({
   fencing,
   delay: WITHIN_A_TICK,
@@ -143,44 +146,46 @@ export const fencedLeaseSuite: Suite = suite({
   name: "lock/fenced-lease",
   page: fencedLeasePage,
   aliases: ["fenced-lease"],
-  description: "A lease with a fencing token, and a resource that checks it, or not",
+  description: "A lease with a fencing token, with and without a resource that checks it",
   source: "Kleppmann, How to do distributed locking (2016), and Burrows, The Chubby lock service (2006)",
   constants,
   unreachable: {
-    timeoutAndCrash: "when a timer fires, nothing is sent, so there is no middle of that step",
-    "c1 receives Released": "who has released the lock does not listen",
-    "c2 receives Released": "who has released the lock does not listen",
+    timeoutAndCrash: "no timer sends a message, so there is no step to interrupt",
+    "c1 receives Released": "a client ignores the response to its release",
+    "c2 receives Released": "a client ignores the response to its release",
   },
   configurations: [
     holds("asks-again-1", { ...base, clients: 1, requests: 2 }, slow, 1045, 2705, 23),
     holds("slow-2", base, slow, 2100, 5520, 23),
     holds("loses-2", base, claiming({ fencing: "all", loss: 1 }, all), 3576, 11560, 23),
-    // A process crashes, and comes back: a client, the server or the resource.
+    // A client, the server or the resource crashes and recovers.
     holds("crashes-2", base, claiming({ fencing: "all", faults: { crashRecovery: 1 } }, all), 11632, 46825, 25),
     holds("paused-2", base, claiming(pause, atTheResource), 7332, 23019, 25),
-    // The resource checks no token, or those of writes, and that is safe: nobody is paused, and no message is slower than the lease allows for.
+    // The resource checks no tokens, or only those of writes. That is safe here, because no client is paused and the
+    // lease covers every message delay.
     holds("nobody-paused-2", base, claiming(bounded("none"), all, answered), 1764, 4045, 21),
     holds("nobody-paused-writes-2", base, claiming(bounded("writes"), all, answered), 1766, 4047, 21),
-    // The same with a pause: only the token helps.
+    // With a pause added, only the token keeps the resource safe.
     holds("paused-prompt-2", base, claiming(pausedAlone("all"), atTheResource), 7820, 21386, 26),
-    // The lease is far too short: nobody needs to know when it ends.
+    // The lease is far too short. Safety does not depend on knowing when it ends.
     holds("too-short-2", { ...base, term: 2 }, claiming({ fencing: "all", lease: 1 }, atTheResource), 3883, 11375, 21),
-    // A client is paused, and believes what it has believed before: two believe that they hold the lock, fenced or not.
+    // A paused client still believes that it holds the lock, so there are two holders, with or without fencing.
     violating("two-holders-2", base, "exclusive", 10, pause),
-    // The resource checks no token: a client that was paused writes what is long stale.
+    // The resource checks no tokens, so a client writes stale data after a pause.
     violating("stale-write-2", base, "exclusiveAtResource", 16, pausedAlone("none")),
-    // The same, and what the other client has written is lost.
+    // The resource checks no tokens, and the paused client overwrites the other client's update.
     violating("lost-update-2", base, "noLostUpdate", 18, pausedAlone("none")),
-    // Nobody is paused, and all clients stop in time. But a write is slow, and arrives when the lease has ended.
+    // No client is paused and all stop in time, but a delayed write arrives after the lease has expired.
     violating("slow-write-2", { ...base, requests: 2 }, "exclusiveAtResource", 14, {
       fencing: "none",
       delay: WITHIN_A_TICK,
     }),
-    // The resource checks the tokens of writes alone. The next holder has read, and overwrites a stale write that was accepted since.
+    // The resource checks only the tokens of writes. It accepts a stale write after the next holder has read, and that
+    // holder overwrites it.
     violating("reads-unfenced-2", base, "noLostUpdate", 18, pausedAlone("writes")),
-    // The server forgets in a crash which token it has given last.
+    // The server does not persist the last token that it issued.
     broken("sabotage-server-forgets", base, "tokensIncrease", 2, "server", { forgets: ["token"] }, recovers("server")),
-    // The resource forgets in a crash which token it has seen.
+    // The resource does not persist the highest token that it has seen.
     broken(
       "sabotage-resource-forgets",
       base,
@@ -190,19 +195,19 @@ export const fencedLeaseSuite: Suite = suite({
       { forgets: ["token"] },
       recovers("resource"),
     ),
-    // The resource takes the token of the last request for the greatest.
+    // The resource stores the latest token instead of the highest.
     broken("sabotage-last-token", { ...base, requests: 2 }, "exclusiveAtResource", 14, "resource", {
       receive: { Write: (usual, state) => usual({ ...state, token: 0 }) },
     }, { fencing: "all", delay: WITHIN_A_TICK }),
-    // A token of another time is enough to release the lock.
+    // The server accepts a release with an outdated token.
     broken("sabotage-released-by-anybody", base, "onlyTheOwnerReleases", 13, "server", {
       receive: { Release: (usual, state, { token }, { from }) => usual({ ...state, owner: from, token }) },
     }),
-    // The lock has no lease: it stays with who has crashed.
+    // The lock never expires, so a crashed client keeps it.
     broken("sabotage-no-lease", base, "becomesFree", 9, "server", {
       timers: { expire: (_, state) => next(state) },
     }, recovers("c1")),
-    // A client that is told that its token is stale goes on to wait, and its term has no end.
+    // A client's term never ends, so it waits forever after a lost message.
     broken("sabotage-deaf", base, "noDeadlock", 10, "c", {
       timers: { end: (_, state) => next(state) },
     }, { fencing: "all", loss: 1 }),

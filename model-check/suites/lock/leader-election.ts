@@ -1,5 +1,6 @@
 /**
- * Leader election by lease: one leader, where it steps down in time; and two, where it does not, or is paused.
+ * The suite for leader election by lease. There is one leader if it steps down in time, and there can be two if it does
+ * not or is paused.
  *
  * @module
  */
@@ -16,7 +17,7 @@ import { leaderElectionPage } from "./leader-election/page.ts"
 
 const constants = {
   candidates: atLeast(1, "candidates"),
-  updates: atLeast(1, "updates of the record by each candidate"),
+  updates: atLeast(1, "updates of the record per candidate"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -50,12 +51,18 @@ const elections = (
   })
 }
 
-/** Where time ends, a lease is so short that another one may follow until then. It is too short to be renewed in time, of which the report warns. */
+/**
+ * Where time ends, a lease is so short that another one may follow until then. It is too short to be renewed in time,
+ * of which the report warns.
+ */
 const SHORT = { renewDeadline: 1 } as const
 
 type Claims = Claim<ReturnType<typeof elections>, Constants, Circumstances>
 
-/** What must hold whatever goes wrong, and that there may be as many updates as candidates, and those that recover, may make. */
+/**
+ * What must hold whatever goes wrong, and that there may be as many updates as candidates, and those that recover, may
+ * make.
+ */
 const whole = (recoveries = 0): Claims => (system, { candidates, updates }) => ({
   ...mutualExclusion(system),
   ...leaderElectionWaits(system),
@@ -77,7 +84,10 @@ const leaderStops = claiming({ faults: { crashStop: { total: 1, of: ["c1"] } } }
 /** A candidate crashes, and comes back. */
 const crashes = claiming({ faults: { crashRecovery: { total: 1, of: ["c1", "c2"] } } }, whole(1))
 
-/** The store crashes, or a candidate that has no other beside it. What is sent to a store that is down waits, more of it all the time. */
+/**
+ * The store crashes, or a candidate that has no other beside it. What is sent to a store that is down waits, more of it
+ * all the time.
+ */
 const anybodyCrashes = claiming({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, whole(1))
 
 /** The store crashes, and remembers who leads. */
@@ -90,7 +100,10 @@ const storeCrashes = (horizon: number): Circumstances => ({
 /** All clocks show the same time: then the stamp may be believed. */
 const stampWithoutSkew = claiming({ clock: { horizon: 6 }, judgedBy: "stamp", ...SHORT }, whole())
 
-/** A leader stops, and another one leads in the end. An attempt that meets a change of the record does not count, or there might be none left. */
+/**
+ * A leader stops, and another one leads in the end. An attempt that meets a change of the record does not count, or
+ * there might be none left.
+ */
 const electedAgain = (change: (process: AnyProcess) => Partial<AnyProcess>) => (constants: Constants): Model<any> => {
   const made = elections(constants, { ...SHORT, faults: { crashStop: { total: 1, of: ["c1"] } } })
   const system = sabotaged(made, "attempts that meet a change not counted", (process, name) => {
@@ -113,11 +126,12 @@ export const leaderElectionSuite: Suite = suite({
   name: "lock/leader-election",
   page: leaderElectionPage,
   aliases: ["leader-election"],
-  description: "Leader election by a lease in a record that is renewed",
+  description: "Leader election with a renewable lease in a shared record",
   source: "the package leaderelection of client-go, and Gray and Cheriton, Leases (1989)",
   constants,
   configurations: [
-    // The lease of `stamp-without-skew` where clocks differ by a tick: who trusts the stamp takes it for over, and its leader still has it.
+    // The lease of `stamp-without-skew`, with a clock skew of one tick. A candidate that trusts the timestamp sees the
+    // lease as expired while the leader still holds it.
     {
       ...violating("stamp-with-skew-2", base, "exclusive", 16, {
         clock: { horizon: 3, skew: 1 },
@@ -134,28 +148,29 @@ export const leaderElectionSuite: Suite = suite({
     holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anybodyCrashes, 11548, 23813, 40),
     holds("store-crashes-2", base, claiming(storeCrashes(4), whole()), 71636, 202250, 30),
     holds("stamp-without-skew-2", base, stampWithoutSkew, 25068, 55195, 37),
-    // There is time for the four messages of a renewal.
+    // The deadline leaves time for the four messages of a renewal.
     holds("healthy-1", { candidates: 1, updates: 3 }, claiming({ renewDeadline: 5 }, whole(), leading), 140, 208, 38),
-    // The lease is longer than the `renewDeadline`, but who made it has forgotten that a leader waits before it begins to renew it.
+    // The lease is longer than the `renewDeadline`, but does not cover the leader's wait before it starts renewing.
     violating("wait-forgotten-2", base, "exclusive", 22, { renewDeadline: 3, retryPeriod: 2, missing: 2 }),
-    // There is no time to step down: a lease is over for others in the tick in which a leader steps down.
+    // There is no margin: the lease expires for other candidates in the same tick in which the leader steps down.
     violating("no-margin-2", base, "exclusive", 21, { missing: 1 }),
-    // There is no time to renew: a leader steps down while nothing fails. The package refuses such a lease.
+    // There is no time to renew, so a leader steps down although nothing fails. client-go rejects such settings.
     violating("too-short-to-renew-1", { candidates: 1, updates: 2 }, "leadsOn", 8, { renewDeadline: 1 }),
-    // A leader is paused, and leads when it wakes up.
+    // A leader is paused, and still acts as the leader when it resumes.
     violating("paused-2", base, "exclusive", 21, { faults: { pause: { total: 1, of: ["c1"] } } }),
-    // An update waits for a store that is down, and with it its stamp grows old: to others, the lease is over when it begins.
+    // An update waits while the store is down, so its timestamp is stale. Other candidates see the lease as expired as
+    // soon as it starts.
     violating("stamp-store-crashes-2", base, "exclusive", 17, { ...storeCrashes(6), judgedBy: "stamp" }),
     // A leader does not step down.
     broken("sabotage-never-steps-down", base, "exclusive", 24, "c", {
       timers: { deadline: (_, state) => next(state) },
     }),
     violated("sabotage-never-over", base, neverOver, "electsAgain", 18),
-    // The store changes the record whatever its version is.
+    // The store updates the record regardless of its version.
     broken("sabotage-overwrites", base, "exclusive", 8, "store", {
       receive: { Update: (usual, state, { version }) => usual({ ...state, version }) },
     }),
-    // A candidate takes the record without waiting for the lease to be over.
+    // A candidate takes the record without waiting for the lease to expire.
     broken("sabotage-impatient", base, "exclusive", 8, "c", {
       receive: { Record: (usual, state, message) => usual(state, { ...message, leader: null }) },
     }),

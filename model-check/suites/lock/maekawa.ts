@@ -1,5 +1,6 @@
 /**
- * Maekawa's algorithm with request sets of several shapes; its plain form, which deadlocks; and ways to break it.
+ * The suite for Maekawa's algorithm, with request sets of several shapes, the basic form that deadlocks, and seeded
+ * bugs.
  *
  * @module
  */
@@ -17,9 +18,10 @@ import { maekawaPage } from "./maekawa/page.ts"
 
 const constants = {
   requestSets: Schema.Literals(["line", "the first 2"]).annotate({
-    description: "whom each of 3 nodes asks: a line of the projective plane, itself and the next; or the first 2",
+    description:
+      "the request set of each of 3 nodes: a line of the projective plane (itself and the next node), or the first 2 nodes",
   }),
-  entries: Schema.Array(Schema.Int).annotate({ description: "how often each node asks, from the first" }),
+  entries: Schema.Array(Schema.Int).annotate({ description: "requests of each node, starting from the first" }),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -79,14 +81,14 @@ export const maekawaSuite: Suite = suite({
   name: "lock/maekawa",
   page: maekawaPage,
   aliases: ["maekawa"],
-  description: "Nodes that exclude each other, each with the leave of a request set",
+  description: "Mutual exclusion in which each node needs the permission of its request set",
   source: "Maekawa, A √N algorithm for mutual exclusion in decentralized systems (1985)",
   constants,
   configurations: [
     holds("all-compete-3", all, givenBack, 17066, 59744, 25),
     holds("two-compete-twice-3", { ...all, entries: [2, 2] }, claiming({}, whole, { starvationFree }), 3685, 10640, 33),
     holds("all-ask-two-3", allAskTwo, givenBack, 19608, 65185, 27),
-    // A member gives its leave to who asks first, and lets all others wait.
+    // A member grants its permission to the first requester, and queues all others.
     broken(
       "plain-form-deadlocks",
       all,
@@ -95,7 +97,7 @@ export const maekawaSuite: Suite = suite({
       "p",
       withoutSending((tag) => tag === "Inquire" || tag === "Failed"),
     ),
-    // As published: a member tells only the request that it has just received that an earlier one goes first.
+    // As published: a member sends `Failed` only to the request that it has just received.
     broken(
       "published-form-deadlocks",
       allAskTwo,
@@ -104,16 +106,16 @@ export const maekawaSuite: Suite = suite({
       "p",
       withoutSending((tag, to, from) => tag === "Failed" && to !== from),
     ),
-    // Whoever holds the lock need not release it.
+    // A holder need not release the lock.
     broken("never-released", two, "starvationFree", 10, "p", neverReleasing),
     violating("one-stops-all", { ...all, entries: [1] }, "noDeadlock", 4, { faults: { crashStop: 1 } }),
-    // A node crashes, and forgets to whom it has given its leave.
+    // A node crashes, and forgets which node has its permission.
     violating("leave-forgotten", two, "exclusive", 12, { faults: { crashRecovery: 1 } }),
-    // A member asks for its leave back, and tells nobody that an earlier request goes first.
+    // A member asks for its permission back, but never sends `Failed`.
     broken("sabotage-nobody-fails", all, "noDeadlock", 13, "p", withoutSending((tag) => tag === "Failed")),
-    // Nobody gives leave back.
+    // No node ever returns a permission.
     broken("sabotage-stubborn", all, "noDeadlock", 15, "p", { receive: { Inquire: (_, state) => next(state) } }),
-    // A node that holds the lock gives back the leave that it needs.
+    // A node returns a permission while it holds the lock.
     broken("sabotage-obliging", all, "exclusive", 12, "p", {
       receive: {
         Inquire: (_usual, state, _message, { from }) =>
@@ -125,15 +127,15 @@ export const maekawaSuite: Suite = suite({
             : next(state),
       },
     }),
-    // A node holds the lock with the leave of one.
+    // A node enters with a single permission.
     broken("sabotage-one-is-enough", two, "leaveOfAll", 3, "p", {
       receive: { Locked: (usual) => andThen(usual(), (after) => next({ ...after, phase: "holding" })) },
     }),
-    // A member gives its leave to everybody.
+    // A member grants its permission to every requester.
     broken("sabotage-leave-for-all", two, "exclusive", 10, "p", {
       receive: { Request: (usual, state) => usual({ ...state, lockedFor: null }) },
     }),
-    // A node that releases the lock tells nobody.
+    // A node releases the lock without notifying its request set.
     broken("sabotage-silent-release", two, "noDeadlock", 11, "p", {
       inputs: { release: (usual) => without(usual(), () => true) },
     }),

@@ -1,6 +1,6 @@
 /**
- * An optimistic lock among clients that conflict, and a store that crashes and loses messages; and what it becomes when the store
- * compares too little.
+ * The suite for the optimistic lock, with conflicting clients, crashes and message loss, and with stores that compare
+ * too little.
  *
  * @module
  */
@@ -17,8 +17,8 @@ import { afterEachStep, next, sabotaged, saying, send, without } from "../sabota
 import { optimisticLockPage } from "./optimistic-lock/page.ts"
 
 const constants = {
-  updates: Schema.Array(Schema.Int).annotate({ description: "what each client adds to the record" }),
-  maxAttempts: atLeast(1, "how often a client writes before it gives up"),
+  updates: Schema.Array(Schema.Int).annotate({ description: "the number that each client adds to the record" }),
+  maxAttempts: atLeast(1, "maximum writes per client before it gives up"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -52,8 +52,8 @@ const repeating = fifo({ duplication: 1 })
 /**
  * The first client tries until it has updated the record. The others do so once, or again and again.
  *
- * Numbers begin anew, so that this has an end: of versions and values only the last two are on their way, and where every message arrives once, each
- * answer is one to the last attempt.
+ * Numbers begin anew, so that this has an end: of versions and values only the last two are on their way, and where
+ * every message arrives once, each answer is one to the last attempt.
  */
 const competing = (isForEver: boolean) => (constants: Constants): Model<any> => {
   const client = ({ receive, ...process }: AnyProcess): AnyProcess => ({
@@ -88,11 +88,11 @@ export const optimisticLockSuite: Suite = suite({
   name: "lock/optimistic-lock",
   page: optimisticLockPage,
   aliases: ["optimistic-lock"],
-  description: "Clients that update a record which nobody locks",
+  description: "Clients that update a record with compare-and-set instead of a lock",
   source: "Kung and Robinson, On Optimistic Methods for Concurrency Control (1981)",
   constants,
   configurations: [
-    // All messages arrive: everybody is answered, and somebody may starve.
+    // All messages arrive. Every client gets a response, and one may starve.
     holds("conflict-3", { ...twice, updates: [1, 2, 4] }, claiming({}, safety, conflicting, ending), 893, 1897, 17),
     holds("loses-and-crashes-2", twice, failing, 2069, 7515, 15),
     holds(
@@ -104,7 +104,7 @@ export const optimisticLockSuite: Suite = suite({
       18,
     ),
     holds("undisturbed-in-the-end-2", { ...twice, updates: [1, 1] }, competing(false), 45, 71, 10),
-    // The store compares the value, and every message arrives once: a value that has come back does no harm.
+    // The store compares values and no message is duplicated, so a restored value is harmless.
     holds(
       "value-compared-3",
       { updates: [1, -1, 1], maxAttempts: 3 },
@@ -114,13 +114,15 @@ export const optimisticLockSuite: Suite = suite({
       19,
     ),
     violated("starves", { ...twice, updates: [1, 1] }, competing(true), "updated", 19),
-    // Clients read, compute and write, and nobody compares.
+    // Clients read, compute and write, and the store compares nothing.
     violating("lost-update", two, "noLostUpdate", 7, { compares: "nothing" }),
-    // A write arrives twice. In between somebody has brought the old value back, and the store compares values: it writes again.
+    // A write is duplicated, and another client restores the old value in between. The store compares values, so it
+    // applies the write again.
     violating("aba", { ...two, updates: [1, -1] }, "noLostUpdate", 8, { compares: "value", network: repeating }),
-    // A write arrives twice, and the refusal of the second overtakes the acknowledgement of the first: the client writes again.
+    // A write is duplicated, and the rejection of the copy overtakes the acknowledgement of the original, so the client
+    // writes again.
     violating("refusal-overtakes", twice, "noLostUpdate", 6, { network: unordered({ duplication: 1 }) }),
-    // A client that is refused writes what it had computed, with the new version.
+    // After a rejection, a client resends its stale result with the new version.
     broken("sabotage-stale-retry", twice, "noLostUpdate", 9, "c", {
       receive: {
         Refused: (usual, _, { value }) =>
@@ -132,7 +134,7 @@ export const optimisticLockSuite: Suite = suite({
             )),
       },
     }),
-    // The store writes, and does not change the version.
+    // The store writes without incrementing the version.
     broken("sabotage-same-version", two, "noLostUpdate", 7, "store", {
       receive: { CompareAndSet: (usual, { version }) => andThen(usual(), (after) => next({ ...after, version })) },
     }),
@@ -140,21 +142,21 @@ export const optimisticLockSuite: Suite = suite({
     broken("sabotage-volatile-record", two, "noLostUpdate", 5, "store", { forgets: ["value", "version"] }, {
       faults: { crashRecovery: { total: 1, of: ["store"] } },
     }),
-    // The store refuses what it should write.
+    // The store rejects valid writes.
     broken("sabotage-refusing", two, "refusedForCause", 4, "store", {
       receive: {
         CompareAndSet: (_, state, { attempt }, { from }) =>
           next(state, send(from, { _tag: "Refused", attempt, ...state })),
       },
     }),
-    // The same: all give up, and nobody has written.
+    // The store rejects all writes, so every client gives up.
     broken("sabotage-nobody-succeeds", two, "oneSucceeds", 4, "store", {
       receive: {
         CompareAndSet: (_, state, { attempt }, { from }) =>
           next({ ...state, version: state.version + 1 }, send(from, { _tag: "Refused", attempt, ...state })),
       },
     }),
-    // The store does not answer a write that it refuses.
+    // The store does not respond to a rejected write.
     broken("sabotage-silent-refusal", two, "updatesEnd", 7, "store", {
       receive: {
         CompareAndSet: (usual, { version }) => {
@@ -163,7 +165,7 @@ export const optimisticLockSuite: Suite = suite({
         },
       },
     }),
-    // A client takes every refusal for one of its last attempt.
+    // A client treats every rejection as that of its latest attempt.
     broken("sabotage-any-refusal", { ...two, maxAttempts: 3 }, "noLostUpdate", 12, "c", {
       receive: { Refused: (usual, state, message) => usual(state, { ...message, attempt: state.refusals }) },
     }, { network: repeating }),

@@ -1,6 +1,6 @@
 /**
- * The pessimistic lock with its lease: exclusive whatever the network does and whoever crashes, as long as clocks keep to their bounds
- * and nobody is paused; and ways to break it.
+ * The suite for the pessimistic lock. It is exclusive under any network fault or crash, provided that clock drift is
+ * bounded and no holder is paused. Seeded bugs follow.
  *
  * @module
  */
@@ -35,7 +35,7 @@ import {
 const constants = {
   clients: atLeast(1, "clients"),
   term: atLeast(1, "ticks for which a client relies on its lease"),
-  requests: atLeast(1, "requests of each client"),
+  requests: atLeast(1, "requests per client"),
   extensions: atLeast(0, "extensions of each lease"),
 }
 
@@ -105,8 +105,8 @@ const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> 
 })
 
 /**
- * Clients ask again whenever they are refused: one may always be the later. Their numbers begin anew, which nobody notices where messages keep their
- * order.
+ * Clients ask again whenever they are refused: one may always be the later. Their numbers begin anew, which nobody
+ * notices where messages keep their order.
  */
 const starves = (constants: Constants): Model<any> => {
   const { definition } = pessimisticLock({
@@ -131,12 +131,12 @@ export const pessimisticLockSuite: Suite = suite({
   name: "lock/pessimistic-lock",
   page: pessimisticLockPage,
   aliases: ["pessimistic-lock"],
-  description: "A lock with an owner token and a lease, and clients that know when it ends",
+  description: "A lock with an owner token and a lease, whose clients track its expiry",
   source: "the documentation of Redis, Distributed Locks with Redis, and Gray and Cheriton, Leases (1989)",
   constants,
   unreachable: {
-    "c1 receives Released": "who has released the lock does not listen",
-    "c2 receives Released": "who has released the lock does not listen",
+    "c1 receives Released": "a client ignores the response to its release",
+    "c2 receives Released": "a client ignores the response to its release",
   },
   configurations: [
     holds("asks-again-1", { ...base, clients: 1, requests: 3, extensions: 1 }, slow, 26004, 127984, 31),
@@ -152,10 +152,10 @@ export const pessimisticLockSuite: Suite = suite({
     holds("server-crashes-2", extending, claiming(serverCrashes, whole), 6622, 30830, 23),
     holds("clocks-run-apart-2", extending, claiming(clocksRunApart, whole), 5619, 46675, 23),
     pausedBeforeHolding(holds("paused-before-check-2", extending, claiming(clientPauses, whole), 6340, 25152, 23)),
-    // A client is paused, and does not notice that its lease has ended.
+    // A client is paused, and does not notice that its lease has expired.
     violating("paused-2", base, "exclusive", 10, clientPauses),
     violated("starves-2", { ...base, term: 3 }, starves, "starvationFree", 13),
-    // The lease is one tick shorter than it may be.
+    // The lease is one tick shorter than the minimum.
     violating("no-margin-2", base, "exclusive", 8, { missing: 1 }),
     violating("margin-too-small-2", base, "exclusive", 9, { ...clocksRunApart, missing: 1 }),
     broken(
@@ -168,11 +168,11 @@ export const pessimisticLockSuite: Suite = suite({
       clientCrashes,
     ),
     broken("sabotage-server-forgets", base, "exclusive", 8, "server", sabotage.serverForgets, serverCrashes),
-    // The server remembers the owner when it has crashed, and no longer that the lease ends.
+    // After a crash, the server remembers the owner but not the expiry.
     broken("sabotage-no-expiry-after-crash", base, "becomesFree", 6, "server", {
       restart: (_, state) => next(state),
     }, { faults: { ...serverCrashes.faults, ...clientStops.faults } }),
-    // The lock has no lease at all: who crashes keeps it.
+    // The lock has no lease, so a crashed client keeps it.
     broken("sabotage-no-lease", base, "becomesFree", 6, "server", {
       receive: { Acquire: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer") },
     }, clientStops),
@@ -186,7 +186,7 @@ export const pessimisticLockSuite: Suite = suite({
       "server",
       sabotage.releasedByName,
     ),
-    // An extension sets the lock, whether it is still there or not.
+    // An extension sets the lock even if it has expired.
     broken("sabotage-revived", extending, "extensionsKeepTheOwner", 7, "server", {
       receive: {
         Extend: (usual, state, { request }, { from }) =>
@@ -208,7 +208,7 @@ export const pessimisticLockSuite: Suite = suite({
     pausedBeforeHolding(
       broken("sabotage-no-check", base, "exclusive", 11, "c", clientSabotage.noCheck, clientPauses),
     ),
-    // A client does not know when to stop waiting for an answer.
+    // A client never times out while waiting for a response.
     broken("sabotage-waits-for-ever", base, "noDeadlock", 9, "c", {
       timers: { even: (usual, state) => state.phase === "waiting" ? next(state) : usual() },
     }, { loss: 1 }),

@@ -1,5 +1,5 @@
 /**
- * Advisory locks through a pool: the pairs of lock and pooling that are safe, and those that are not.
+ * The suite for advisory locks behind a pool: the safe and the unsafe combinations of lock scope and pooling mode.
  *
  * @module
  */
@@ -16,11 +16,11 @@ import { next, saying } from "../sabotage.ts"
 import { pooledLockPage } from "./pooled-lock/page.ts"
 
 const constants = {
-  pooling: Pooling.annotate({ description: "for how long a client keeps the session that it is given" }),
-  lock: AdvisoryLock.annotate({ description: "what the lock belongs to" }),
+  pooling: Pooling.annotate({ description: "how long a client keeps its assigned session" }),
+  lock: AdvisoryLock.annotate({ description: "the scope of the lock" }),
   clients: atLeast(1, "clients"),
   sessions: atLeast(1, "sessions in the pool"),
-  entries: atLeast(1, "how often each client locks"),
+  entries: atLeast(1, "acquisitions per client"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -47,7 +47,10 @@ const { broken, claiming, violating } = claims(pooled, [whole, { freedByAsManyUn
 /** Each client keeps its session for as long as it has the lock. */
 const kept = claiming({}, whole, { starvationFree })
 
-/** The pool gives the session that was freed last, as PgBouncer does. A client that is alone always meets its own, and sees nothing wrong. */
+/**
+ * The pool gives the session that was freed last, as PgBouncer does. A client that is alone always meets its own, and
+ * sees nothing wrong.
+ */
 const loneTester = claiming({ reuse: "last" }, mutualExclusion, { noDeadlock, poolIsFree })
 
 /** Two clients are given the session that has the lock, which therefore has it twice, until both have unlocked. */
@@ -66,7 +69,7 @@ export const pooledLockSuite: Suite = suite({
   name: "lock/pooled-lock",
   page: pooledLockPage,
   aliases: ["pooled-lock"],
-  description: "Advisory locks of a database behind a pool of connections",
+  description: "PostgreSQL advisory locks behind a connection pool",
   source: "the documentation of PostgreSQL and of PgBouncer",
   constants,
   configurations: [
@@ -76,25 +79,25 @@ export const pooledLockSuite: Suite = suite({
     holds("lone-tester", { ...transaction, clients: 1, sessions: 3, entries: 2 }, loneTester, 13, 13, 13),
     holds("taken-twice", { ...transaction, sessions: 1 }, takenTwice, 49, 85, 13),
     holds("transaction-pinned-2", { ...session, lock: "transaction", entries: 2 }, kept, 157, 265, 25),
-    // A client unlocks in another session than that in which it has locked: the lock is never free again.
+    // A client unlocks in a different session from the one in which it locked, so the lock is never released.
     violating("unlocked-in-another-session", { ...session, pooling: "statement", clients: 1 }, "poolIsFree", 6, {}),
     violating("unlocked-in-another-transaction", { ...transaction, clients: 1 }, "poolIsFree", 6, {}),
     violating("others-wait-forever", { ...transaction, sessions: 3 }, "starvationFree", 8, {}),
-    // A client is given the session in which another one has locked, and is told that it has the lock.
+    // A client is assigned the session in which another client locked, and is granted the lock.
     violating("given-the-owner", { ...transaction, sessions: 1 }, "exclusive", 6, {}),
-    // The pool of the lone tester, with one client more.
+    // The pool of `lone-tester`, with a second client.
     violating("two-testers", { ...transaction, sessions: 3 }, "exclusive", 6, { reuse: "last" }),
     violating("ends-with-statement", { ...statement, clients: 1, sessions: 1 }, "heldBySession", 3, {}),
     violating("ends-with-statement-for-two", statement, "exclusive", 6, {}),
-    // The lock is given to whoever asks.
+    // The database grants the lock to every requester.
     broken("sabotage-given-to-all", session, "exclusive", 6, "database", {
       receive: { Lock: (usual, state) => usual({ ...state, owner: null }) },
     }),
-    // One unlock frees the lock, however often it was taken.
+    // One unlock frees the lock, however often it was acquired.
     broken("sabotage-freed-by-one-unlock", { ...transaction, sessions: 1 }, "freedByAsManyUnlocks", 7, "database", {
       receive: { Unlock: (usual, state) => usual({ ...state, holds: Math.min(state.holds, 1) }) },
     }),
-    // A session that gives the lock back tells nobody who waits.
+    // An unlock does not notify the next waiting client.
     broken("sabotage-silent-unlock", session, "noDeadlock", 8, "database", {
       receive: { Unlock: (usual) => saying(usual(), ([answer]) => [answer]) },
     }),
@@ -102,7 +105,7 @@ export const pooledLockSuite: Suite = suite({
     broken("sabotage-session-left", { ...session, clients: 1, sessions: 1 }, "poolIsFree", 6, "database", {
       receive: { Unlock: (usual, { kept }) => andThen(usual(), (after) => next({ ...after, kept })) },
     }),
-    // A client that has locked gives its session back.
+    // A client returns its session to the pool while it holds the lock.
     broken("sabotage-session-given-back", { ...session, clients: 1 }, "heldBySession", 3, "database", {
       receive: {
         Lock: (usual) =>

@@ -1,6 +1,6 @@
 /**
- * A queue lock in the manner of ZooKeeper's recipe, while clients stop and connections break; the recipe without an identifier; a
- * session that expires although its client is alive; and ways to break it.
+ * The suite for ZooKeeper's lock recipe, with client crashes and broken connections, without node identifiers, and with
+ * a live client's session expiring. Seeded bugs follow.
  *
  * @module
  */
@@ -20,11 +20,11 @@ import { queueLockPage } from "./queue-lock/page.ts"
 
 const constants = {
   clients: atLeast(1, "clients"),
-  entries: atLeast(1, "how often each of them asks for the lock"),
-  disconnects: atLeast(0, "connections that break although both ends are up"),
-  stops: atLeast(0, "clients that stop"),
+  entries: atLeast(1, "lock requests per client"),
+  disconnects: atLeast(0, "connections that drop while both ends are up"),
+  stops: atLeast(0, "clients that crash permanently"),
   identifies: Schema.Boolean.annotate({
-    description: "whether clients put an identifier into the names of their nodes",
+    description: "whether clients put an identifier in the names of their nodes",
   }),
 }
 
@@ -86,7 +86,7 @@ export const queueLockSuite: Suite = suite({
   name: "lock/queue-lock",
   page: queueLockPage,
   aliases: ["queue-lock"],
-  description: "Clients that lock by a queue of ephemeral nodes",
+  description: "ZooKeeper's lock recipe: a queue of ephemeral sequential nodes",
   source:
     "Hunt, Konar, Junqueira and Reed, ZooKeeper: wait-free coordination for internet-scale systems (2010), and ZooKeeper's recipe",
   constants,
@@ -100,17 +100,17 @@ export const queueLockSuite: Suite = suite({
     holds("disconnected-2", { ...base, disconnects: 2 }, queued, 7819, 27642, 23),
     holds("disconnected-and-stops-2", { ...base, disconnects: 1, stops: 1 }, queued, 11557, 36046, 25),
     holds("ensemble-restarts-2", { ...base, stops: 1 }, restarting, 8940, 27553, 22),
-    // A create succeeds, and its answer is lost: the client creates another node, and waits for its own.
+    // A create succeeds but its response is lost, so the client creates a second node and waits for its first.
     violating("answer-lost-no-identifier", { ...alone, identifies: false }, "noDeadlock", 11, {}),
-    // A session expires whose client is alive, and holds the lock until it hears of that.
+    // A live client's session expires, and the client holds the lock until it is notified.
     violating("expired-too-early", base, "exclusive", 11, expires),
     // A session never expires.
     broken("never-expires", { ...base, stops: 1 }, "starvationFree", 13, "ensemble", {
       timers: (_, state) => next(state),
     }),
-    // Whoever holds the lock need not release it.
+    // A holder need not release the lock.
     broken("never-released", base, "starvationFree", 12, "c", neverReleasing),
-    // Everybody who waits watches the first node: the recipe with a herd.
+    // Every waiting client watches the first node, which causes a herd effect.
     broken("sabotage-herd", { ...base, clients: 3 }, "noHerd", 14, "c", {
       receive: {
         Children: (usual, _, { nodes: [first] }) =>
@@ -125,41 +125,41 @@ export const queueLockSuite: Suite = suite({
           ),
       },
     }),
-    // A client that is told that the node before its own is deleted takes the lock, and does not look whether another is before it.
+    // A client takes the lock when its predecessor is deleted, without checking for other predecessors.
     broken("sabotage-unlooked", { ...base, clients: 3, stops: 1 }, "lowestHolds", 14, "c", {
       receive: { NodeDeleted: (_, state) => next({ ...state, phase: "holding", watches: false }) },
     }),
-    // A client holds the lock when its node is created.
+    // A client takes the lock as soon as its node is created.
     broken("sabotage-impatient", base, "exclusive", 10, "c", {
       receive: { Children: (usual, state, message) => usual(state, { ...message, nodes: [] }) },
     }),
-    // A client whose connection closes while it waits does not look again, though it may have missed that it is next.
+    // A waiting client does not list the children after a disconnect, although it may have missed its turn.
     broken("sabotage-missed", { ...base, disconnects: 1 }, "noDeadlock", 18, "c", {
       closed: (usual, state, { from }) => from === "ensemble" && state.watches ? next(state) : usual(),
     }),
-    // A client whose connection closes while it releases the lock does not release it again.
+    // A client does not retry a release that a disconnect interrupted.
     broken("sabotage-released-once", alone, "noDeadlock", 9, "c", {
       closed: (usual, state, { from }) => from === "ensemble" && state.phase === "releasing" ? next(state) : usual(),
     }),
-    // The ensemble deletes the nodes of a client that has stopped, and tells nobody.
+    // The ensemble deletes a crashed client's nodes without notifying the watchers.
     broken("sabotage-silent-expiry", { ...base, stops: 1 }, "noDeadlock", 13, "ensemble", {
       timers: (usual) => without(usual(), () => true),
     }),
-    // A client creates another node, though it finds its own.
+    // A client creates a second node although it finds its own.
     broken("sabotage-two-nodes", alone, "oneNodeEach", 8, "c", {
       receive: {
         Children: (usual, state, message) => state.number === null ? usual(state, { ...message, nodes: [] }) : usual(),
       },
     }),
-    // A client that holds the lock goes on when its connection breaks.
+    // A client keeps holding the lock when its connection breaks.
     broken("sabotage-goes-on", alone, "suspends", 7, "c", {
       closed: (usual, state) => state.phase === "holding" ? next(state) : usual(),
     }),
-    // A client that hears that its session has expired holds the lock.
+    // A client keeps holding the lock after learning that its session has expired.
     broken("sabotage-deaf-to-expiry", { ...base, clients: 1 }, "certain", 7, "c", {
       receive: { Expired: (_, state) => next(state) },
     }, expires),
-    // The ensemble lists what there was before the last node was created: a server of it that is behind, and no `sync`.
+    // The ensemble omits the newest node from a listing, like a lagging server without `sync`.
     broken("sabotage-stale-list", alone, "oneNodeEach", 8, "ensemble", {
       receive: {
         GetChildren: (usual, state) => andThen(usual({ ...state, nodes: state.nodes.slice(0, -1) }), () => next(state)),

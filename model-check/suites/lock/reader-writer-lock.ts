@@ -1,5 +1,6 @@
 /**
- * A reader–writer lock with leases; where a writer is paused; with a lease that is too short; and ways to break it.
+ * The suite for the reader–writer lock with leases, including a paused writer and a lease that is too short. Seeded
+ * bugs follow.
  *
  * @module
  */
@@ -20,7 +21,7 @@ import { readerWriterLockPage } from "./reader-writer-lock/page.ts"
 const constants = {
   readers: atLeast(0, "readers"),
   writers: atLeast(0, "writers"),
-  requests: atLeast(1, "how often each client asks for the lock"),
+  requests: atLeast(1, "lock requests per client"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -113,9 +114,9 @@ export const readerWriterLockSuite: Suite = suite({
     holds("uneven-clocks", base, claiming({ clock: UNEVEN }, whole), 420, 2215, 15),
     holds("crashes", { ...base, requests: 2 }, crashing, 12973, 46640, 27),
     holds("nobody-starves", base, forEver({}), 283, 723, 15),
-    // The leases of those who are gone end.
+    // The leases of crashed clients expire.
     holds("stops", base, claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, whole), 652, 1708, 17),
-    // A client is paused, wakes up, and believes that it has the lock.
+    // A client is paused, and still believes that it holds the lock when it resumes.
     violating("paused", base, "noReaderWithWriter", 11, { faults: { pause: 1 } }),
     violating("lease-too-short", twoWriters, "oneWriter", 10, { clock: UNEVEN, missing: 1 }),
     broken("readers-first", { ...base, readers: 2 }, "notOvertaken", 6, "server", readersFirst),

@@ -1,5 +1,6 @@
 /**
- * Redlock on three nodes: safe where its assumptions hold, and unsafe where they do not. Each claim of the debate of 2016 is a configuration.
+ * The suite for Redlock. It is safe when its assumptions hold, and unsafe otherwise. Each claim of the 2016 debate is a
+ * configuration.
  *
  * @module
  */
@@ -37,7 +38,7 @@ import { redlockPage } from "./redlock/page.ts"
 const constants = {
   nodes: atLeast(1, "nodes"),
   clients: atLeast(1, "clients"),
-  requests: atLeast(1, "requests of each client"),
+  requests: atLeast(1, "requests per client"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -107,7 +108,9 @@ const delayedRestart = claiming(({ nodes }) => ({
   faults: { crashRecovery: { total: 1, of: names("n", nodes) } },
 }), whole)
 
-/** A node is down for good. Clients give up on it in the tick in which they ask it, and have the lock, again and again. */
+/**
+ * A node is down for good. Clients give up on it in the tick in which they ask it, and have the lock, again and again.
+ */
 const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
   const system = redlock({
     nodes,
@@ -129,8 +132,9 @@ const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
 }
 
 /**
- * Clients that ask at once, and again so many ticks after they have failed; the last node is down. So each may have one of the two that are left, and
- * neither a majority. Their numbers begin anew, which nobody notices where messages keep their order.
+ * Clients that ask at once, and again so many ticks after they have failed; the last node is down. So each may have one
+ * of the two that are left, and neither a majority. Their numbers begin anew, which nobody notices where messages keep
+ * their order.
  */
 const tryingAgain = (after: ReadonlyArray<number>) => ({ clients, nodes }: Constants): Model<any> => {
   const { definition } = redlock({
@@ -161,7 +165,10 @@ const tryingAgain = (after: ReadonlyArray<number>) => ({ clients, nodes }: Const
 
 const pause: Circumstances = { faults: { pause: { total: 1, of: ["c1"] } } }
 
-/** A client is paused before it holds the lock, with the answers on their way: it looks at its clock, and knows that they are old. */
+/**
+ * A client is paused before it holds the lock, with the answers on their way: it looks at its clock, and knows that
+ * they are old.
+ */
 const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> => ({
   ...row,
   model: (constants) => ({ ...model(constants), constraint: noHolderPaused(locks(constants, {})) }),
@@ -175,7 +182,7 @@ export const redlockSuite: Suite = suite({
   name: "lock/redlock",
   page: redlockPage,
   aliases: ["redlock"],
-  description: "Redlock, and what was said about it in 2016",
+  description: "Redlock, and the claims of the 2016 debate about its safety",
   source:
     "the documentation of Redis, Distributed Locks with Redis; Kleppmann, How to do distributed locking (2016); Antirez, Is Redlock safe? (2016)",
   constants,
@@ -187,7 +194,7 @@ export const redlockSuite: Suite = suite({
     holds("one-node-2", { ...oneNode, requests: 2 }, slow, 75115, 422105, 26),
     holds("one-node-on-disk-2", oneNode, onDisk, 1713, 6539, 15),
     holds("one-node-delayed-restart-2", oneNode, delayedRestart, 2112, 7704, 16),
-    // A client that has crashed asks for the lock with another number.
+    // A client uses a new request number after a crash.
     holds(
       "one-node-client-crashes-2",
       oneNode,
@@ -206,24 +213,25 @@ export const redlockSuite: Suite = suite({
     holds("one-down-for-two-3", base, oneDown, 1059538, 8907669, 28),
     holds("tried-again-at-different-times-3", base, tryingAgain([1, 2]), 1986, 4052, 198),
     pausedBeforeHolding(holds("one-node-paused-before-check-2", oneNode, claiming(pause, whole), 2109, 7679, 15)),
-    // A node crashes, has lost its keys, and takes part at once.
+    // A node crashes, loses its key, and serves again immediately.
     violating("restarts-at-once-3", base, "exclusive", 14, nodeCrashes("memory")),
-    // A client is paused when it has looked at its clock, and holds the lock.
+    // A client is paused after its clock check, while it holds the lock.
     violating("paused-3", base, "exclusive", 15, pause),
-    // The clock of a node jumps forwards, and its key expires: the lease is as long as it must be where clocks never jump.
+    // A node's clock jumps forward, and its key expires early. The lease is long enough only for clocks that never
+    // jump.
     violating("clock-jumps-3", base, "exclusive", 14, {
       clock: { horizon: 2, jumps: { total: 1, by: [2] } },
       missing: 2,
     }),
     violating("margin-too-small-3", base, "exclusive", 13, { clock: RATE, missing: 1 }),
-    // One node of three is enough.
+    // The quorum is one node of three.
     violating("disjoint-quorums-3", base, "exclusive", 8, { quorum: 1 }),
     violated("split-for-ever-3", base, tryingAgain([1, 1]), "somebodyHolds", 28),
-    // A node deletes a key, whoever has set it: who did not get a quorum takes it from who did.
+    // A node deletes a key regardless of its value, so a client without a quorum removes the holder's key.
     broken("sabotage-deletes-anothers", { ...oneNode, clients: 3 }, "exclusive", 10, "n", {
       receive: { Del: (usual, state, { request }, { from }) => usual({ ...state, owner: from, request }) },
     }),
-    // A node sets a key that is there.
+    // A node overwrites an existing key.
     broken("sabotage-sets-anothers", base, "exclusive", 10, "n", {
       receive: { Set: (usual, state) => usual({ ...state, owner: null }) },
     }),
@@ -231,7 +239,7 @@ export const redlockSuite: Suite = suite({
     broken("sabotage-no-expiry", oneNode, "becomesFree", 6, "n", {
       receive: { Set: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer") },
     }, clientStops),
-    // A client takes the answers without a look at its clock.
+    // A client accepts the responses without checking its clock.
     pausedBeforeHolding(broken("sabotage-no-check", oneNode, "exclusive", 11, "c", {
       receive: { Ok: (usual, state, message, { from }) => usual(state, message, { from }) },
     }, pause)),

@@ -1,6 +1,6 @@
 /**
- * A lock on a server that fails over to its replica: given twice where the primary answers before it has copied, exclusive where it does not;
- * and ways to break that.
+ * The suite for a lock that fails over to a replica. It is granted twice with asynchronous replication, and is
+ * exclusive with synchronous replication. Seeded bugs follow.
  *
  * @module
  */
@@ -23,7 +23,7 @@ import { atLeast } from "../constants.ts"
 import { next, without } from "../sabotage.ts"
 import { replicatedLockPage } from "./replicated-lock/page.ts"
 
-const constants = { clients: atLeast(2, "clients"), requests: atLeast(1, "requests of each client") }
+const constants = { clients: atLeast(2, "clients"), requests: atLeast(1, "requests per client") }
 
 type Constants = ConstantsOf<typeof constants>
 
@@ -51,14 +51,14 @@ const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constant
 const { broken, claiming, violating } = claims(locks, [whole], {})
 
 /**
- * The primary is taken for failed by some, and goes on to serve others. Who waits for a copy that the replica no longer takes may wait until
- * it takes the primary for failed too.
+ * The primary is taken for failed by some, and goes on to serve others. Who waits for a copy that the replica no longer
+ * takes may wait until it takes the primary for failed too.
  */
 const suspected = claiming({ detector: "unreliable", faults: {} }, mutualExclusion)
 
 /**
- * The primary and the clients crash and restart. Whoever watches the primary finds that it has failed, though it is up again. In the end nobody owns
- * the lock, or waits for it.
+ * The primary and the clients crash and restart. Whoever watches the primary finds that it has failed, though it is up
+ * again. In the end nobody owns the lock, or waits for it.
  */
 const restarting = claiming(({ clients }) => ({
   detector: { kind: "perfect", recovered: "suspected" },
@@ -79,38 +79,38 @@ export const replicatedLockSuite: Suite = suite({
   name: "lock/replicated-lock",
   page: replicatedLockPage,
   aliases: ["replicated-lock"],
-  description: "A lock on a server that fails over to its replica, before and after it has copied",
+  description: "A lock server that fails over to its replica, with asynchronous and synchronous replication",
   source: "the documentation of Redis, Distributed Locks with Redis",
   constants,
   configurations: [
-    // The primary had told nobody of a lock that the replica did not know of.
+    // The primary grants the lock only after the replica knows the owner.
     holds("fails-over-2", { ...base, requests: 2 }, claiming({}, whole), 8358, 32806, 31),
     holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected, 15703, 55100, 31),
     holds("restarts-2", base, restarting, 36138, 151673, 25),
-    // The primary answers at once, and fails before it has copied what it did.
+    // The primary responds immediately, and crashes before replicating the grant.
     violating("lost-in-failover-2", base, "exclusive", 9, { answers: "atOnce" }),
-    // The primary answers at once, and does not even fail: it is only taken for failed.
+    // The primary responds immediately, and is wrongly suspected.
     violating("only-slow-2", base, "exclusive", 8, {
       answers: "atOnce",
       detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
       faults: {},
     }),
-    // The replica takes copies also when it serves clients.
+    // The replica accepts replication messages after it has taken over.
     broken("sabotage-late-copy", base, "exclusive", 12, "replica", {
       receive: {
         Copy: (usual, state) =>
           andThen(usual({ ...state, serves: false }), (after) => next({ ...after, serves: state.serves })),
       },
     }),
-    // A client that has asked the replica listens to the primary too. When the replica gives it the lock, it knows of that no more.
+    // A client that has failed over still accepts the primary's rejection, and so misses the replica's grant.
     broken("sabotage-listens-to-both", base, "serversEnd", 14, "c", {
       receive: { Refused: (_, state) => state.phase === "waiting" ? next({ ...state, phase: "idle" }) : ignore },
     }),
-    // The primary has failed with the release of a client, which does not release the lock again.
+    // The primary crashes with a client's release, and the client does not repeat it to the replica.
     broken("sabotage-released-once", base, "serversEnd", 13, "c", {
       timers: { primary: (usual, state) => without(usual(), () => state.phase === "idle") },
     }),
-    // A client that waits for the primary does not ask the replica when that has failed.
+    // A waiting client does not repeat its request to the replica after a failover.
     broken("sabotage-waits-for-ever", base, "noDeadlock", 6, "c", {
       timers: { primary: (usual) => without(usual(), () => true) },
     }),

@@ -1,6 +1,6 @@
 /**
- * Ricart and Agrawala's algorithm among nodes that enter once or twice; where a node stops, or a message arrives twice; and ways to
- * break it.
+ * The suite for Ricart and Agrawala's algorithm, with one or two entries per node, a crashed node, and a duplicated
+ * message. Seeded bugs follow.
  *
  * @module
  */
@@ -18,7 +18,7 @@ import { ricartAgrawalaPage } from "./ricart-agrawala/page.ts"
 
 const constants = {
   nodes: atLeast(2, "nodes"),
-  entries: atLeast(1, "how often each of them enters"),
+  entries: atLeast(1, "entries per node"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -53,13 +53,13 @@ export const ricartAgrawalaSuite: Suite = suite({
   name: "lock/ricart-agrawala",
   page: ricartAgrawalaPage,
   aliases: ["ricart-agrawala"],
-  description: "Nodes that exclude each other, each with the leave of all others",
+  description: "Mutual exclusion in which each node needs the permission of all others",
   source: "Ricart and Agrawala, An optimal algorithm for mutual exclusion in computer networks (1981)",
   constants,
   configurations: [
     holds("enter-twice-2", { ...base, entries: 2 }, nothingFails, 179, 259, 17),
     holds("enter-once-3", { ...base, nodes: 3 }, nothingFails, 2879, 9071, 19),
-    // Safe, but nobody enters who needs the reply of the one that has stopped.
+    // Safety holds, but a node that needs the crashed node's reply never enters.
     holds(
       "one-stops-3",
       { ...base, nodes: 3 },
@@ -69,40 +69,40 @@ export const ricartAgrawalaSuite: Suite = suite({
       20,
     ),
     violating("one-stops-all", base, "noDeadlock", 2, { faults: { crashStop: 1 } }),
-    // Somebody waits forever for the message that is lost.
+    // A node waits forever for the lost message.
     violating("message-lost", base, "noDeadlock", 4, { network: unordered({ loss: 1 }) }),
-    // A reply arrives twice, the second time for a later request.
+    // A reply is duplicated, and the copy is counted for a later request.
     violating("reply-repeated", { ...base, entries: 2 }, "exclusive", 9, { network: unordered({ duplication: 1 }) }),
-    // Whoever holds the lock need not release it.
+    // A holder need not release the lock.
     broken("never-released", base, "starvationFree", 5, "p", neverReleasing),
-    // A node crashes while others wait for its reply, and forgets them.
+    // A node crashes, and forgets the replies that it has deferred.
     violating("crash-forgets", base, "noDeadlock", 5, { faults: { crashRecovery: 1 } }),
-    // Between requests of the same number nobody goes first.
+    // Ties between equal request numbers are not broken, so both nodes yield.
     broken("sabotage-no-tie-break", base, "exclusive", 6, "p", {
       receive: {
         Request: (usual, state, message) =>
           message.number === state.number ? usual(state, { ...message, number: 0 }) : usual(),
       },
     }),
-    // The same: each waits for the other.
+    // Ties are not broken, and both nodes defer.
     broken("sabotage-both-defer", base, "noDeadlock", 4, "p", {
       receive: {
         Request: (usual, state, message) =>
           message.number === state.number ? usual(state, { ...message, number: state.number + 1 }) : usual(),
       },
     }),
-    // A node enters when the first has replied.
+    // A node enters after the first reply.
     broken("sabotage-one-reply-enough", { ...base, nodes: 3 }, "exclusive", 6, "p", {
       receive: { Reply: (usual, state, _, { from }) => usual({ ...state, awaited: [from] }) },
     }),
     broken("sabotage-numbers-forgotten", base, "inOrder", 4, "p", { receive: { Request: highestForgotten } }),
-    // The same: who has heard of a request asks with a lower number.
+    // A node ignores the numbers that it receives, and later requests with a lower one.
     broken("sabotage-request-forgotten", base, "heard", 2, "p", { receive: { Request: highestForgotten } }),
-    // A node does not count the requests that it sends, as in the program of the paper.
+    // A node does not count the requests that it sends, as in the paper's program.
     broken("sabotage-sent-not-counted", { ...base, entries: 2 }, "increasing", 5, "p", {
       inputs: { acquire: highestForgotten },
     }),
-    // A node that leaves replies to nobody.
+    // A node sends no deferred replies when it leaves.
     broken("sabotage-silent-release", base, "noDeadlock", 6, "p", {
       inputs: { release: (usual) => without(usual(), () => true) },
     }),

@@ -1,6 +1,6 @@
 /**
- * A semaphore with leases, while clients and the server crash; where a client is paused; with a lease that is too short; and ways to
- * break it.
+ * The suite for the semaphore with leases, with client and server crashes, a paused client, and a lease that is too
+ * short. Seeded bugs follow.
  *
  * @module
  */
@@ -20,7 +20,7 @@ import { semaphorePage } from "./semaphore/page.ts"
 const constants = {
   permits: atLeast(1, "permits"),
   clients: atLeast(1, "clients"),
-  requests: atLeast(1, "how often each client asks for one"),
+  requests: atLeast(1, "permit requests per client"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -98,18 +98,18 @@ export const semaphoreSuite: Suite = suite({
     holds("ask-twice-2", { ...base, requests: 2 }, leased, 1425, 3809, 24),
     holds("crashes-2", { ...base, requests: 2 }, crashing, 12973, 46640, 27),
     holds("nobody-starves-2", base, forEver, 283, 723, 15),
-    // The permits of those who are gone come back.
+    // The permits of crashed clients are returned.
     holds("stops-2", base, claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, whole), 652, 1708, 17),
-    // A client is paused, wakes up, and believes that it has a permit.
+    // A client is paused, and still believes that it has a permit when it resumes.
     violating("paused", base, "atMost", 11, { faults: { pause: { total: 1, of: ["c1"] } } }),
     violating("lease-too-short", base, "atMost", 10, { clock: UNEVEN, missing: 1 }),
-    // The server grants a permit to whoever asks.
+    // The server grants a permit to every requester.
     broken("sabotage-given-to-all", base, "atMost", 6, "server", {
       receive: { Acquire: (usual, state) => usual({ ...state, held: [] }) },
     }),
-    // A client does not mind how long it has had its permit.
+    // A client ignores the end of its term.
     broken("sabotage-endless", base, "atMost", 11, "c", { timers: { term: (_, state) => next(state) } }),
-    // A client that has crashed forgets which request it has made last.
+    // A client does not persist its last request number.
     broken(
       "sabotage-request-forgotten",
       { ...base, requests: 2 },
@@ -119,7 +119,7 @@ export const semaphoreSuite: Suite = suite({
       { forgets: ["request"] },
       recovers("c1"),
     ),
-    // The server forgets in a crash to whom it has granted.
+    // The server does not persist its grants.
     broken(
       "sabotage-grants-forgotten",
       base,
@@ -129,18 +129,18 @@ export const semaphoreSuite: Suite = suite({
       { forgets: ["held", "queue"] },
       recovers("server"),
     ),
-    // The server ends no lease.
+    // The server never expires a lease.
     broken("sabotage-endless-lease", base, "noDeadlock", 9, "server", {
       timers: (_, state) => next(state),
     }, { faults: { crashStop: { total: 1, of: ["c1"] } } }),
-    // The server takes a request from before a crash of its client for one that comes after.
+    // The server treats a request from before a client's crash as a newer one.
     broken("sabotage-stale-request", { ...base, requests: 2 }, "atMost", 10, "server", {
       receive: {
         Acquire: (usual, state, _, { from }) =>
           usual({ ...state, held: state.held.filter(({ client }: { readonly client: string }) => client !== from) }),
       },
     }, recovers("c1")),
-    // The server serves the last of the queue first.
+    // The server serves the queue in LIFO order.
     broken("sabotage-last-first", { ...base, clients: 3 }, "notOvertaken", 9, "server", {
       receive: { Release: (usual, state) => usual({ ...state, queue: state.queue.toReversed() }) },
     }),

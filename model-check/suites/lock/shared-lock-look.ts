@@ -1,5 +1,5 @@
 /**
- * How the pages of locks that several may hold tell a trace: a semaphore and a reader–writer lock have the same server and the same clients.
+ * The narration that the semaphore and reader–writer lock pages share, since both have the same server and clients.
  *
  * @module
  */
@@ -13,11 +13,11 @@ const holds = (s: any, client: string): boolean =>
 const clientsOf = (all: ReadonlyArray<{ readonly client: string }>): string =>
   all.map(({ client }) => client).join(", ") || "nobody"
 
-/** How the lane of a client looks: it holds the lock, waits for it, or neither. */
+/** The appearance of a client's lane: holding the lock, waiting for it, or neither. */
 export const clientLook: NonNullable<ToldProtocol["look"]> = (s, client) =>
   s.phase[client] === "holding" ? "done" : s.phase[client] === "waiting" ? "waits" : "free"
 
-/** Who holds the lock, and who waits, as these clients and their server tell it. */
+/** The lanes, state columns and sentences for shared-lock clients and their server. */
 export const sharedLockLook = {
   look: (s, process) =>
     process === SERVER
@@ -30,23 +30,24 @@ export const sharedLockLook = {
     queue: (s, process) => process === SERVER ? clientsOf(s.state.server.queue) : "–",
   },
   words: {
-    acquire: ({ process }) => `${process} asks.`,
-    release: ({ process }) => `${process} gives it back.`,
-    Acquire: ({ after, from }) => holds(after, from) ? `The server says yes to ${from}.` : `${from} must wait.`,
-    Granted: ({ process }) => `${process} has it.`,
-    Release: ({ from }) => `The server has it back from ${from}.`,
+    acquire: ({ process }) => `${process} sends a request.`,
+    release: ({ process }) => `${process} releases the lock.`,
+    Acquire: ({ after, from }) =>
+      holds(after, from) ? `The server grants the request of ${from}.` : `${from} must wait.`,
+    Granted: ({ process }) => `${process} receives the grant.`,
+    Release: ({ from }) => `The server receives the release from ${from}.`,
     timeout: ({ process, timer }) =>
-      process === SERVER ? `The lease of ${timer} has ended.` : `The time of ${process} is up. It gives it back.`,
+      process === SERVER ? `The lease of ${timer} expires.` : `The term of ${process} ends.`,
     tick: "Time passes.",
-    pause: ({ process }) => `${process} falls asleep.`,
-    resume: ({ process }) => `${process} wakes up.`,
+    pause: ({ process }) => `${process} is paused.`,
+    resume: ({ process }) => `${process} resumes.`,
     crash: ({ process }) => process === SERVER ? "The server crashes." : `${process} crashes.`,
-    restart: ({ process }) => process === SERVER ? "The server is back." : `${process} is back.`,
-    stop: ({ process }) => `${process} stops for ever.`,
+    restart: ({ process }) => process === SERVER ? "The server restarts." : `${process} restarts.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
   },
   claims: {
     notOvertaken: "no client is overtaken",
-    noDeadlock: "no client waits for ever",
-    starvationFree: "each client that waits has its turn in the end",
+    noDeadlock: "no client waits forever",
+    starvationFree: "every waiting client is eventually served",
   },
 } as const satisfies ToldProtocol & { readonly claims: { readonly [property: string]: string } }

@@ -12,15 +12,15 @@ import { LockPhase } from "../phase.ts"
 import { FencedLeaseMessage } from "./message.ts"
 
 /**
- * A client of the lease with a fencing token. Its environment lets it `acquire` the lock. With the lock it reads the resource,
- * writes it as one more, and releases the lock, with its token in all requests. It stops when its term ends, or when the resource
- * tells it that its token is stale.
+ * A client of the lease with a fencing token. On the input `acquire` it requests the lock. It then reads the resource,
+ * writes the value plus one, and releases the lock, sending its token with each request. It gives up when its term
+ * ends, or when the resource rejects its token as stale.
  *
- * @param names - of the `server`, and of the `resource`.
- * @param term - for how many ticks of its clock it relies on the lease, from when it has asked.
- * @param requests - how often it asks for the lock in all; without a bound unless given.
- * @throws InvalidDefinition when the term is not a whole number of ticks, at least 1, and InvalidBudget when `requests` is no number of
- *   times.
+ * @param names - the names of the `server` and the `resource`.
+ * @param term - how long it relies on the lease, in ticks of its own clock, from sending the request.
+ * @param requests - the maximum number of lock requests. Default: unbounded.
+ * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when `requests` is not a valid
+ *   budget.
  *
  * @example
  * ```ts
@@ -42,11 +42,11 @@ export const fencedLeaseClient = (
   wholeTicks("the term of a lease", term, 1)
   const most = atMost("requests", requests)
   const client = machine({
-    /** How often it has asked for the lock. */
+    /** The number of its lock requests so far. */
     durable: { requests: Schema.Int },
     volatile: {
       phase: LockPhase,
-      /** The token that it has, 0 while it has none. */
+      /** Its token, or 0 if it has none. */
       token: Schema.Int,
     },
     messages: FencedLeaseMessage,

@@ -9,14 +9,14 @@ import { resourceMessages } from "../resource.ts"
 /** The messages of the lease with a fencing token: between client and server, and between client and resource. */
 export const FencedLeaseMessage = Schema.TaggedUnion({
   ...resourceMessages,
-  /** A client asks for the lock, for the `request`-th time. */
+  /** A client requests the lock. `request` is the sequence number. */
   Acquire: { request: Schema.Int },
-  /** It has got it, with a token that is greater than all before. */
+  /** The lock is granted, with a token greater than all earlier ones. */
   Granted: { request: Schema.Int, token: Schema.Int },
-  /** It is not free. */
+  /** The lock is taken. */
   Refused: { request: Schema.Int },
-  /** The owner gives it back. */
+  /** The owner releases the lock. */
   Release: { token: Schema.Int },
-  /** Whether it was the owner until then. */
+  /** Whether the client still owned the lock. */
   Released: { wasOwner: Schema.Boolean },
 })

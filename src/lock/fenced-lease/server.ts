@@ -9,11 +9,11 @@ import { wholeTicks } from "../../system/ticks.ts"
 import { FencedLeaseMessage } from "./message.ts"
 
 /**
- * The server of the lease with a fencing token. It counts how often it has granted the lock, and forces that to its disk before it says so:
- * a token that is given twice fences nobody off.
+ * The server of the lease with a fencing token. The token counts the grants, and is forced to disk before each
+ * response, because a token that is issued twice fences nothing.
  *
- * @param lease - how long, in ticks of its clock.
- * @throws InvalidDefinition when the lease is not a whole number of ticks, at least 1.
+ * @param lease - the duration of the lease, in ticks of its own clock.
+ * @throws InvalidDefinition when the lease is not a positive integer.
  *
  * @example
  * ```ts
@@ -30,7 +30,7 @@ export const fencedLeaseServer = (lease: number) => {
   const { cancelTimer, next, process, send, setTimer } = machine({
     durable: {
       owner: Schema.NullOr(Schema.String),
-      /** The last that was given. */
+      /** The last token that was issued. */
       token: Schema.Int,
     },
     messages: FencedLeaseMessage,

@@ -11,29 +11,30 @@ import { wholeTicks } from "../../system/ticks.ts"
 import { LockPhase } from "../phase.ts"
 import { LeaderElectionMessage } from "./message.ts"
 
-/** How long a leader leads, and how others know that it is over, in ticks of each one's own clock. */
+/** The timing of leader election, in ticks of each process's own clock. */
 export interface LeaderLease {
-  /** After so long without a change of the record, others may lead. */
+  /** How long the record must be unchanged before another candidate may lead. */
   readonly duration: number
-  /** For how long a leader tries to renew its lease, before it steps down. It begins when it has waited for a `retryPeriod`. */
+  /** How long a leader tries to renew its lease before it steps down, starting after one `retryPeriod`. */
   readonly renewDeadline: number
-  /** How long everybody waits until it looks at the record again: also a leader whose lease is renewed. */
+  /** The interval between polls of the record, also for a leader that has just renewed. */
   readonly retryPeriod: number
-  /** How long it waits for an answer, before it looks at the record again. */
+  /** How long a candidate waits for a response before it polls again. */
   readonly timeout: number
   /**
-   * How others know that the lease is over: they have seen no `change` of the record for that long by their own clocks; or the time
-   * `stamp` that the leader has written is older than that.
+   * How other candidates detect expiry: they have seen no `change` for the duration on their own clocks, or the
+   * leader's time `stamp` is older than the duration.
    */
   readonly judgedBy: "change" | "stamp"
 }
 
 /**
- * A candidate of leader election by lease. It looks at the record again and again. It takes the record if it names no leader, or the lease
- * is over; and changes it again, to renew its lease, while it leads. It is `holding` while it leads.
+ * A candidate of leader election by lease. It polls the record, and takes it if it names no leader or the lease has
+ * expired. While it leads, its phase is `holding`, and it updates the record to renew the lease.
  *
- * @param updates - how often it takes the record or renews it in all; without a bound unless given.
- * @throws InvalidDefinition when a time is not a whole number of ticks, at least 1, and InvalidBudget when `updates` is no number of times.
+ * @param updates - the maximum number of acquisitions and renewals together. Default: unbounded.
+ * @throws InvalidDefinition when a time is not a positive integer, and InvalidBudget when `updates` is not a valid
+ *   budget.
  *
  * @example
  * ```ts
@@ -62,13 +63,13 @@ export const leaderElectionCandidate = (
   const candidate = machine({
     volatile: {
       phase: LockPhase,
-      /** The version of the record that it has seen last. */
+      /** The latest version of the record that it has seen. */
       version: Schema.Int,
-      /** Whether that has not changed for the duration of a lease. */
+      /** Whether that version has been unchanged for the lease duration. */
       isOver: Schema.Boolean,
-      /** To which version it has asked to change the record, `null` while it waits for no answer. */
+      /** The version that its pending update would create, or `null` if none is pending. */
       asked: Schema.NullOr(Schema.Int),
-      /** How often it has wanted to change the record. */
+      /** The number of its update attempts so far. */
       updates: Schema.Int,
     },
     messages: LeaderElectionMessage,

@@ -7,14 +7,14 @@ import { Schema } from "effect"
 
 /** The messages of leader election by lease, between a candidate and the store that has the record. */
 export const LeaderElectionMessage = Schema.TaggedUnion({
-  /** A candidate asks for the record. */
+  /** A candidate reads the record. */
   Get: {},
-  /** Who leads, the number of the record's last change, and the time that the leader's clock showed then. */
+  /** The leader, the record's version, and the leader's clock reading at that update. */
   Record: { leader: Schema.NullOr(Schema.String), version: Schema.Int, stamp: Schema.Int },
-  /** A candidate wants to lead, or goes on to lead, if the record is still at that version. */
+  /** A candidate acquires or renews the lease, provided that the record still has this version. */
   Update: { version: Schema.Int, stamp: Schema.Int },
-  /** The record is changed. */
+  /** The update succeeded. */
   Updated: { version: Schema.Int },
-  /** It has another version. */
+  /** The record has a different version. */
   Conflict: {},
 })

@@ -8,7 +8,8 @@ import { machine } from "../../system/machine.ts"
 import { LeaderElectionMessage } from "./message.ts"
 
 /**
- * The store that has the record: a server of Kubernetes, or anything with a compare-and-set. It knows nothing of leases and has no timer.
+ * The store that holds the record: the Kubernetes API server, or any store with compare-and-set. It has no notion of
+ * leases, and no timer.
  *
  * @example
  * ```ts

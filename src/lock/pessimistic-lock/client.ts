@@ -12,15 +12,16 @@ import { LockPhase } from "../phase.ts"
 import { PessimisticLockMessage } from "./message.ts"
 
 /**
- * A client of the pessimistic lock. Its environment lets it `acquire` the lock, `extend` the lease, and `release` the lock.
+ * A client of the pessimistic lock. Its inputs are `acquire`, `extend` and `release`.
  *
- * It relies on a lease, and waits for an answer, for a term from when it has asked. Then it no longer believes that it holds the lock,
- * whatever the answers are: one may be old, so it looks at its clock before it takes one. While it waits for an extension, its old term
- * goes on; so it measures two terms at a time, with two timers in turn.
+ * It waits for a response, and relies on the lease, for one term from sending the request. After that it no longer
+ * believes that it holds the lock. A response can be stale, so it checks its clock before accepting one. The old term
+ * keeps running while an extension is pending, so it measures two terms with two alternating timers.
  *
- * @param term - for how many ticks of its clock it relies on a lease.
- * @param most - how many `requests` it makes in all, and how many `extensions` of each.
- * @throws InvalidDefinition when the term is not a whole number of ticks, at least 1, and InvalidBudget when a number is none.
+ * @param term - how long it relies on a lease, in ticks of its own clock.
+ * @param most - the maximum number of `requests`, and of `extensions` per request.
+ * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when a limit is not a valid
+ *   budget.
  *
  * @example
  * ```ts
@@ -43,13 +44,13 @@ export const pessimisticLockClient = (
   const requests = atMost("requests", most.requests)
   const extensions = atMost("extensions", most.extensions)
   const client = machine({
-    /** How many requests it has made: no two of its lives have the same. */
+    /** The number of its requests so far. It is durable, so that no number is reused after a crash. */
     durable: { requests: Schema.Int },
     volatile: {
       phase: LockPhase,
-      /** Of which extension the lease is that it has, 0 for that which it has acquired. */
+      /** The extension that its current lease comes from, or 0 for the original lease. */
       extension: Schema.Int,
-      /** Which one it has asked for last. */
+      /** The last extension that it has requested. */
       asked: Schema.Int,
     },
     messages: PessimisticLockMessage,
@@ -61,7 +62,10 @@ export const pessimisticLockClient = (
   const timerOf = (extension: number) => extension % 2 === 0 ? "even" : "odd"
   const cancelTimers = [cancelTimer("even"), cancelTimer("odd")]
   const idle = (state: State): State => ({ ...state, phase: "idle", extension: 0, asked: 0 })
-  /** Also when it sees on its clock that the term has ended of a lease that it is told of: who was paused may hear of it before its timers fire. */
+  /**
+   * Also when it sees on its clock that the term has ended of a lease that it is told of: who was paused may hear of it
+   * before its timers fire.
+   */
   const givenBack = (state: State) =>
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
   // Also when the term of an extension ends that is not confirmed: that of the lease that it has began earlier.

@@ -6,24 +6,24 @@
 import { Schema } from "effect"
 
 /**
- * The messages of the pessimistic lock. The `request` is the number of a client's request for the lock; with the client's name, it is the
- * *owner token*: no two requests have the same.
+ * The messages of the pessimistic lock. `request` is the client's sequence number. Together with the client's name, it
+ * forms the unique *owner token*.
  */
 export const PessimisticLockMessage = Schema.TaggedUnion({
-  /** A client asks for the lock. */
+  /** A client requests the lock. */
   Acquire: { request: Schema.Int },
-  /** It was free, and has got this owner for a lease. */
+  /** The lock was free, and is granted for one lease. */
   Granted: { request: Schema.Int },
-  /** It is not free. */
+  /** The lock is taken. */
   Refused: { request: Schema.Int },
-  /** The owner asks for another lease, for the `extension`-th time. */
+  /** The owner requests a new lease. `extension` counts these requests. */
   Extend: { request: Schema.Int, extension: Schema.Int },
-  /** Its lease begins anew. */
+  /** The lease has restarted. */
   Extended: { request: Schema.Int, extension: Schema.Int },
-  /** The owner gives it back. */
+  /** The owner releases the lock. */
   Release: { request: Schema.Int },
-  /** It is free. */
+  /** The lock is released. */
   Released: { request: Schema.Int },
-  /** This request is not, or no longer, the owner: nothing was done. */
+  /** The token is not the current owner's, so the request had no effect. */
   NotOwner: { request: Schema.Int },
 })

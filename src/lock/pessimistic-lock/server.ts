@@ -9,13 +9,13 @@ import { wholeTicks } from "../../system/ticks.ts"
 import { PessimisticLockMessage } from "./message.ts"
 
 /**
- * The server of the pessimistic lock. It gives the lock to the first client that asks while it is free, and takes it back when the lease
- * ends. What comes with another owner token than that of the owner is answered `NotOwner`, and changes nothing.
+ * The server of the pessimistic lock. It grants a free lock to the first requester, and frees it when the lease
+ * expires. It answers a request with any other owner token with `NotOwner`, and changes nothing.
  *
- * It remembers the owner when it crashes, and not when the lease has begun; so after a restart the lease begins anew.
+ * It persists the owner but not the start of the lease, so a restart grants a full new lease.
  *
- * @param lease - how long, in ticks of its clock.
- * @throws InvalidDefinition when the lease is not a whole number of ticks, at least 1.
+ * @param lease - the duration of the lease, in ticks of its own clock.
+ * @throws InvalidDefinition when the lease is not a positive integer.
  *
  * @example
  * ```ts
@@ -33,7 +33,7 @@ export const pessimisticLockServer = (lease: number) => {
   const { cancelTimer, next, process, send, setTimer } = machine({
     durable: {
       owner: Schema.NullOr(Schema.String),
-      /** Which of the owner's requests: together the owner token. */
+      /** The owner's request number, which completes the owner token. */
       request: Schema.Int,
     },
     messages: PessimisticLockMessage,

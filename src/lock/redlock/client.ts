@@ -12,18 +12,18 @@ import { LockPhase } from "../phase.ts"
 import { RedlockMessage } from "./message.ts"
 
 /**
- * A client of Redlock. Its environment lets it `acquire` and `release` the lock. It asks one node after the other, and goes on to the next when
- * one says no, or says nothing for a short time. When so many have said yes as are a quorum it looks at its clock, and holds the lock if its
- * term has not ended, which is counted from when it has asked the first. When it cannot have a quorum any more, or its term has ended,
- * it gives back what it may have got: also at nodes that have said nothing.
+ * A client of Redlock. Its inputs are `acquire` and `release`. It contacts the nodes sequentially, and moves on when
+ * one rejects it or times out. With a quorum it checks its clock, and holds the lock if its term, counted from the
+ * first request, has not ended. If a quorum becomes impossible or the term ends, it releases the key on every node that
+ * it contacted, including those that did not respond.
  *
- * @param quorum - how many of them are enough.
- * @param term - for how many ticks of its clock it relies on the lock: the *validity time*.
- * @param requests - how often it asks for the lock in all; without a bound unless given.
- * @param timeout - for how many ticks of its clock it waits for the answer of a node; 0, which is less than a tick, unless given. All these
- *   together should be less than the term.
- * @throws InvalidDefinition when a time is not a whole number of ticks, the term at least 1, and InvalidBudget when `requests` is no
- *   number of times.
+ * @param quorum - the number of nodes that it needs.
+ * @param term - the *validity time*: how long it relies on the lock, in ticks of its own clock.
+ * @param requests - the maximum number of lock requests. Default: unbounded.
+ * @param timeout - how long it waits for each node, in ticks of its own clock. Default: 0, which is less than a tick.
+ *   The sum over all nodes should be less than the term.
+ * @throws InvalidDefinition when a time is not an integer or the term is less than 1, and InvalidBudget when `requests`
+ *   is not a valid budget.
  *
  * @example
  * ```ts
@@ -50,11 +50,11 @@ export const redlockClient = (
   wholeTicks("the timeout of a node", timeout, 0)
   const most = atMost("requests", requests)
   const client = machine({
-    /** How often it has asked for the lock. */
+    /** The number of its lock requests so far. */
     durable: { requests: Schema.Int },
     volatile: {
       phase: LockPhase,
-      /** How many nodes it has asked, and how many of them have said yes. */
+      /** The number of nodes that it has contacted, and of those that granted the key. */
       asked: Schema.Int,
       granted: Schema.Int,
     },

@@ -5,13 +5,16 @@
  */
 import { Schema } from "effect"
 
-/** The messages of Redlock. The `request` is the number of a client's attempt: with the client's name, the random value of the paper. */
+/**
+ * The messages of Redlock. `request` is the number of a client's attempt. Together with the client's name, it replaces
+ * the documentation's random value.
+ */
 export const RedlockMessage = Schema.TaggedUnion({
   /** `SET lock value NX PX lease`. */
   Set: { request: Schema.Int },
-  /** The node has set it. */
+  /** The key was set. */
   Ok: { request: Schema.Int },
-  /** It was there. */
+  /** The key already exists. */
   Nil: { request: Schema.Int },
   /** Deletes the key if it has this value. */
   Del: { request: Schema.Int },

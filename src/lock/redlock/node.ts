@@ -1,5 +1,5 @@
 /**
- * A node of Redlock: a Redis server by itself.
+ * A node of Redlock: an independent Redis server.
  *
  * @module
  */
@@ -10,17 +10,18 @@ import { wholeTicks } from "../../system/ticks.ts"
 import { RedlockMessage } from "./message.ts"
 
 /**
- * What a node does about crashes: it forces each write to its disk (`disk`); it keeps the key in memory, and after a restart takes no
- * part for a lease (`delayedRestart`); or it keeps the key in memory, and takes part at once (`memory`).
+ * How a node handles crashes. With `disk` it forces each write to disk. With `delayedRestart` it keeps the key in
+ * memory, and ignores requests for one lease after a restart. With `memory` it keeps the key in memory, and serves
+ * immediately after a restart.
  */
 export type RedlockPersistence = "disk" | "delayedRestart" | "memory"
 
 /**
  * A node of Redlock.
  *
- * @param lease - how long the key is there, in ticks of its clock.
- * @param persistence - what it does about crashes.
- * @throws InvalidDefinition when the lease is not a whole number of ticks, at least 1.
+ * @param lease - the key's time to live, in ticks of the node's clock.
+ * @param persistence - how it handles crashes.
+ * @throws InvalidDefinition when the lease is not a positive integer.
  *
  * @example
  * ```ts
@@ -40,7 +41,7 @@ export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
     durable: persistence === "disk" ? key : {} as typeof key,
     volatile: {
       ...(persistence === "disk" ? {} as typeof key : key),
-      /** Whether it takes no part yet, after a restart. */
+      /** Whether it is still ignoring requests after a restart. */
       silent: Schema.Boolean,
     },
     messages: RedlockMessage,

@@ -11,11 +11,11 @@ import { LockPhase } from "../phase.ts"
 import { ReplicatedLockMessage } from "./message.ts"
 
 /**
- * A client of a lock with a replica. Its environment lets it `acquire` the lock and `release` it. It asks the primary, and when it finds
- * that this has failed, the replica. After a crash it gives back what it may own, and does not ask again.
+ * A client of a lock with a replica. Its inputs are `acquire` and `release`. It uses the primary until it suspects it,
+ * and then the replica. After a crash it releases any lock that it may own, and makes no further request.
  *
- * @param requests - how often it asks for the lock, in all.
- * @throws InvalidBudget when the number is none.
+ * @param requests - the maximum number of lock requests.
+ * @throws InvalidBudget when `requests` is not a valid budget.
  *
  * @example
  * ```ts
@@ -34,9 +34,9 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
   const client = machine({
     volatile: {
       phase: LockPhase,
-      /** How many requests it has made. */
+      /** The number of its requests so far. */
       requests: Schema.Int,
-      /** The primary has failed, as far as it knows. */
+      /** Whether it suspects the primary. */
       failedOver: Schema.Boolean,
     },
     messages: ReplicatedLockMessage,
@@ -46,7 +46,10 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
   type State = MachineState<typeof client>
 
   const serverOf = ({ failedOver }: State) => failedOver ? replica : primary
-  /** Whether this is the answer that it waits for. Who has asked the replica listens to the primary no more: it may be told twice. */
+  /**
+   * Whether this is the answer that it waits for. Who has asked the replica listens to the primary no more: it may be
+   * told twice.
+   */
   const isAwaited = (state: State, from: string) => state.phase === "waiting" && from === serverOf(state)
   return process({
     initial: { phase: "idle", requests: 0, failedOver: false },

@@ -7,16 +7,16 @@ import { Schema } from "effect"
 
 /** The messages of a lock with a replica. */
 export const ReplicatedLockMessage = Schema.TaggedUnion({
-  /** A client asks for the lock. */
+  /** A client requests the lock. */
   Acquire: {},
-  /** It has got it. */
+  /** The lock is granted. */
   Granted: {},
-  /** Somebody else has it. */
+  /** Another client holds the lock. */
   Refused: {},
-  /** The owner gives it back. */
+  /** The owner releases the lock. */
   Release: {},
-  /** The primary tells the replica who owns the lock. */
+  /** The primary replicates the current owner. */
   Copy: { owner: Schema.NullOr(Schema.String) },
-  /** The replica has noted it. */
+  /** The replica acknowledges the owner. */
   Copied: { owner: Schema.NullOr(Schema.String) },
 })

@@ -8,17 +8,17 @@ import { machine, type MachineState } from "../../system/machine.ts"
 import { defer, ignore } from "../../system/process.ts"
 import { ReplicatedLockMessage } from "./message.ts"
 
-/** When a primary tells a client that it has the lock: at once, or when the replica knows of it. */
+/** When a primary grants the lock to a client: immediately, or after the replica has acknowledged the grant. */
 export type ReplicatedLockAnswers = "atOnce" | "afterCopy"
 
 /**
- * A server of a lock with a replica. The primary serves clients, and copies to the replica what it does. The replica lets clients wait until it
- * finds that the primary has failed; then it serves them alone, and takes no more copies. Either serves no more once it has crashed, though it may
- * restart.
+ * A server of a lock with a replica. The primary serves clients and replicates each change. The replica defers client
+ * requests until it suspects the primary, and from then on serves them alone and ignores replication. Neither server
+ * serves again after a crash.
  *
- * @param role - what it is at first.
+ * @param role - its initial role.
  * @param other - the name of the other server.
- * @param answers - when the primary answers.
+ * @param answers - when the primary responds.
  *
  * @example
  * ```ts
@@ -43,9 +43,9 @@ export const replicatedLockServer = (
   const isPrimary = role === "primary"
   const server = machine({
     volatile: {
-      /** Who has the lock. */
+      /** The owner of the lock. */
       owner: Schema.NullOr(Schema.String),
-      /** It serves clients. */
+      /** Whether it serves clients. */
       serves: Schema.Boolean,
     },
     messages: ReplicatedLockMessage,
@@ -73,7 +73,8 @@ export const replicatedLockServer = (
     receive: {
       Acquire: (state, _, { from }) => {
         if (!state.serves) return defer
-        // The replica may have learnt from the primary who owns the lock, and that failed before it told the owner, or with its release.
+        // The replica may have learnt from the primary who owns the lock, and that failed before it told the owner, or
+        // with its release.
         return state.owner === null || state.owner === from
           ? next({ ...state, owner: from }, copy(from), waits ? [] : send(from, { _tag: "Granted" }))
           : next(state, send(from, { _tag: "Refused" }))

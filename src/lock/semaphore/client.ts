@@ -1,5 +1,5 @@
 /**
- * The client of a lock that several may hold at once.
+ * The client of a shared lock: a semaphore or a reader–writer lock.
  *
  * @module
  */
@@ -11,13 +11,12 @@ import { LockPhase } from "../phase.ts"
 import { SharedLockMessage, type SharedLockMode } from "./message.ts"
 
 /**
- * A client of a lock that several may hold at once. Its environment lets it `acquire` the lock and `release` it; after its term it
- * does not rely on it any more.
+ * A client of a shared lock. Its inputs are `acquire` and `release`. It stops relying on the lock when its term ends.
  *
- * @param mode - as what it holds the lock.
- * @param term - for how many ticks of its clock it relies on the lock, from when it is granted.
- * @param requests - how often it asks.
- * @throws InvalidDefinition when the term is not a whole number of ticks, at least 1.
+ * @param mode - the mode in which it holds the lock.
+ * @param term - how long it relies on the lock, in ticks of its own clock, from receiving the grant.
+ * @param requests - the number of its requests.
+ * @throws InvalidDefinition when the term is not a positive integer.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * How long a lease must be where clients wait for it.
+ * The minimum lease for locks whose clients wait in a queue.
  *
  * @module
  */
@@ -8,11 +8,11 @@ import { type Ticks, ticks, wholeTicks } from "../../system/ticks.ts"
 import { type Lease, LeaseTooShort, leastLease } from "../lease.ts"
 
 /**
- * The least lease where a client relies on it from when it *hears* that it is granted, and not from when it has asked: it may have
- * waited for long. So the lease must be longer by what the message may take.
+ * The minimum lease for a client that counts its term from *receiving* the grant, because it may have queued for long.
+ * It is {@link leastLease} plus the maximum delay of the grant.
  *
- * @param term - for how many ticks of its clock the client relies on it.
- * @param delay - how many global ticks a message takes.
+ * @param term - how long the client relies on the lease, in ticks of its own clock.
+ * @param delay - the message delay, in ticks of the global clock.
  *
  * @example
  * ```ts
@@ -29,8 +29,8 @@ export const leastLeaseGranted = (term: number, clock: Clock, delay: Ticks): num
 /**
  * Checks that a lease is long enough for its term, and returns it.
  *
- * @throws {@link LeaseTooShort} when it is not, unless it `mayOverlap`; InvalidDefinition when a time is not a whole number of
- *   ticks.
+ * @throws {@link LeaseTooShort} when it is too short and `mayOverlap` is not set; InvalidDefinition when a time is not
+ *   an integer.
  *
  * @example
  * ```ts

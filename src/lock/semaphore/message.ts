@@ -1,19 +1,19 @@
 /**
- * The messages of locks that several may hold at once.
+ * The messages of shared locks.
  *
  * @module
  */
 import { Schema } from "effect"
 
-/** As what a client holds such a lock: it has a `permit` of a semaphore; or it may `read`, or `write`. */
+/** The mode in which a client holds a shared lock: a `permit` of a semaphore, or `read` or `write` access. */
 export const SharedLockMode = Schema.Literals(["permit", "read", "write"])
 /** The type of {@link SharedLockMode}. */
 export type SharedLockMode = typeof SharedLockMode.Type
 
-/** The messages between a client and the server of a lock that several may hold at once. Each names the client's request. */
+/** The messages between a client and the server of a shared lock. Each carries the client's request number. */
 export const SharedLockMessage = Schema.TaggedUnion({
   Acquire: { request: Schema.Int, mode: SharedLockMode },
-  /** The lease of this request begins. */
+  /** The lease of this request has started. */
   Granted: { request: Schema.Int },
   Release: { request: Schema.Int },
 })

@@ -1,5 +1,5 @@
 /**
- * The server of a lock that several may hold at once.
+ * The server of a shared lock: a semaphore or a reader–writer lock.
  *
  * @module
  */
@@ -11,16 +11,16 @@ import { SharedLockMessage, SharedLockMode } from "./message.ts"
 
 const SharedRequest = Schema.Struct({ client: Schema.String, request: Schema.Int, mode: SharedLockMode })
 
-/** Whether one more may hold the lock, beside those who do. */
+/** An admission rule: whether a request in this mode can join the current holders. */
 export type Admission = (held: ReadonlyArray<SharedLockMode>, mode: SharedLockMode) => boolean
 
 /**
- * The server of a lock that several may hold at once. It grants leases in the order in which it is asked: a client that cannot be admitted
- * yet waits, and so do all that ask later.
+ * The server of a shared lock. It grants leases in FIFO order: a client that cannot be admitted yet blocks all later
+ * ones.
  *
- * @param admits - whom it may admit.
- * @param lease - how long a lease lasts, in ticks of its clock.
- * @throws InvalidDefinition when the lease is not a whole number of ticks, at least 1.
+ * @param admits - the admission rule.
+ * @param lease - the duration of a lease, in ticks of its own clock.
+ * @throws InvalidDefinition when the lease is not a positive integer.
  *
  * @example
  * ```ts
@@ -38,9 +38,9 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
   wholeTicks("the lease of a lock", lease, 1)
   const server = machine({
     durable: {
-      /** Whose leases have not ended. */
+      /** The requests with an unexpired lease. */
       held: Schema.Array(SharedRequest),
-      /** Who waits, the first one first. */
+      /** The waiting requests, in FIFO order. */
       queue: Schema.Array(SharedRequest),
     },
     messages: SharedLockMessage,
@@ -85,7 +85,8 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
       },
     },
     timers: Object.fromEntries(clients.map((name) => [name, (state: State) => grant(ended(state, name))])),
-    // How long a lease has lasted is forgotten, so it lasts once more.
+    // The elapsed time of each lease is lost, so it restarts. The crash may also have lost its grant, and a waiting
+    // client does not retry, so the grant is resent.
     restart: (state) => next(state, state.held.map(({ client }) => setTimer(client, lease))),
   })
 }

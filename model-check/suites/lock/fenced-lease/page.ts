@@ -1,5 +1,5 @@
 /**
- * What the page of the lease with a fencing token says first.
+ * The text of the specification page for the lease with a fencing token.
  *
  * @module
  */
@@ -11,26 +11,29 @@ const isClient = (process: string): boolean => /^c\d/.test(process)
 /** The page of the lease with a fencing token. */
 export const fencedLeasePage: ProtocolPage = {
   group: "lock",
-  purpose: "Clients take turns with a shared file or record. A client that has been asleep must not spoil it.",
+  keywords: ["fencing token", "sequencer", "GC pause"],
+  usedIn: "Chubby's sequencers, and Hazelcast's `FencedLock`.",
+  purpose:
+    "A fencing token makes a distributed lock safe: a client that resumes after a pause, such as garbage collection, cannot corrupt the shared resource.",
   idea:
-    "The lock ends by itself, and each holder gets a higher number, its token. The resource refuses every request with an old token.",
-  surprise: "Two clients can hold it at once. The data are safe only if the token is checked.",
+    "The lock is a lease, and each holder gets a higher number, its fencing token. The resource rejects every request with an outdated token.",
+  surprise: "Two clients can believe that they hold the lock. Only the token check keeps the data safe.",
   promises:
-    "No update is lost, and holders never write at the same time. This holds however slow messages are, and whichever process sleeps or crashes.",
+    "No update is lost, and the operations of different holders never interleave. This holds under any message delay, pause or crash.",
   assumes:
-    "The server never gives a token twice. The resource remembers the highest token, and checks every request, also those that only read.",
-  doesNotPromise: "That only one client believes that it holds the lock. Nor that every client that asks gets it.",
-  costs: "2 messages to take the lock, 2 to give it back, and nothing more at the resource.",
+    "The server never issues a token twice. The resource persists the highest token, and checks every request, including reads.",
+  doesNotPromise: "Several clients can believe that they hold the lock, and a client can starve.",
+  costs: "2 messages to acquire the lock, 2 to release it, and no extra messages at the resource.",
   good: {
     configuration: "asks-again-1",
-    title: "When nothing fails",
+    title: "A run without failures",
     reaches: (s) => s.value.resource === 1 && s.owner.server === null,
   },
   look: (s, process) =>
     isClient(process)
       ? clientLook(s, process)
       : "free",
-  looks: { waits: "wants the lock", done: "believes that it holds the lock" },
+  looks: { waits: "waits for the lock", done: "believes that it holds the lock" },
   lanes: (all) => {
     const [first = "", ...others] = all.filter(isClient)
     return [first, "resource", "server", ...others]
@@ -42,67 +45,67 @@ export const fencedLeasePage: ProtocolPage = {
   },
   words: {
     start: "The lock is free.",
-    acquire: ({ process }) => `${process} wants the lock.`,
+    acquire: ({ process }) => `${process} requests the lock.`,
     Acquire: ({ after, before, from }) =>
       after.owner.server === from && before.owner.server !== from
-        ? `The server gives it to ${from}, with token ${after.token.server}.`
-        : `The server refuses ${from}.`,
+        ? `The server grants it to ${from}, with token ${after.token.server}.`
+        : `The server rejects ${from}.`,
     Granted: ({ message, process }) => `${process} holds the lock, with token ${message.token}.`,
-    Refused: ({ process }) => `${process} does not get it.`,
+    Refused: ({ process }) => `${process} does not get the lock.`,
     Read: ({ from }) => `${from} reads.`,
-    Value: ({ message, process }) => `${process} has read ${message.value}, and adds 1.`,
+    Value: ({ message, process }) => `${process} reads ${message.value}, and adds 1.`,
     Write: ({ after, before, from, message }) =>
       after.value.resource === before.value.resource && message.value !== before.value.resource
-        ? `The resource refuses the write of ${from}.`
+        ? `The resource rejects the write of ${from}.`
         : `${from} writes ${message.value}.`,
-    Written: ({ process }) => `${process} knows that it has written.`,
-    Release: ({ from }) => `${from} gives the lock back.`,
-    Released: ({ process }) => `${process} knows that the lock is free.`,
+    Written: ({ process }) => `${process} receives the acknowledgement.`,
+    Release: ({ from }) => `${from} releases the lock.`,
+    Released: ({ process }) => `${process} learns that the lock is released.`,
     timeout: ({ process, timer }) =>
-      timer === "expire" ? "The lease has ended. The lock is free." : `${process} gives the lock up.`,
-    pause: ({ process }) => `${process} falls asleep.`,
-    resume: ({ process }) => `${process} wakes up, and notices nothing.`,
+      timer === "expire" ? "The lease expires. The lock is free." : `The term of ${process} ends.`,
+    pause: ({ process }) => `${process} is paused.`,
+    resume: ({ process }) => `${process} resumes, unaware of the pause.`,
     tick: "Time passes.",
   },
   claims: {
-    exclusive: "only one believes that it holds the lock",
-    exclusiveAtResource: "holders do not write at the same time",
+    exclusive: "at most one client believes that it holds the lock",
+    exclusiveAtResource: "the operations of different holders never interleave",
     noLostUpdate: "no update is lost",
-    tokensIncrease: "each token is higher than all before",
+    tokensIncrease: "tokens increase",
     tokensAreRemembered: "the resource forgets no token",
-    onlyTheOwnerReleases: "only its owner gives the lock back",
+    onlyTheOwnerReleases: "only the owner releases the lock",
     becomesFree: "the lock becomes free",
-    noDeadlock: "everybody goes on",
+    noDeadlock: "no client waits forever",
   },
   configurations: {
-    "asks-again-1": { fails: "One client, twice" },
-    "slow-2": { fails: "Messages are slow" },
+    "asks-again-1": { fails: "One client makes two requests" },
+    "slow-2": { fails: "Delayed messages" },
     "loses-2": { fails: "A message is lost" },
-    "crashes-2": { fails: "Anybody crashes" },
-    "paused-2": { fails: "A client falls asleep" },
-    "paused-prompt-2": { fails: "A client falls asleep, and messages are quick" },
-    "nobody-paused-2": { fails: "Nothing, and the resource checks no tokens" },
-    "nobody-paused-writes-2": { fails: "Nothing, and only writes are checked" },
+    "crashes-2": { fails: "Any process crashes and recovers" },
+    "paused-2": { fails: "A client is paused" },
+    "paused-prompt-2": { fails: "A client is paused; bounded message delay" },
+    "nobody-paused-2": { fails: "No faults; the resource checks no tokens" },
+    "nobody-paused-writes-2": { fails: "No faults; the resource checks only writes" },
     "too-short-2": { fails: "The lease is far too short" },
     "lost-update-2": {
-      fails: "A client falls asleep, and the resource checks no tokens",
+      fails: "A client is paused, and the resource checks no tokens",
       story: {
         id: "lost-update",
-        title: "A client sleeps, and an update is lost",
-        why: "Its lease ends while it sleeps, and another one has the lock. The resource checks no token.",
-        end: "Both have added 1, and the value is 1.",
-        rule: "The resource refuses every token that is lower than one it has seen.",
+        title: "A paused client causes a lost update",
+        why: "Its lease expires during the pause, and another client acquires the lock. The resource checks no tokens.",
+        end: "Both clients have added 1, and the value is 1.",
+        rule: "The resource must reject any token lower than the highest that it has seen.",
         troubles: ["Updates are lost", "A process was paused, and does harm when it wakes up"],
       },
     },
     "two-holders-2": {
-      fails: "A client falls asleep while it holds the lock",
+      fails: "A client is paused while it holds the lock",
       story: {
         id: "two-holders",
-        title: "Two clients hold the lock at once",
-        why: "While it sleeps, a client cannot notice that its lease has ended. Another one gets the lock.",
-        end: "Both believe that they hold the lock.",
-        helps: "No lease can prevent it. Check the token where it matters: at the data.",
+        title: "Two clients hold the lock concurrently",
+        why: "A paused client cannot notice that its lease has expired, and another client acquires the lock.",
+        end: "Both clients believe that they hold the lock.",
+        helps: "No lease can prevent this. Check the fencing token at the resource.",
         troubles: ["Two clients hold the lock"],
       },
     },
@@ -110,16 +113,17 @@ export const fencedLeasePage: ProtocolPage = {
       fails: "Only writes are checked",
       story: {
         id: "reads-unchecked",
-        title: "Reads go unchecked, and an update is lost",
-        why: "The old holder writes after the new one has read. Until the new one writes, no higher token is known.",
-        end: "Both have added 1, and the value is 1.",
-        rule: "Show the token when you read, too.",
+        title: "Unfenced reads cause a lost update",
+        why:
+          "The old holder writes after the new holder has read. The resource sees no higher token until the new holder writes.",
+        end: "Both clients have added 1, and the value is 1.",
+        rule: "Check the token on reads as well as writes.",
         troubles: ["Updates are lost"],
       },
     },
   },
   next: {
-    "lock/redlock": "a lock on several servers, which has no token",
-    "lock/pessimistic-lock": "a client that looks at its clock, and no resource that helps",
+    "lock/redlock": "a lock on several Redis servers, without a token",
+    "lock/pessimistic-lock": "a lease that relies on clocks alone",
   },
 }

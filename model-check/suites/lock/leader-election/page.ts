@@ -1,5 +1,5 @@
 /**
- * What the page of leader election by lease says first.
+ * The text of the specification page for leader election by lease.
  *
  * @module
  */
@@ -10,19 +10,21 @@ const STORE = "store"
 /** The page of leader election by lease. */
 export const leaderElectionPage: ProtocolPage = {
   group: "lock",
-  purpose: "Several copies of a program run, and one of them leads. When it dies, another one takes over.",
+  keywords: ["Kubernetes", "client-go", "Lease"],
+  usedIn: "Kubernetes controllers, through client-go's `leaderelection`.",
+  purpose:
+    "Lease-based leader election, as in Kubernetes: one of several replicas leads, and another takes over when it fails.",
   idea:
-    "The leader writes its name into a record, and renews it again and again. If the record has not changed for long, another one takes it.",
-  surprise: "A leader that was asleep goes on beside the new one.",
+    "The leader writes its name into a shared record with compare-and-set, and renews it periodically. If the record is unchanged for the lease duration, another candidate takes it.",
+  surprise: "A leader that was paused keeps acting alongside its successor.",
   promises:
-    "No two believe that they lead, as long as everything is true that it assumes. When the leader is gone, another one leads.",
-  assumes: "Messages take no longer than is known, clocks run at about the same rate, and no leader sleeps.",
-  doesNotPromise:
-    "That there is only one leader when a leader sleeps. What a leader does to others needs a fencing token.",
-  costs: "4 messages for each renewal, and 2 whenever another one looks at the record.",
+    "At most one candidate believes that it leads, provided that the assumptions hold. When the leader fails, another takes over.",
+  assumes: "Message delay and clock drift have known bounds, and no leader is paused.",
+  doesNotPromise: "There can be two leaders after a pause. A leader's actions on other systems need a fencing token.",
+  costs: "4 messages per renewal, and 2 each time another candidate polls the record.",
   good: {
     configuration: "healthy-1",
-    title: "When nothing fails: c1 leads, and renews",
+    title: "A run without failures: c1 leads and renews",
     reaches: (s) => s.phase.c1 === "holding" && s.state.c1.version === 2,
   },
   look: (s, process) => process !== STORE && s.phase[process] === "holding" ? "done" : "free",
@@ -35,77 +37,77 @@ export const leaderElectionPage: ProtocolPage = {
     version: (s, process) => String(s.state[process].version),
   },
   words: {
-    start: "Nobody leads. All look at the record.",
-    Get: ({ from }) => `${from} asks for the record.`,
+    start: "There is no leader. All candidates poll the record.",
+    Get: ({ from }) => `${from} reads the record.`,
     Record: ({ message, process }) =>
       message.leader === null
-        ? `${process} sees that nobody leads.`
+        ? `${process} sees that there is no leader.`
         : message.leader === process
         ? `${process} sees its own name.`
         : `${process} sees that ${message.leader} leads.`,
     Update: ({ after, from }) =>
-      after.state.store.owner === from ? `The record names ${from} now.` : `The record refuses ${from}.`,
+      after.state.store.owner === from ? `The record names ${from} now.` : `The store rejects the update from ${from}.`,
     Updated: ({ process }) => `${process} leads.`,
     timeout: ({ after, before, process, timer }) =>
       timer === "over"
-        ? `For ${process}, the record is old enough.`
+        ? `${process} considers the lease expired.`
         : before.phase[process] === "holding" && after.phase[process] !== "holding"
         ? `${process} steps down.`
-        : `${process} looks again.`,
+        : `${process} polls again.`,
     tick: "Time passes.",
-    pause: ({ process }) => `${process} falls asleep.`,
-    resume: ({ process }) => `${process} wakes up.`,
-    stop: ({ process }) => `${process} stops for ever.`,
+    pause: ({ process }) => `${process} is paused.`,
+    resume: ({ process }) => `${process} resumes.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
   },
   claims: {
-    exclusive: "only one believes that it leads",
-    leadsOn: "a leader that is well goes on leading",
-    electsAgain: "another one leads when the leader is gone",
+    exclusive: "at most one candidate believes that it leads",
+    leadsOn: "a healthy leader keeps leading",
+    electsAgain: "another candidate takes over when the leader fails",
   },
   configurations: {
-    "in-time-2": { fails: "Nothing" },
-    "leader-stops-2": { fails: "The leader stops for ever" },
-    "elected-again-2": { fails: "The leader stops, and another one leads in the end" },
-    "crashes-2": { fails: "Anybody crashes and comes back" },
-    "anybody-crashes-1": { fails: "One candidate, and anybody crashes" },
-    "store-crashes-2": { fails: "The record is down for a while" },
-    "stamp-without-skew-2": { fails: "Leases judged by the time in them; clocks agree" },
-    "healthy-1": { fails: "Nothing, with one candidate" },
+    "in-time-2": { fails: "No faults" },
+    "leader-stops-2": { fails: "The leader crashes permanently" },
+    "elected-again-2": { fails: "The leader crashes permanently, and another eventually takes over" },
+    "crashes-2": { fails: "Any process crashes and recovers" },
+    "anybody-crashes-1": { fails: "One candidate; any process crashes" },
+    "store-crashes-2": { fails: "The store crashes and recovers" },
+    "stamp-without-skew-2": { fails: "Expiry by timestamp, with synchronised clocks" },
+    "healthy-1": { fails: "No faults, with one candidate" },
     "paused-2": {
-      fails: "The leader falls asleep",
+      fails: "The leader is paused",
       story: {
         id: "split-brain",
-        title: "The leader falls asleep, and there are two",
-        why: "It renews nothing while it sleeps, so another one takes over. The old one does not know.",
-        end: "Two believe that they lead: split brain.",
-        helps: "Check the version of the record where the leader writes, as a [fencing token](lock/fenced-lease).",
+        title: "A paused leader causes split brain",
+        why: "It cannot renew while paused, so another candidate takes over. The old leader does not know.",
+        end: "Two candidates believe that they lead: split brain.",
+        helps: "Use the record's version as a [fencing token](lock/fenced-lease) wherever the leader writes.",
         troubles: ["There are two leaders: split brain", "A process was paused, and does harm when it wakes up"],
       },
     },
     "no-margin-2": {
-      fails: "The lease is only as long as a leader tries to renew it",
+      fails: "The lease leaves no margin beyond the renewal",
       story: {
         id: "no-margin",
-        title: "The lease is too short, and two lead",
-        why: "A leader first waits, and then tries to renew. The lease must last for both, and for the messages.",
-        end: "Two believe that they lead, and nothing has failed.",
-        rule: "Make the lease longer than the wait, the deadline and the slowest message together.",
+        title: "A lease that is too short gives two leaders",
+        why: "A leader first waits, and then tries to renew. The lease must cover both periods and the message delay.",
+        end: "Two candidates believe that they lead, although nothing has failed.",
+        rule: "Make the lease longer than the sum of the retry period, the renew deadline and the maximum delay.",
         troubles: ["There are two leaders: split brain"],
       },
     },
     "sabotage-overwrites": {
       story: {
         id: "overwritten",
-        title: "Both write their names, and both lead",
-        why: "The record takes every write, also one that is based on an old version.",
-        end: "Two believe that they lead.",
+        title: "Without compare-and-set, both candidates lead",
+        why: "The store accepts every write, even one that is based on an outdated version.",
+        end: "Two candidates believe that they lead.",
         rule: "Write only if the record has not changed since it was read.",
         troubles: ["There are two leaders: split brain"],
       },
     },
   },
   next: {
-    "lock/fenced-lease": "what keeps the data safe from an old leader",
-    "consensus/multi-paxos": "leaders that no clock can confuse",
+    "lock/fenced-lease": "protects the data from a stale leader",
+    "consensus/multi-paxos": "leadership whose safety does not depend on clocks",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of Maekawa's algorithm says first.
+ * The text of the specification page for Maekawa's algorithm.
  *
  * @module
  */
@@ -11,105 +11,108 @@ const others = (name: string, process: string): string => name === process ? "it
 /** The page of Maekawa's algorithm. */
 export const maekawaPage: ProtocolPage = {
   group: "lock",
-  purpose: "Nodes take turns with something that only one may use. Each asks only some of the others.",
+  keywords: ["quorum-based mutual exclusion"],
+  purpose:
+    "Maekawa's algorithm is quorum-based distributed mutual exclusion: a node needs permission from about √n of the n nodes.",
   idea:
-    "Each node has a few whose yes it needs. Any two nodes have one of these in common, and it says yes to one at a time.",
-  surprise: "As it was first published, it can deadlock.",
-  promises: "No two nodes hold the lock. Each node that asks gets it in the end, if every holder gives it back.",
-  assumes: "Every message arrives, once and in order. No node fails, and none forgets to whom it has said yes.",
-  doesNotPromise: "Anything when a node is down. Nor that the first to ask is the first to get the lock.",
-  costs: "Each of n nodes asks about √n. If it asks k: 3(k − 1) messages, and about 5(k − 1) when all compete.",
+    "Each node collects votes from its own request set. Any two request sets share a member, which votes for one node at a time.",
+  surprise: "The algorithm as first published can deadlock.",
+  promises: "No two nodes hold the lock. Every requesting node eventually gets it, provided that holders release it.",
+  assumes: "Channels are reliable and FIFO. No node fails or forgets its vote.",
+  doesNotPromise: "A node that is down can block the others. Requests are not served in global FIFO order.",
+  costs: "With request sets of k ≈ √n nodes: 3(k − 1) messages, and about 5(k − 1) under full contention.",
   good: {
     configuration: "all-compete-3",
-    title: "When no other node asks: p1 needs two of three",
+    title: "Without contention, p1 needs two votes of three",
     reaches: (s) => s.phase.p1 === "holding",
   },
   look: clientLook,
-  looks: { waits: "wants the lock", done: "holds the lock" },
+  looks: { waits: "waits for the lock", done: "holds the lock" },
   state: {
     lock: (s, process) => s.phase[process],
-    "has the yes of": (s, process) => s.state[process].locked.join(", ") || "nobody",
-    "says yes to": (s, process) => s.lockedFor[process]?.from ?? "nobody",
+    "has votes from": (s, process) => s.state[process].locked.join(", ") || "nobody",
+    "votes for": (s, process) => s.lockedFor[process]?.from ?? "nobody",
   },
-  labels: { Locked: "Yes", Failed: "Not yet", Inquire: "Yes back?", Relinquish: "Yes, back" },
+  labels: { Locked: "Vote", Failed: "Failed", Inquire: "Inquire", Relinquish: "Relinquish" },
   words: {
     start: "The lock is free.",
-    acquire: ({ process }) => `${process} wants the lock, and asks.`,
-    release: ({ process }) => `${process} gives the lock back.`,
+    acquire: ({ process }) => `${process} requests the lock.`,
+    release: ({ process }) => `${process} releases the lock.`,
     Request: ({ after, from, process }) => {
       const yes = after.lockedFor[process].from
       return yes === from
-        ? `${process} says yes to ${others(from, process)}.`
-        : `${process} has said yes to ${others(yes, process)}. ${from} waits.`
+        ? `${process} votes for ${others(from, process)}.`
+        : `${process} has voted for ${others(yes, process)}. ${from} waits.`
     },
     Locked: ({ after, from, process }) =>
       after.phase[process] === "holding"
-        ? `${process} has every yes: the lock.`
-        : `${process} has ${from === process ? "its own yes" : `the yes of ${from}`}.`,
-    Failed: ({ process }) => `${process} hears that another goes first.`,
+        ? `${process} has all votes, and holds the lock.`
+        : `${process} has ${from === process ? "its own vote" : `the vote of ${from}`}.`,
+    Failed: ({ process }) => `${process} learns that another request goes first.`,
     Inquire: ({ after, from, process }) =>
       after.state[process].locked.includes(from)
-        ? `${from} wants its yes back. ${process} keeps it.`
-        : `${process} gives ${from} its yes back.`,
+        ? `${from} asks for its vote back. ${process} keeps it.`
+        : `${process} returns the vote of ${from}.`,
     Relinquish: ({ after, process }) =>
-      `${process} gives its yes to ${others(after.lockedFor[process].from, process)} instead.`,
+      `${process} votes for ${others(after.lockedFor[process].from, process)} instead.`,
     Release: ({ after, process }) => {
       const next = after.lockedFor[process]
       return next === null
-        ? `${process} is free to say yes again.`
-        : `${process} says yes to ${others(next.from, process)}.`
+        ? `${process} can vote again.`
+        : `${process} votes for ${others(next.from, process)}.`
     },
-    stop: ({ process }) => `${process} stops for ever.`,
-    crash: ({ process }) => `${process} crashes, and forgets its yes.`,
-    restart: ({ process }) => `${process} is back.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
+    crash: ({ process }) => `${process} crashes, and forgets its vote.`,
+    restart: ({ process }) => `${process} restarts.`,
   },
   claims: {
-    exclusive: "only one has the lock",
-    leaveOfAll: "a node that has the lock has every yes",
-    noDeadlock: "no node waits for ever",
-    starvationFree: "each node that asks gets the lock in the end",
+    exclusive: "at most one node holds the lock",
+    leaveOfAll: "the holder has all votes of its request set",
+    noDeadlock: "no node waits forever",
+    starvationFree: "every requesting node eventually gets the lock",
   },
   configurations: {
-    "all-compete-3": { fails: "All three ask at once" },
-    "two-compete-twice-3": { fails: "Two ask twice" },
-    "all-ask-two-3": { fails: "All three ask the same two" },
+    "all-compete-3": { fails: "All three nodes compete" },
+    "two-compete-twice-3": { fails: "Two nodes make two requests each" },
+    "all-ask-two-3": { fails: "All three nodes have the same request set" },
     "plain-form-deadlocks": {
-      fails: "No node asks for a yes back",
+      fails: "Votes are never reclaimed",
       story: {
         id: "circle",
-        title: "Three nodes wait in a circle",
-        why: "Each has its own yes, and needs that of the next. No node gives one back.",
-        end: "All three wait for ever, and the lock is free.",
-        rule: "A node that hears of an earlier request asks for its yes back.",
+        title: "Three nodes deadlock in a circular wait",
+        why: "Each has its own vote and needs that of the next node. No node returns a vote.",
+        end: "All three wait forever, although the lock is free.",
+        rule: "A member that receives an earlier request must ask for its vote back.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "published-form-deadlocks": {
-      fails: "As published: a node that is overtaken does not hear of it",
+      fails: "As published: an overtaken node is not notified",
       story: {
         id: "published-form",
-        title: "The published form deadlocks all the same",
-        why: "A node gives a yes back only if it knows that another goes first. Not every node hears that.",
-        end: "p1 and p2 have one yes each, and wait for the other.",
-        rule: "When an earlier request arrives, tell also the nodes that waited already.",
+        title: "The published algorithm still deadlocks",
+        why:
+          "A node returns a vote only if it knows that another request goes first, and an overtaken node is never told.",
+        end: "p1 and p2 have one vote each, and wait for the other.",
+        rule: "When an earlier request arrives, also notify the nodes that are already queued.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "leave-forgotten": {
-      fails: "A node crashes, and forgets to whom it has said yes",
+      fails: "A node crashes, and forgets its vote",
       story: {
         id: "forgotten",
-        title: "It forgets its yes, and two hold it",
-        why: "It has said yes to one, crashes, and says yes to another.",
-        end: "Both believe that they hold the lock.",
-        helps: "Write each yes to the disk before you send it.",
+        title: "A forgotten vote gives two lock holders",
+        why: "A node votes for one requester, crashes, and then votes for another.",
+        end: "Both clients believe that they hold the lock.",
+        helps: "Write each vote to disk before sending it.",
         troubles: ["Two clients hold the lock"],
       },
     },
-    "one-stops-all": { fails: "A node stops for ever" },
+    "one-stops-all": { fails: "A node crashes permanently" },
   },
   next: {
-    "lock/ricart-agrawala": "asks all others, and never deadlocks",
-    "lock/queue-lock": "survives the death of a client",
+    "lock/ricart-agrawala": "asks all other nodes, and never deadlocks",
+    "lock/queue-lock": "tolerates a client crash",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the optimistic lock says first.
+ * The text of the specification page for the optimistic lock.
  *
  * @module
  */
@@ -10,18 +10,22 @@ const STORE = "store"
 /** The page of the optimistic lock. */
 export const optimisticLockPage: ProtocolPage = {
   group: "lock",
-  purpose: "Several clients change the same record. No client waits, and no change is lost.",
+  keywords: ["optimistic concurrency control", "OCC", "compare-and-set", "CAS", "ABA", "ETag"],
+  usedIn: "HTTP's `If-Match`, JPA's `@Version`, and Kubernetes' `resourceVersion`.",
+  purpose:
+    "Optimistic concurrency control lets clients update a shared record with compare-and-set, without waiting and without lost updates.",
   idea:
-    "A client reads the record with its version. It may write only if the version is still the same. If not, it begins again.",
-  surprise: "Comparing values is not enough: the old value may have come back.",
+    "A client reads the record with its version, and its write succeeds only if the version is unchanged. On a conflict, it retries.",
+  surprise: "Comparing values is not enough, because an old value can return (the ABA problem).",
   promises:
-    "No update is lost. A write is refused only because another write took place, so at least one client always succeeds.",
-  assumes: "The store compares and writes in one step, survives a crash, and never uses a version again.",
-  doesNotPromise: "That a given client ever succeeds. Nor that it knows what it has done, when the answer is lost.",
+    "No update is lost. A write is rejected only because another succeeded, so at least one client always makes progress.",
+  assumes: "The store compares and writes atomically, persists the record, and never reuses a version.",
+  doesNotPromise:
+    "A given client can starve. If a response is lost, the client does not know whether its write was applied.",
   costs: "4 messages, and 2 more for each conflict.",
   good: {
     configuration: "loses-and-crashes-2",
-    title: "Two write at the same time, and one begins again",
+    title: "Two clients write concurrently, and one retries",
     reaches: (s) => s.state.store.value === 3 && s.phase.c1 === "updated" && s.phase.c2 === "updated",
   },
   lanes: ([store = "", first = "", ...others]) => [first, store, ...others],
@@ -31,63 +35,63 @@ export const optimisticLockPage: ProtocolPage = {
   },
   labels: { CompareAndSet: "Write" },
   words: {
-    start: "Both want to change the record.",
+    start: "Both clients want to update the record.",
     Read: ({ from }) => `${from} reads.`,
-    Current: ({ message, process }) => `${process} has read ${message.value}.`,
+    Current: ({ message, process }) => `${process} reads ${message.value}.`,
     CompareAndSet: ({ after, before, from, message }) =>
       after.state.store.version === before.state.store.version && after.state.store.value === before.state.store.value
-        ? `The store refuses the write of ${from}.`
-        : `The store takes the ${message.value} of ${from}.`,
-    Written: ({ process }) => `${process} knows that it has written.`,
-    Refused: ({ process }) => `${process} must begin again.`,
+        ? `The store rejects the write of ${from}.`
+        : `The store writes ${message.value} for ${from}.`,
+    Written: ({ process }) => `${process} receives the acknowledgement.`,
+    Refused: ({ process }) => `${process} must retry.`,
     crash: ({ process }) => `${process} crashes.`,
   },
   claims: {
     noLostUpdate: "no update is lost",
-    updated: "everybody succeeds in the end",
-    refusedForCause: "refuse only for a reason",
+    updated: "the client eventually succeeds",
+    refusedForCause: "a write is rejected only after a conflict",
     oneSucceeds: "at least one client always succeeds",
-    updatesEnd: "everybody gets an answer",
+    updatesEnd: "every client gets a response",
   },
   configurations: {
-    "conflict-3": { fails: "Three clients write at the same time" },
-    "loses-and-crashes-2": { fails: "A message is lost, and anybody crashes" },
-    "message-repeated-3": { fails: "Messages are repeated" },
-    "undisturbed-in-the-end-2": { fails: "Everybody is left alone in the end" },
-    "value-compared-3": { fails: "Values are compared, and each write arrives once" },
+    "conflict-3": { fails: "Three clients write concurrently" },
+    "loses-and-crashes-2": { fails: "A message is lost, and any process crashes" },
+    "message-repeated-3": { fails: "Duplicated messages" },
+    "undisturbed-in-the-end-2": { fails: "Contention eventually ends" },
+    "value-compared-3": { fails: "Values are compared, and no write is duplicated" },
     "lost-update": {
       fails: "The store compares nothing",
       story: {
         id: "lost-update",
-        title: "Both write, and one update is lost",
-        why: "The second write is based on what was there before the first. The store does not compare.",
-        end: "The update of c2 is gone, and it believes that it has written.",
+        title: "Concurrent writes lose an update",
+        why: "The second write is computed from the value before the first, and the store does not compare versions.",
+        end: "The update of c2 is lost, although it was acknowledged.",
         rule: "Write only if the version is still the one that was read.",
         troubles: ["Updates are lost"],
       },
     },
     aba: {
-      fails: "The store compares values, and a write arrives twice",
+      fails: "The store compares values, and a write is duplicated",
       story: {
         id: "old-value-comes-back",
-        title: "The old value returns, and deceives the store",
-        why: "A write arrives once more. Meanwhile another client has restored the value that it compares with.",
-        end: "One update has happened twice.",
-        rule: "Compare versions, not values: a version never comes back.",
+        title: "The ABA problem: a write is applied twice",
+        why: "A duplicate of a write arrives after another client has restored the value that it expects.",
+        end: "One update has been applied twice.",
+        rule: "Compare versions instead of values, since a version never repeats.",
         troubles: ["Updates are lost"],
       },
     },
     starves: {
-      fails: "One client is disturbed again and again",
+      fails: "One client conflicts repeatedly",
       story: {
         id: "starves",
-        title: "One client never succeeds",
-        why: "Whenever it writes, the other one has written before. So it begins again, for ever.",
-        end: "One writes again and again, and the other never.",
-        helps: "Wait for a random time before you try again, or take a [lock](lock/pessimistic-lock).",
+        title: "One client starves",
+        why: "The other client always writes first, so this one retries forever.",
+        end: "One client writes repeatedly, and the other never does.",
+        helps: "Retry after a random backoff, or use a [pessimistic lock](lock/pessimistic-lock).",
         troubles: ["Somebody is never served: starvation"],
       },
     },
   },
-  next: { "lock/pessimistic-lock": "wait first, and then write undisturbed" },
+  next: { "lock/pessimistic-lock": "waits for a lock, and then writes without conflicts" },
 }

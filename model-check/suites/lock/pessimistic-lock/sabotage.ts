@@ -1,58 +1,58 @@
 /**
- * Ways to break the pessimistic lock: the suite says what a model does then, and a conformance test what real processes do.
+ * Seeded bugs for the pessimistic lock. The suite checks them in a model, and a conformance test in real processes.
  *
  * @module
  */
 import { andThen, ignore } from "../../../../src/index.ts"
 import { cancelTimer, type Change, next, setTimer } from "../../sabotage.ts"
 
-/** Ways to break the server. */
+/** Seeded bugs in the server. */
 export const pessimisticLockSabotage = {
-  /** It forgets in a crash who owns the lock. */
+  /** The server does not persist the owner. */
   serverForgets: { forgets: ["owner", "request"] },
-  /** It gives the lock to whoever asks. */
+  /** The server grants the lock to every requester. */
   givenTwice: { receive: { Acquire: (usual, state) => usual({ ...state, owner: null }) } },
-  /** It does not look at the owner token of who releases. */
+  /** The server does not check the owner token of a release. */
   releasedByAnybody: {
     receive: { Release: (usual, state, { request }, { from }) => usual({ ...state, owner: from, request }) },
   },
-  /** It looks at the name of who releases, and not at the number of its request: an old release frees a new lock. */
+  /** The server checks the name but not the request number of a release, so an old release frees a new lock. */
   releasedByName: { receive: { Release: (usual, state, { request }) => usual({ ...state, request }) } },
 } satisfies { readonly [rule: string]: Change }
 
-/** Ways to break the clients. */
+/** Seeded bugs in the clients. */
 export const pessimisticLockClientSabotage = {
-  /** Two lives of a client share an owner token: the number of its requests is not on its disk. */
+  /** The client does not persist its request number, so it reuses an owner token after a crash. */
   livesShareToken: { forgets: ["requests"] },
-  /** It counts the `term` from the answer, which may have taken long. */
+  /** The client counts the `term` from the response, which may have been delayed. */
   countsFromAnswer: (term: number): Change => ({
     receive: {
       Granted: (usual) =>
         andThen(usual(), (after) => after.phase === "holding" ? next(after, setTimer("even", term)) : ignore),
     },
   }),
-  /** It takes a grant for its last request, whichever it is for. */
+  /** The client treats any grant as that of its latest request. */
   oldGrant: {
     receive: { Granted: (usual, state, message) => usual(state, { ...message, request: state.requests }) },
   },
-  /** It asks for an extension, and relies on it at once. */
+  /** The client relies on an extension as soon as it requests it. */
   hastyExtension: {
     inputs: {
       extend: (usual) => andThen(usual(), (after) => next({ ...after, extension: after.asked }, cancelTimer("even"))),
     },
   },
-  /** Where it is told twice of an extension, it cancels the timer of the lease that it has. */
+  /** On a duplicated extension response, the client cancels the timer of its current lease. */
   toldTwice: {
     receive: {
       Extended: (usual, state, { extension }) =>
         state.phase === "holding" && extension === state.extension ? next(state, cancelTimer("odd")) : usual(),
     },
   },
-  /** It goes on when its lease ends, since it has asked for an extension, which is not confirmed. */
+  /** The client keeps working after its lease ends, because an unconfirmed extension is pending. */
   lateExtension: {
     timers: { odd: (usual, state) => state.asked > state.extension ? next(state) : usual() },
   },
-  /** It takes a grant without a look at its clock. */
+  /** The client accepts a grant without checking its clock. */
   noCheck: {
     receive: { Granted: (usual, state, message, { from }) => usual(state, message, { from }) },
   },

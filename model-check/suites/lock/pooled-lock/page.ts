@@ -1,5 +1,5 @@
 /**
- * What the page of the lock through a pool says first.
+ * The text of the specification page for advisory locks behind a pool.
  *
  * @module
  */
@@ -10,15 +10,18 @@ const DATABASE = "database"
 /** The page of the lock through a pool. */
 export const pooledLockPage: ProtocolPage = {
   group: "lock",
-  purpose: "Clients take turns by an advisory lock of PostgreSQL, and have their connections from a pool.",
+  keywords: ["pg_advisory_lock", "advisory lock", "PgBouncer", "connection pool"],
+  usedIn: "PostgreSQL behind PgBouncer.",
+  purpose:
+    "PostgreSQL advisory locks give mutual exclusion behind a connection pool only if the pooling mode matches the scope of the lock.",
   idea:
-    "The lock belongs to a session of the database. Behind a pool such as PgBouncer, each statement may reach another session.",
-  surprise: "Behind a pool, the unlock may reach another session than the lock did.",
-  promises: "Only one client holds the lock, if it keeps its session for as long as the lock is to last.",
+    "An advisory lock belongs to a database session. Behind a pool such as PgBouncer, each statement can run in a different session.",
+  surprise: "Behind a pool, the unlock can run in a different session from the lock.",
+  promises: "At most one client holds the lock, provided that it keeps its session for the lifetime of the lock.",
   assumes:
-    "No process fails. A lock of a session needs a pool that gives sessions. A lock of a transaction needs a pool that gives at least transactions.",
-  doesNotPromise: "Anything with any other pair of lock and pool. A test with one client may show nothing wrong.",
-  costs: "2 messages to lock, and 2 to give the lock back. Meanwhile no other client can use the session.",
+    "No process fails. A session-level lock needs session pooling. A transaction-level lock needs session or transaction pooling.",
+  doesNotPromise: "Other combinations of lock and pooling mode are unsafe, although a test with one client can pass.",
+  costs: "2 messages to lock and 2 to release. No other client can use the session in between.",
   good: {
     configuration: "pinned-3",
     title: "When each client keeps its session",
@@ -33,68 +36,69 @@ export const pooledLockPage: ProtocolPage = {
   },
   words: {
     start: "The lock is free.",
-    acquire: ({ process }) => `${process} wants the lock.`,
-    release: ({ process }) => `${process} gives the lock back.`,
+    acquire: ({ process }) => `${process} requests the lock.`,
+    release: ({ process }) => `${process} releases the lock.`,
     Lock: ({ after, before, from }) => {
       const [was, is] = [before.state.database, after.state.database]
       if (is.queue.length > was.queue.length) return `${from} must wait.`
-      if (is.owner === null) return `${from} locks, and the lock ends at once.`
+      if (is.owner === null) return `${from} locks, and the lock ends with the statement.`
       return was.owner === null
         ? `${from} locks in session ${is.owner}.`
-        : `${from} gets ${is.owner}, which has the lock.`
+        : `${from} gets ${is.owner}, which owns the lock.`
     },
-    Locked: ({ process }) => `${process} hears that it has the lock.`,
+    Locked: ({ process }) => `${process} is granted the lock.`,
     Unlock: ({ after, before, from }) =>
       after.owner.database === before.owner.database && before.state.database.holds === after.state.database.holds
-        ? `${from} unlocks in ${before.state.database.free[0]}, which has no lock.`
-        : `The database has the lock back from ${from}.`,
+        ? `${from} unlocks in ${before.state.database.free[0]}, which holds no lock.`
+        : `The database releases the lock of ${from}.`,
     Unlocked: ({ message, process }) => message.wasLocked ? `${process} is done.` : `${process} overlooks the warning.`,
   },
   claims: {
-    exclusive: "only one believes that it holds the lock",
-    heldBySession: "if a client holds the lock, its session has it",
+    exclusive: "at most one client believes that it holds the lock",
+    heldBySession: "the holder's session owns the lock",
     poolIsFree: "the lock becomes free",
-    freedByAsManyUnlocks: "the lock is free after as many unlocks",
-    noDeadlock: "no client waits for ever",
-    starvationFree: "each client that waits gets the lock in the end",
+    freedByAsManyUnlocks: "n acquisitions need n unlocks",
+    noDeadlock: "no client waits forever",
+    starvationFree: "every waiting client eventually gets the lock",
   },
   configurations: {
-    "pinned-3": { fails: "Each client keeps its session" },
-    "pinned-twice-2": { fails: "Each client keeps its session" },
-    "transaction-3": { fails: "Each client keeps its transaction, and so does the lock" },
-    "transaction-pinned-2": { fails: "The lock ends with the transaction, and each client keeps its session" },
-    "lone-tester": { fails: "One client alone, with the wrong pool" },
-    "taken-twice": { fails: "A session takes the lock twice" },
+    "pinned-3": { fails: "Session pooling, with a session-level lock" },
+    "pinned-twice-2": { fails: "Session pooling, with a session-level lock" },
+    "transaction-3": { fails: "Transaction pooling, with a transaction-level lock" },
+    "transaction-pinned-2": { fails: "Session pooling, with a transaction-level lock" },
+    "lone-tester": { fails: "A single client, with the wrong pooling mode" },
+    "taken-twice": { fails: "A session acquires the lock twice" },
     "unlocked-in-another-session": {
-      fails: "Each statement has another session",
+      fails: "Statement pooling, with a session-level lock",
       story: {
         id: "never-free",
-        title: "The unlock goes elsewhere: never free again",
-        why: "The pool gives the unlock another session, which has no lock. Only a warning says so.",
-        end: "c1 is done, and session s1 has the lock for ever.",
+        title: "An unlock in another session leaks the lock",
+        why: "The pool runs the unlock in a session that holds no lock. The only sign is a warning.",
+        end: "c1 is done, and session s1 holds the lock forever.",
         helps: "Use `pg_advisory_xact_lock` in a transaction. It needs no unlock.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "two-testers": {
-      fails: "Each transaction has another session, two clients",
+      fails: "Transaction pooling, with a session-level lock and two clients",
       story: {
         id: "same-session",
-        title: "Two get the same session, and the lock",
-        why: "A session that has the lock may take it again at once. The pool gives it to another client.",
-        end: "Both believe that they hold the lock.",
-        helps: "Use `pg_advisory_xact_lock` in a transaction, or let each client keep its session.",
+        title: "Two clients share a session, and the lock",
+        why:
+          "The owning session can acquire the lock again immediately, and the pool assigns that session to another client.",
+        end: "Both clients believe that they hold the lock.",
+        helps: "Use `pg_advisory_xact_lock` in a transaction, or use session pooling.",
         troubles: ["Two clients hold the lock"],
       },
     },
-    "unlocked-in-another-transaction": { fails: "Each transaction has another session" },
-    "others-wait-forever": { fails: "Each transaction has another session, and another client waits" },
-    "given-the-owner": { fails: "There is only one session for two clients" },
+    "unlocked-in-another-transaction": { fails: "Transaction pooling, with a session-level lock" },
+    "others-wait-forever": { fails: "Transaction pooling, with a session-level lock and a waiting client" },
+    "given-the-owner": { fails: "One session for two clients" },
     "ends-with-statement": { fails: "The lock ends with the statement" },
-    "ends-with-statement-for-two": { fails: "The lock ends with the statement, two clients" },
+    "ends-with-statement-for-two": { fails: "The lock ends with the statement; two clients" },
   },
   next: {
-    "lock/database-lock": "what happens when the connection dies",
+    "lock/database-lock": "what happens when the connection drops",
     "lock/fenced-lease": "a lock that needs no session",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the queue lock says first.
+ * The text of the specification page for the queue lock.
  *
  * @module
  */
@@ -11,19 +11,21 @@ const ENSEMBLE = "ensemble"
 /** The page of the queue lock. */
 export const queueLockPage: ProtocolPage = {
   group: "lock",
-  purpose: "Clients take turns, in the order in which they ask. ZooKeeper's lock works like this.",
+  keywords: ["ZooKeeper", "Curator", "ephemeral node", "herd effect"],
+  usedIn: "ZooKeeper's lock recipe, and Apache Curator's `InterProcessMutex`.",
+  purpose: "ZooKeeper's lock recipe is a fair distributed lock: clients acquire it in FIFO order.",
   idea:
-    "Each client gets a number in a queue, and the lowest has the lock. The number vanishes when the session of its client ends.",
-  surprise: "A client whose answer is lost can stand in the queue twice, and wait for itself.",
+    "Each client creates an ephemeral sequential node, and the lowest number holds the lock. The node is deleted when the client's session ends.",
+  surprise: "A client that loses a response can join the queue twice, and wait for itself.",
   promises:
-    "Only the first in the queue has the lock. When it is gone, the next one has its turn, and no other client is woken.",
+    "Only the head of the queue holds the lock. When it leaves, the next client takes over, and no other client is notified.",
   assumes:
-    "A session ends only when its client is down. In practice a slow client can lose its session too, and then two may hold the lock.",
-  doesNotPromise: "That only one believes that it holds the lock, when the session of a living client ends.",
-  costs: "4 messages to take the lock, and 2 to give it back. A client that must wait needs 5 more.",
+    "A session expires only if its client is down. In practice a slow client can also lose its session, and then two clients can hold the lock.",
+  doesNotPromise: "Mutual exclusion does not hold if a live client's session expires.",
+  costs: "4 messages to acquire the lock, and 2 to release it. A client that must wait needs 5 more.",
   good: {
     configuration: "ask-twice-2",
-    title: "When no other client is in the queue",
+    title: "A run without contention",
     reaches: (s) => s.phase.c1 === "holding",
   },
   look: (s, process) =>
@@ -42,94 +44,96 @@ export const queueLockPage: ProtocolPage = {
         : `is ${s.state[process].number}`,
   },
   labels: {
-    GetChildren: "Who is there?",
-    Children: "The queue",
-    Exists: "Tell me",
-    Present: "I will",
+    GetChildren: "GetChildren",
+    Children: "Children",
+    Exists: "Watch",
+    Present: "Watching",
     NodeDeleted: "Gone",
   },
   words: {
     start: "The queue is empty.",
-    acquire: ({ process }) => `${process} wants the lock.`,
-    release: ({ process }) => `${process} gives the lock back.`,
+    acquire: ({ process }) => `${process} requests the lock.`,
+    release: ({ process }) => `${process} releases the lock.`,
     Create: ({ after, from }) => `${from} gets number ${after.state.ensemble.created}.`,
-    Created: ({ message, process }) => `${process} is ${message.number}, and asks for the queue.`,
+    Created: ({ message, process }) => `${process} has number ${message.number}, and lists the queue.`,
     GetChildren: ({ from }) => `The ensemble sends the queue to ${from}.`,
     Children: ({ after, process }) => {
       if (after.phase[process] === "holding") return `${process} is first. It holds the lock.`
       const watched = after.channels[`${process} → ${ENSEMBLE}`].at(-1)?.number
       return watched === undefined
-        ? `${process} finds no number of its own.`
+        ? `${process} does not find its node.`
         : `${process} is not first, and watches ${watched}.`
     },
-    Exists: ({ from, message }) => `${from} will hear when ${message.number} is gone.`,
+    Exists: ({ from, message }) => `${from} will be notified when ${message.number} is deleted.`,
     Present: ({ process }) => `${process} waits.`,
-    Absent: ({ process }) => `That number is gone. ${process} looks again.`,
-    NodeDeleted: ({ process }) => `${process} hears that the one before is gone.`,
+    Absent: ({ process }) => `That node is gone. ${process} lists the queue again.`,
+    NodeDeleted: ({ process }) => `${process} learns that its predecessor is deleted.`,
     Delete: ({ message }) => `Number ${message.number} leaves the queue.`,
     Deleted: ({ process }) => `${process} is done.`,
-    Expired: ({ process }) => `${process} hears that its session has ended.`,
-    timeout: ({ timer }) => `The ensemble ends the session of ${timer}.`,
-    stop: ({ process }) => `${process} stops for ever.`,
+    Expired: ({ process }) => `${process} learns that its session has expired.`,
+    timeout: ({ timer }) => `The ensemble expires the session of ${timer}.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
     disconnect: ({ args }) => `The connection of ${args["ends"].find((end: string) => end !== ENSEMBLE)} breaks.`,
     closed: ({ args }) =>
-      args["end"].from === ENSEMBLE ? "The ensemble notices." : `${args["end"].from} notices, and asks again.`,
+      args["end"].from === ENSEMBLE ? "The ensemble notices." : `${args["end"].from} notices, and retries.`,
   },
   claims: {
-    exclusive: "only one believes that it holds the lock",
-    lowestHolds: "only the first in the queue has the lock",
-    oneNodeEach: "no client stands in the queue twice",
-    noHerd: "only one is woken",
-    certain: "a client that has lost the lock knows it",
-    suspends: "a client that loses its connection stops",
-    noDeadlock: "no client waits for ever",
-    starvationFree: "each client that waits gets the lock in the end",
+    exclusive: "at most one client believes that it holds the lock",
+    lowestHolds: "only the head of the queue holds the lock",
+    oneNodeEach: "no client is queued twice",
+    noHerd: "a deletion notifies at most one client",
+    certain: "a client that has lost the lock is notified",
+    suspends: "a disconnected client suspends its work",
+    noDeadlock: "no client waits forever",
+    starvationFree: "every waiting client eventually gets the lock",
   },
   configurations: {
-    "ask-twice-2": { fails: "Nothing" },
-    "served-2": { fails: "Nothing" },
-    "served-although-one-stops-2": { fails: "A client stops for ever" },
-    "one-stops-3": { fails: "A client stops for ever" },
-    "one-expires-3": { fails: "The session of a living client ends: two may hold the lock" },
+    "ask-twice-2": { fails: "No faults" },
+    "served-2": { fails: "No faults" },
+    "served-although-one-stops-2": { fails: "A client crashes permanently" },
+    "one-stops-3": { fails: "A client crashes permanently" },
+    "one-expires-3": { fails: "A live client's session expires, so two clients can hold the lock" },
     "disconnected-3": { fails: "A connection breaks" },
     "disconnected-2": { fails: "Connections break" },
-    "disconnected-and-stops-2": { fails: "A connection breaks, and a client stops" },
-    "ensemble-restarts-2": { fails: "The servers restart, and a client stops" },
+    "disconnected-and-stops-2": { fails: "A connection breaks, and a client crashes permanently" },
+    "ensemble-restarts-2": { fails: "The ensemble restarts, and a client crashes permanently" },
     "answer-lost-no-identifier": {
-      fails: "An answer is lost, and the client asks again",
+      fails: "A response is lost, and the client retries",
       story: {
         id: "waits-for-itself",
-        title: "A client waits for itself, for ever",
-        why: "The answer to its request is lost. So it asks again, and stands in the queue behind itself.",
-        end: "c1 is number 2, and waits for number 1: itself.",
-        rule: "Put a name of your own into the request. Look for it before you ask again.",
+        title: "A client waits forever for its own node",
+        why: "The response to its create request is lost. It retries, and is queued behind itself.",
+        end: "c1 has number 2, and waits for number 1, which is its own.",
+        rule: "Put a unique identifier in the node's name, and look for it before retrying.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "expired-too-early": {
-      fails: "The session of a living client ends",
+      fails: "A live client's session expires",
       story: {
         id: "session-ends",
-        title: "A session ends, and two hold the lock",
-        why: "The client is only slow, but is taken for dead. It has not heard of that yet.",
-        end: "Both believe that they hold the lock.",
-        helps: "Show the number to the data, as a [fencing token](lock/fenced-lease). They refuse the lower one.",
+        title: "A session expiry leaves two lock holders",
+        why: "The client is only slow, but its session expires, and it has not been notified yet.",
+        end: "Both clients believe that they hold the lock.",
+        helps:
+          "Pass the sequence number to the resource as a [fencing token](lock/fenced-lease), so that it rejects the lower one.",
         troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
       },
     },
     "sabotage-herd": {
       story: {
         id: "herd",
-        title: "One is done, and all others wake up",
-        why: "All clients that wait watch the first one in the queue. When it goes, they all ask at once.",
-        end: "When c1 is done, c2 and c3 both wake up.",
-        rule: "Watch only the one before you.",
+        title: "Herd effect: one release wakes every waiting client",
+        why:
+          "All waiting clients watch the head of the queue. When it leaves, they all query the ensemble concurrently.",
+        end: "When c1 releases the lock, both c2 and c3 are notified.",
+        rule: "Watch only the immediate predecessor.",
         troubles: ["Everybody comes at the same moment"],
       },
     },
   },
   next: {
-    "lock/fenced-lease": "safe even if two hold the lock",
-    "lock/leader-election": "the same need, with one record",
+    "lock/fenced-lease": "safe even if two clients hold the lock",
+    "lock/leader-election": "solves the same problem with a single record",
   },
 }

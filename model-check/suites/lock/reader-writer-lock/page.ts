@@ -1,5 +1,5 @@
 /**
- * What the page of the reader–writer lock says first.
+ * The text of the specification page for the reader–writer lock.
  *
  * @module
  */
@@ -10,20 +10,18 @@ import { sharedLockLook } from "../shared-lock-look.ts"
 export const readerWriterLockPage: ProtocolPage = {
   ...sharedLockLook,
   group: "lock",
-  purpose: "Many clients may read at the same time. A client that writes must be alone.",
-  idea:
-    "A server gives the lock to all readers that ask, or to one writer, and only for a while. A client that must wait stands in a queue.",
-  surprise: "If readers may always enter, a writer waits for ever.",
-  promises:
-    "While a writer relies on the lock, no other client does. Each has its turn in the order in which it asked.",
-  assumes:
-    "Messages take no longer than is known, clocks run at about the same rate, and no client sleeps while it has the lock.",
+  keywords: ["RWLock", "read-write lock", "shared lock"],
+  purpose: "A distributed reader–writer lock lets many clients read concurrently, and gives a writer exclusive access.",
+  idea: "A server grants leases to any number of readers, or to one writer. Other clients wait in a FIFO queue.",
+  surprise: "If readers always have priority, a writer can starve.",
+  promises: "While a writer relies on the lock, no other client does. Clients are served in FIFO order.",
+  assumes: "Message delay and clock drift have known bounds, and no client is paused while it holds the lock.",
   doesNotPromise:
-    "Anything to a client that sleeps. Nor that readers are quick: behind a writer that waits, they wait too.",
-  costs: "2 messages to take the lock, and 1 to give it back. The server writes each change to its disk.",
+    "A paused client is not excluded. Readers are not always fast, since they queue behind a waiting writer.",
+  costs: "2 messages to acquire the lock, and 1 to release it. The server writes each change to disk.",
   good: {
     configuration: "two-readers",
-    title: "Two read, and the writer waits",
+    title: "Two clients read while the writer waits",
     reaches: (s) => s.phase.r1 === "holding" && s.phase.r2 === "holding" && s.state.server.queue.length === 1,
   },
   looks: { waits: "waits for the lock", done: "reads or writes" },
@@ -35,43 +33,44 @@ export const readerWriterLockPage: ProtocolPage = {
   },
   claims: {
     ...sharedLockLook.claims,
-    oneWriter: "only one writes",
+    oneWriter: "at most one client writes",
     noReaderWithWriter: "no client reads while another one writes",
   },
   configurations: {
-    "two-readers": { fails: "Nothing: two readers, one writer" },
-    "two-writers": { fails: "Nothing: one reader, two writers" },
-    "nobody-starves": { fails: "Nothing, and both ask again and again" },
+    "two-readers": { fails: "No faults; two readers and one writer" },
+    "two-writers": { fails: "No faults; one reader and two writers" },
+    "nobody-starves": { fails: "No faults; both clients request repeatedly" },
     "uneven-clocks": { fails: "One clock runs twice as fast" },
-    crashes: { fails: "Anybody crashes and comes back" },
-    stops: { fails: "A client stops for ever" },
+    crashes: { fails: "Any process crashes and recovers" },
+    stops: { fails: "A client crashes permanently" },
     "writers-starve": {
-      fails: "Readers go first, and ask again and again",
+      fails: "Readers have priority, and request repeatedly",
       story: {
         id: "writer-starves",
-        title: "They read and read, and the writer waits",
-        why: "A reader may enter as long as readers have the lock. So it is never free for the writer.",
-        end: "It begins again, and w1 has never written.",
-        rule: "If a writer waits, a reader that comes later waits too.",
+        title: "Reader priority starves the writer",
+        why: "A reader may enter whenever only readers hold the lock, so the lock never becomes free for the writer.",
+        end: "The cycle repeats, and w1 never writes.",
+        rule: "A reader must queue behind a waiting writer.",
         troubles: ["Somebody is never served: starvation"],
       },
     },
     paused: {
-      fails: "A writer falls asleep",
+      fails: "A writer is paused",
       story: {
         id: "asleep",
-        title: "A writer sleeps, and a reader reads",
-        why: "Its lease ends while it sleeps. It cannot look at its clock, and believes that it may write.",
-        end: "r1 reads what w1 is about to write.",
-        helps: "Let the data refuse the old holder: a [lease with a fencing token](lock/fenced-lease).",
+        title: "A reader enters while a paused writer holds the lock",
+        why:
+          "The writer's lease expires during the pause. It cannot check its clock, and still believes that it may write.",
+        end: "r1 reads data that w1 is about to overwrite.",
+        helps: "Make the resource reject the old holder, using a [lease with a fencing token](lock/fenced-lease).",
         troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
       },
     },
-    "readers-first": { fails: "Readers go first" },
+    "readers-first": { fails: "Readers have priority" },
     "lease-too-short": { fails: "The lease is one tick too short" },
   },
   next: {
-    "lock/semaphore": "so many at a time, readers or writers",
-    "lock/fenced-lease": "safe even when a client sleeps, if the data can check a token",
+    "lock/semaphore": "admits at most N clients of any kind",
+    "lock/fenced-lease": "safe under pauses, if the resource can check a token",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of Redlock says first.
+ * The text of the specification page for Redlock.
  *
  * @module
  */
@@ -10,19 +10,21 @@ const isClient = (process: string): boolean => /^c\d/.test(process)
 /** The page of Redlock. */
 export const redlockPage: ProtocolPage = {
   group: "lock",
-  purpose: "Clients take turns, and the lock survives the failure of a server.",
+  keywords: ["Redis lock", "Kleppmann", "antirez"],
+  usedIn: "Redis clients such as node-redlock and Redsync.",
+  purpose: "Redlock is the distributed lock algorithm of Redis. It tolerates the failure of a minority of its servers.",
   idea:
-    "The lock is a key on several servers that know nothing of each other. A client that has set it on a majority in time holds the lock.",
-  surprise: "One clock jumps, or one client sleeps, and two clients hold the lock.",
-  promises: "No two clients believe that they hold the lock, as long as everything is true that it assumes.",
+    "The lock is a key with an expiry on several independent Redis servers. A client holds the lock if it sets the key on a majority within the validity time.",
+  surprise: "One clock jump or one process pause is enough for two clients to hold the lock.",
+  promises: "At most one client believes that it holds the lock, provided that the assumptions hold.",
   assumes:
-    "Clocks run at about the same rate and never jump. No client sleeps while it holds the lock. A server that has crashed stays away for a while.",
+    "Clock drift is bounded, and clocks never jump. No client is paused while it holds the lock. A crashed server persists its key, or stays out for one lease.",
   doesNotPromise:
-    "Safety when a client sleeps, a clock jumps, or a server loses its keys. It has no fencing token that a resource could check.",
-  costs: "With a majority of q servers: 2q messages, one after the other, to take the lock, and q to give it back.",
+    "It is unsafe if a client is paused, a clock jumps, or a server loses its keys. It has no fencing token that a resource could check.",
+  costs: "With a majority of q servers: 2q sequential messages to acquire the lock, and q to release it.",
   good: {
     configuration: "alone-3",
-    title: "When nothing fails, with three servers",
+    title: "A run without failures, with three servers",
     reaches: (s) => s.phase.c1 === "holding",
   },
   look: (s, process) =>
@@ -43,98 +45,98 @@ export const redlockPage: ProtocolPage = {
   },
   words: {
     start: "The lock is free.",
-    acquire: ({ process }) => `${process} wants the lock. It asks n1.`,
+    acquire: ({ process }) => `${process} requests the lock, starting at n1.`,
     Set: ({ after, before, from, process }) =>
       after.owner[process] === from && before.owner[process] !== from
         ? `${process} sets the key for ${from}.`
-        : `${process} refuses ${from}.`,
+        : `${process} rejects ${from}.`,
     Ok: ({ after, before, from, process }) =>
       after.phase[process] === "holding" && before.phase[process] !== "holding"
-        ? `${process} has enough keys. It holds the lock.`
-        : `${process} has the key of ${from}, and asks on.`,
+        ? `${process} has a majority, and holds the lock.`
+        : `${process} has the key on ${from}, and asks the next node.`,
     Nil: ({ after, before, process }) =>
       after.phase[process] === "holding" && before.phase[process] !== "holding"
-        ? `${process} holds the lock all the same.`
-        : `${process} is refused.`,
+        ? `${process} holds the lock regardless.`
+        : `${process} is rejected.`,
     Del: ({ after, from, process }) =>
       after.owner[process] === null
         ? `${process} deletes the key for ${from}.`
-        : `${process} keeps the key of another.`,
+        : `${process} keeps another client's key.`,
     timeout: ({ process, timer }) =>
       timer === "expire"
-        ? `The key on ${process} ends.`
+        ? `The key on ${process} expires.`
         : timer === "retry"
-        ? `${process} tries again.`
+        ? `${process} retries.`
         : timer === "end"
-        ? `${process} gives the lock up.`
-        : `${process} has too few keys, and gives them back.`,
+        ? `The term of ${process} ends.`
+        : `${process} has no majority, and releases its keys.`,
     tick: "Time passes.",
     jump: ({ process }) => `The clock of ${process} jumps ahead.`,
-    pause: ({ process }) => `${process} falls asleep.`,
-    resume: ({ process }) => `${process} wakes up.`,
+    pause: ({ process }) => `${process} is paused.`,
+    resume: ({ process }) => `${process} resumes.`,
     crash: ({ process }) => `${process} crashes, and forgets the key.`,
-    restart: ({ process }) => `${process} is back at once.`,
+    restart: ({ process }) => `${process} restarts immediately.`,
   },
   claims: {
-    exclusive: "only one believes that it holds the lock",
-    somebodyHolds: "a client gets the lock in the end",
+    exclusive: "at most one client believes that it holds the lock",
+    somebodyHolds: "some client eventually gets the lock",
     becomesFree: "the lock becomes free",
-    failuresGiveBack: "a client that does not get the lock gives its keys back",
+    failuresGiveBack: "a failed attempt releases its keys",
   },
   configurations: {
-    "paused-before-check-3": { fails: "A client falls asleep before it looks at its clock" },
-    "one-node-2": { fails: "Messages are slow, one server" },
-    "one-node-on-disk-2": { fails: "The only server crashes, and has the key on its disk" },
-    "one-node-delayed-restart-2": { fails: "The only server crashes, and stays away for a while" },
-    "one-node-client-crashes-2": { fails: "A client crashes and comes back, one server" },
-    "one-node-paused-before-check-2": { fails: "A client falls asleep before it looks at its clock, one server" },
-    "margin-too-small-3": { fails: "Clocks run apart, and the lease is one tick too short" },
-    "alone-3": { fails: "One client, twice" },
-    "slow-3": { fails: "Messages are slow" },
-    "clocks-run-apart-3": { fails: "Clocks run apart" },
-    "client-stops-3": { fails: "A client stops for ever" },
-    "on-disk-3": { fails: "A server crashes, and has the key on its disk" },
-    "delayed-restart-3": { fails: "A server crashes, and stays away for a while" },
-    "one-down-3": { fails: "A server stops for ever" },
-    "one-down-for-two-3": { fails: "A server stops for ever, two clients" },
-    "tried-again-at-different-times-3": { fails: "Both try again, after different times" },
+    "paused-before-check-3": { fails: "A client is paused before its clock check" },
+    "one-node-2": { fails: "Delayed messages, with one server" },
+    "one-node-on-disk-2": { fails: "The only server crashes, with the key on disk" },
+    "one-node-delayed-restart-2": { fails: "The only server crashes, and delays its restart" },
+    "one-node-client-crashes-2": { fails: "A client crashes and recovers, with one server" },
+    "one-node-paused-before-check-2": { fails: "A client is paused before its clock check, with one server" },
+    "margin-too-small-3": { fails: "Clock drift, with a lease one tick too short" },
+    "alone-3": { fails: "One client makes two requests" },
+    "slow-3": { fails: "Delayed messages" },
+    "clocks-run-apart-3": { fails: "Clock drift" },
+    "client-stops-3": { fails: "A client crashes permanently" },
+    "on-disk-3": { fails: "A server crashes, with the key on disk" },
+    "delayed-restart-3": { fails: "A server crashes, and delays its restart" },
+    "one-down-3": { fails: "A server crashes permanently" },
+    "one-down-for-two-3": { fails: "A server crashes permanently, with two clients" },
+    "tried-again-at-different-times-3": { fails: "Both clients retry after different delays" },
     "paused-3": {
-      fails: "A client falls asleep while it holds the lock",
+      fails: "A client is paused while it holds the lock",
       story: {
         id: "asleep",
-        title: "A client sleeps, and two hold the lock",
-        why: "It has looked at its clock, and then sleeps. The keys end, and another client sets them.",
-        end: "Both believe that they hold the lock.",
+        title: "A process pause leaves two lock holders",
+        why: "The client is paused after its clock check. The keys expire, and another client sets them.",
+        end: "Both clients believe that they hold the lock.",
         helps:
-          "Check a token at the data, as a [lease with a fencing token](lock/fenced-lease) does. Redlock has none.",
+          "Check a token at the resource, as a [lease with a fencing token](lock/fenced-lease) does. Redlock has none.",
         troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
       },
     },
     "restarts-at-once-3": {
-      fails: "A server crashes, and is back at once",
+      fails: "A server crashes, and restarts immediately",
       story: {
         id: "server-forgets",
-        title: "A server restarts, and two hold the lock",
-        why: "It kept the key only in memory. After the crash it gives the key away once more.",
-        end: "Both have a majority of the keys.",
-        rule: "A server that has crashed stays away until all keys have ended, or has them on its disk.",
+        title: "A server restart leaves two lock holders",
+        why: "The server kept the key only in memory, so it grants the key again after the crash.",
+        end: "Both clients have a majority of the keys.",
+        rule: "A crashed server must persist its keys, or stay out until all of them have expired.",
         troubles: ["Two clients hold the lock"],
       },
     },
     "split-for-ever-3": {
-      fails: "Both try again, after the same time",
+      fails: "Both clients retry after the same delay",
       story: {
         id: "split-votes",
-        title: "Both try for ever, and neither gets it",
-        why: "Each gets one key, and gives it back. Then both try again at the same time.",
-        end: "They begin again, and neither has held the lock.",
-        rule: "Wait for a random time before you try again.",
+        title: "A split vote repeats forever",
+        why: "Each client gets one key and releases it. Both then retry at the same time.",
+        end: "The cycle repeats, and neither client ever holds the lock.",
+        rule: "Retry after a random delay.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
   },
   next: {
-    "lock/fenced-lease": "safe even when a client sleeps, if the data can check a token",
+    "lock/fenced-lease": "safe under pauses, if the resource can check a token",
     "lock/replicated-lock": "what happens with one server and a replica",
   },
 }

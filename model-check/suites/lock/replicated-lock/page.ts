@@ -1,5 +1,5 @@
 /**
- * What the page of the lock with a replica says first.
+ * The text of the specification page for the lock with a replica.
  *
  * @module
  */
@@ -10,18 +10,21 @@ const isClient = (process: string): boolean => /^c\d/.test(process)
 /** The page of the lock with a replica. */
 export const replicatedLockPage: ProtocolPage = {
   group: "lock",
-  purpose: "Clients take turns, and when the server of the lock fails, its replica takes over.",
+  keywords: ["Redis Sentinel", "asynchronous replication"],
+  usedIn: "Locks on Redis with a replica and Sentinel failover.",
+  purpose: "A lock on a Redis primary with failover to a replica is safe only if replication is synchronous.",
   idea:
-    "The server tells its replica which client has the lock. What counts is whether it answers the client before or after that.",
-  surprise: "The server fails before it has told its replica, and the lock is given twice.",
-  promises: "No two clients believe that they hold the lock, if the server answers only when its replica knows.",
-  assumes: "Messages stay in order, and the replica does not fail. A server that restarts serves no more.",
+    "The primary replicates the lock's owner to the replica. Safety depends on whether it responds to the client before or after the replica acknowledges.",
+  surprise: "If the primary crashes before replicating a grant, the lock is granted twice.",
+  promises:
+    "At most one client believes that it holds the lock, provided that the primary responds only after the replica acknowledges.",
+  assumes: "Channels are FIFO, and the replica does not fail. A server that restarts no longer serves.",
   doesNotPromise:
-    "Anything if the server answers at once, as Redis does. Nor that the lock becomes free when a client dies.",
-  costs: "2 messages to take the lock if the server answers at once, and 4 if it waits for its replica.",
+    "It is unsafe with asynchronous replication, which Redis uses. The lock stays taken if its holder crashes.",
+  costs: "2 messages to acquire the lock with asynchronous replication, and 4 with synchronous replication.",
   good: {
     configuration: "fails-over-2",
-    title: "When nothing fails, and the server waits for its replica",
+    title: "A run without failures, with synchronous replication",
     reaches: (s) => s.phase.c1 === "holding" && s.status.primary === "up",
   },
   look: (s, process) => isClient(process) && s.phase[process] === "holding" ? "done" : "free",
@@ -36,53 +39,53 @@ export const replicatedLockPage: ProtocolPage = {
   },
   words: {
     start: "The lock is free.",
-    acquire: ({ process }) => `${process} wants the lock.`,
-    release: ({ process }) => `${process} gives it back.`,
+    acquire: ({ process }) => `${process} requests the lock.`,
+    release: ({ process }) => `${process} releases the lock.`,
     Acquire: ({ after, before, from, process }) =>
       after.state[process].owner === from && before.state[process].owner !== from
-        ? `The ${process} gives the lock to ${from}.`
-        : `The ${process} refuses ${from}.`,
+        ? `The ${process} grants the lock to ${from}.`
+        : `The ${process} rejects ${from}.`,
     Granted: ({ process }) => `${process} holds the lock.`,
-    Refused: ({ process }) => `${process} does not get it.`,
-    Copy: ({ message }) => `The replica knows: ${message.owner ?? "nobody"} has it.`,
-    Copied: "The primary knows that the replica knows.",
+    Refused: ({ process }) => `${process} does not get the lock.`,
+    Copy: ({ message }) => `The replica records the owner: ${message.owner ?? "none"}.`,
+    Copied: "The primary receives the acknowledgement.",
     timeout: ({ process }) =>
-      isClient(process) ? `${process} turns to the replica.` : "The replica takes over. It knows no holder.",
-    stop: ({ process }) => `The ${process} stops for ever.`,
+      isClient(process) ? `${process} fails over to the replica.` : "The replica takes over, with no recorded owner.",
+    stop: ({ process }) => `The ${process} crashes permanently.`,
   },
   claims: {
-    exclusive: "only one believes that it holds the lock",
-    serversEnd: "everybody gets an answer",
+    exclusive: "at most one client believes that it holds the lock",
+    serversEnd: "no server is left with an owner",
   },
   configurations: {
-    "fails-over-2": { fails: "The server stops for ever" },
-    "wrongly-suspected-2": { fails: "The server is slow, and taken for dead" },
-    "restarts-2": { fails: "Anybody crashes and comes back" },
+    "fails-over-2": { fails: "The primary crashes permanently" },
+    "wrongly-suspected-2": { fails: "The primary is slow, and wrongly suspected" },
+    "restarts-2": { fails: "Any process crashes and recovers" },
     "lost-in-failover-2": {
-      fails: "The server answers at once, and stops",
+      fails: "Asynchronous replication, and the primary crashes",
       story: {
         id: "lost-in-failover",
-        title: "The server dies, and two hold the lock",
-        why: "It has answered before its replica knew. So the replica takes the lock for free.",
-        end: "Both believe that they hold the lock.",
-        rule: "Answer only when the replica knows.",
+        title: "A failover leaves two lock holders",
+        why: "The primary responded before replicating the grant, so the replica considers the lock free.",
+        end: "Both clients believe that they hold the lock.",
+        rule: "Respond only after the replica has acknowledged.",
         troubles: ["Two clients hold the lock"],
       },
     },
     "only-slow-2": {
-      fails: "The server answers at once, and is slow",
+      fails: "Asynchronous replication, and the primary is slow",
       story: {
         id: "only-slow",
-        title: "Nothing has failed, and two hold the lock",
-        why: "The server is only slow, and is taken for dead. Its replica does not know which client has the lock.",
-        end: "Both believe that they hold the lock.",
-        rule: "Answer only when the replica knows.",
+        title: "A false suspicion leaves two lock holders",
+        why: "The primary is only slow, but is suspected. The replica does not know which client holds the lock.",
+        end: "Both clients believe that they hold the lock.",
+        rule: "Respond only after the replica has acknowledged.",
         troubles: ["Two clients hold the lock", "A server is taken for dead, and is not"],
       },
     },
   },
   next: {
-    "lock/redlock": "several servers, and no replica",
-    "lock/fenced-lease": "safe even if two hold the lock",
+    "lock/redlock": "uses independent servers instead of replication",
+    "lock/fenced-lease": "safe even if two clients hold the lock",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of Ricart–Agrawala says first.
+ * The text of the specification page for Ricart–Agrawala.
  *
  * @module
  */
@@ -9,17 +9,18 @@ import { clientLook } from "../shared-lock-look.ts"
 /** The page of Ricart–Agrawala. */
 export const ricartAgrawalaPage: ProtocolPage = {
   group: "lock",
-  purpose: "Nodes take turns with something that only one may use. No server keeps the lock.",
+  keywords: ["distributed mutual exclusion", "Lamport timestamp"],
+  purpose: "The Ricart–Agrawala algorithm is distributed mutual exclusion among peers, without a lock server.",
   idea:
-    "A node that wants the lock asks all others, and has it when all have replied. A node that has asked earlier replies later.",
-  surprise: "If one node dies, no other node gets the lock.",
-  promises: "No two nodes hold the lock. Each node that asks gets it in the end, in the order of the requests.",
-  assumes: "Every message arrives, and only once. No node ever fails, and each gives the lock back.",
-  doesNotPromise: "Anything when a node is down, or a message is lost or repeated.",
+    "A node sends a timestamped request to all others, and enters when all have replied. A node with an earlier request defers its reply.",
+  surprise: "If one node crashes, no other node can get the lock.",
+  promises: "No two nodes hold the lock. Every requesting node eventually gets it, in timestamp order.",
+  assumes: "Every message is delivered exactly once. No node fails, and every holder releases the lock.",
+  doesNotPromise: "A crashed node or a lost message blocks the others, and a duplicated reply breaks mutual exclusion.",
   costs: "With n nodes: 2(n − 1) messages, in 2 rounds. No node writes to a disk.",
   good: {
     configuration: "enter-twice-2",
-    title: "Both ask at the same time",
+    title: "Both nodes request the lock concurrently",
     reaches: (s) => s.number.p1 === 1 && s.number.p2 === 1 && s.phase.p1 === "idle" && s.phase.p2 === "holding",
   },
   look: clientLook,
@@ -27,11 +28,11 @@ export const ricartAgrawalaPage: ProtocolPage = {
   state: {
     lock: (s, process) => s.phase[process],
     request: (s, process) => s.phase[process] === "idle" ? "–" : String(s.number[process]),
-    "makes wait": (s, process) => s.state[process].deferred.join(", ") || "nobody",
+    defers: (s, process) => s.state[process].deferred.join(", ") || "nobody",
   },
   words: {
     start: "The lock is free.",
-    acquire: ({ after, process }) => `${process} asks all others, with number ${after.number[process]}.`,
+    acquire: ({ after, process }) => `${process} sends request ${after.number[process]} to all others.`,
     Request: ({ after, before, from, process }) => {
       if (after.state[process].deferred.length === before.state[process].deferred.length) {
         return `${process} replies to ${from}.`
@@ -41,64 +42,64 @@ export const ricartAgrawalaPage: ProtocolPage = {
     Reply: ({ after, from, process }) =>
       after.phase[process] === "holding"
         ? `${process} has all replies, and the lock.`
-        : `${from} agrees with ${process}.`,
+        : `${process} receives the reply of ${from}.`,
     release: ({ before, process }) => {
       const { deferred } = before.state[process]
       return deferred.length === 0
-        ? `${process} gives the lock back.`
+        ? `${process} releases the lock.`
         : `${process} is done, and replies to ${deferred.join(" and ")}.`
     },
-    stop: ({ process }) => `${process} stops for ever.`,
-    lose: ({ from, message }) => `The ${message._tag.toLowerCase()} of ${from} is lost.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
+    lose: ({ from, message }) => `The ${message._tag.toLowerCase()} from ${from} is lost.`,
   },
   claims: {
-    exclusive: "only one has the lock",
-    inOrder: "the first to ask is the first to get it",
+    exclusive: "at most one node holds the lock",
+    inOrder: "nodes enter in request order",
     increasing: "each request has a higher number",
-    heard: "a node that hears a request remembers its number",
-    noDeadlock: "no node waits for ever",
-    starvationFree: "each node that asks gets the lock in the end",
+    heard: "a node records the number of each request that it receives",
+    noDeadlock: "no node waits forever",
+    starvationFree: "every requesting node eventually gets the lock",
   },
   configurations: {
-    "enter-twice-2": { fails: "Nothing" },
-    "enter-once-3": { fails: "Nothing" },
-    "one-stops-3": { fails: "A node stops for ever: others may wait, and never do two have the lock" },
+    "enter-twice-2": { fails: "No faults" },
+    "enter-once-3": { fails: "No faults" },
+    "one-stops-3": { fails: "A node crashes permanently; others may block, but exclusion holds" },
     "one-stops-all": {
-      fails: "A node stops for ever",
+      fails: "A node crashes permanently",
       story: {
         id: "one-stops-all",
-        title: "One node dies, and none gets the lock",
+        title: "One crash blocks every other node",
         why: "Each node needs the reply of all others. A node that is down never replies.",
-        end: "p1 waits for ever, and nobody has the lock.",
+        end: "p1 waits forever, although the lock is free.",
         helps:
-          "Let servers keep the lock, as a [queue lock](lock/queue-lock) does. There, the turn of a client that dies ends.",
+          "Store the lock on servers, as a [queue lock](lock/queue-lock) does. A crashed client's turn then expires.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "reply-repeated": {
-      fails: "A reply arrives twice",
+      fails: "A reply is duplicated",
       story: {
         id: "reply-repeated",
-        title: "A reply comes twice, and two hold it",
-        why: "The second copy arrives after a later request, and looks like the answer to that request.",
-        end: "Both believe that they hold the lock.",
-        helps: "Write into each reply the number of the request that it answers.",
+        title: "A duplicated reply leaves two lock holders",
+        why: "The copy arrives after a later request, and looks like the reply to that request.",
+        end: "Both clients believe that they hold the lock.",
+        helps: "Include the request number in each reply.",
         troubles: ["Two clients hold the lock"],
       },
     },
     "sabotage-no-tie-break": {
       story: {
         id: "no-tie-break",
-        title: "Both ask at once, and both hold it",
-        why: "Their requests have the same number. So each lets the other go first.",
-        end: "Both believe that they hold the lock.",
-        rule: "Of two requests with the same number, that of the lesser name goes first.",
+        title: "Without a tie-break, both nodes enter",
+        why: "Their requests have the same number, so each yields to the other.",
+        end: "Both clients believe that they hold the lock.",
+        rule: "Break ties between equal numbers by node name.",
         troubles: ["Two clients hold the lock"],
       },
     },
   },
   next: {
-    "lock/maekawa": "asks only some of the others",
-    "lock/queue-lock": "survives the death of a client",
+    "lock/maekawa": "asks only a quorum of the other nodes",
+    "lock/queue-lock": "tolerates a client crash",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the semaphore says first.
+ * The text of the specification page for the semaphore.
  *
  * @module
  */
@@ -10,15 +10,15 @@ import { sharedLockLook } from "../shared-lock-look.ts"
 export const semaphorePage: ProtocolPage = {
   ...sharedLockLook,
   group: "lock",
-  purpose: "So many clients may do something at the same time, and no more. The others wait for their turn.",
-  idea: "A server has a number of permits, and gives them out for a while. A client that finds none waits in a queue.",
-  surprise: "A client that was asleep goes on with a permit that another client has now.",
+  keywords: ["counting semaphore", "concurrency limit"],
+  purpose: "A distributed counting semaphore limits concurrency: at most N clients hold a permit, and the others wait.",
+  idea: "A server grants a fixed number of permits as leases. A client that finds none free waits in a FIFO queue.",
+  surprise: "A paused client keeps using a permit that has been reassigned.",
   promises:
-    "No more clients rely on a permit than there are permits. No client is overtaken, and the permit of a dead client comes back.",
-  assumes:
-    "Messages take no longer than is known, clocks run at about the same rate, and no client sleeps while it has a permit.",
-  doesNotPromise: "Anything to a client that sleeps. A permit has no token by which the data could refuse it.",
-  costs: "2 messages to get a permit, and 1 to give it back. The server writes each change to its disk.",
+    "No more clients rely on a permit than there are permits. No client is overtaken, and a crashed client's permit is returned.",
+  assumes: "Message delay and clock drift have known bounds, and no client is paused while it has a permit.",
+  doesNotPromise: "The limit can be exceeded after a pause. A permit has no fencing token that a resource could check.",
+  costs: "2 messages to acquire a permit, and 1 to release it. The server writes each change to disk.",
   good: {
     configuration: "two-of-three",
     title: "Two permits, and three clients",
@@ -26,22 +26,23 @@ export const semaphorePage: ProtocolPage = {
   },
   looks: { waits: "waits for a permit", done: "relies on its permit" },
   words: { ...sharedLockLook.words, start: "All permits are free." },
-  claims: { ...sharedLockLook.claims, atMost: "no more rely on a permit than there are" },
+  claims: { ...sharedLockLook.claims, atMost: "there are no more holders than permits" },
   configurations: {
-    "two-of-three": { fails: "Nothing: two permits, three clients" },
-    "ask-twice-2": { fails: "Nothing: one permit, two clients" },
-    "nobody-starves-2": { fails: "Nothing, and both ask again and again" },
+    "two-of-three": { fails: "No faults; two permits and three clients" },
+    "ask-twice-2": { fails: "No faults; one permit and two clients" },
+    "nobody-starves-2": { fails: "No faults; both clients request repeatedly" },
     "uneven-clocks-2": { fails: "One clock runs twice as fast" },
-    "crashes-2": { fails: "Anybody crashes and comes back" },
-    "stops-2": { fails: "A client stops for ever" },
+    "crashes-2": { fails: "Any process crashes and recovers" },
+    "stops-2": { fails: "A client crashes permanently" },
     paused: {
-      fails: "A client falls asleep while it has a permit",
+      fails: "A client is paused while it has a permit",
       story: {
         id: "asleep",
-        title: "A client sleeps, and its permit moves on",
-        why: "Its lease ends while it sleeps, and the next client has its turn. The sleeper does not notice.",
-        end: "There is one permit, and both rely on it.",
-        helps: "Let the data refuse the old holder: a [lease with a fencing token](lock/fenced-lease).",
+        title: "A paused client's permit is reassigned",
+        why:
+          "The lease expires during the pause, and the next client gets the permit. The paused client does not notice.",
+        end: "There is one permit, and both clients rely on it.",
+        helps: "Make the resource reject the old holder, using a [lease with a fencing token](lock/fenced-lease).",
         troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
       },
     },
@@ -49,26 +50,26 @@ export const semaphorePage: ProtocolPage = {
       fails: "The lease is one tick too short",
       story: {
         id: "too-short",
-        title: "The lease is too short: two have it",
-        why: "The server's clock is twice as fast, and the client's timer is late. The lease does not allow for both.",
-        end: "There is one permit, and both rely on it.",
-        rule: "Make the lease longer than the term, the slowest message and the difference of the clocks.",
+        title: "A short lease gives one permit to two clients",
+        why: "The server's clock runs twice as fast, and the client's timer is late. The lease does not cover both.",
+        end: "There is one permit, and both clients rely on it.",
+        rule: "Make the lease cover the term, the maximum message delay and the clock drift.",
         troubles: ["Two clients hold the lock"],
       },
     },
     "sabotage-grants-forgotten": {
       story: {
         id: "server-forgets",
-        title: "The server restarts, and gives it again",
-        why: "The server kept the holders only in memory. After the crash, all permits seem to be free.",
-        end: "There is one permit, and both rely on it.",
-        rule: "Write the holders of permits to the disk. Only then answer.",
+        title: "A restarted server grants a permit twice",
+        why: "The server kept the holders only in memory, so all permits appear free after the crash.",
+        end: "There is one permit, and both clients rely on it.",
+        rule: "Write the holders to disk before responding.",
         troubles: ["Two clients hold the lock"],
       },
     },
   },
   next: {
     "lock/reader-writer-lock": "many readers, or one writer",
-    "lock/fenced-lease": "safe even when a client sleeps, if the data can check a token",
+    "lock/fenced-lease": "safe under pauses, if the resource can check a token",
   },
 }
