@@ -1,8 +1,8 @@
 /**
  * # Counting connections
  *
- * A balancer that goes by what backends have to do must know it: each request that it has given away is counted until it is over,
- * also when the backend dies with it, and when the backend leaves and comes back meanwhile.
+ * A load-aware balancer must know the load. It counts each request until the request ends, including when the backend
+ * dies, or leaves and rejoins in the meantime.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { type Always, implies, type State, type Step } from "../../src/index.ts"
 import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts"
 
 /**
- * The balancer knows what each backend has to do: it has counted as many requests as are at work there, no more and no less.
+ * The balancer's connection count for each backend equals that backend's actual load.
  */
 export const accounted = ({ always, backends }: BalancedSystem): Always =>
   always({ backend: backends.map(({ name }) => name) }, (s, { backend }) => {
@@ -26,7 +26,7 @@ const hasLess = (
   other: BalancedSystem["backends"][number],
 ): boolean => (load[one.name] as number) * other.weight < (load[other.name] as number) * one.weight
 
-/** Whoever gets a request had least to do for its weight, of all that were healthy. */
+/** The selected backend had the lowest load per unit of weight among the healthy backends. */
 export const leastLoaded = ({ backends, step }: BalancedSystem): Step =>
   step(
     { chosen: backends },

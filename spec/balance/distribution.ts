@@ -1,8 +1,8 @@
 /**
- * # What the dice must do
+ * # Probability distributions
  *
- * The checker tries whatever the dice may show. How likely it is, is a claim about each state by itself: these properties add up the
- * probabilities of all that may come of the next request, exactly.
+ * The checker explores every possible random choice. Probabilities are checked state by state: these properties sum the
+ * probabilities of the next request's outcomes, in exact arithmetic.
  *
  * @module
  */
@@ -20,13 +20,13 @@ const together = (outcomes: ReadonlyArray<RoutingOutcome<unknown>>): Fraction =>
     new Fraction(0),
   )
 
-/** Something happens to the next request: the probabilities of all that may happen add up to 1. */
+/** The probabilities of the next request's outcomes sum to 1. */
 export const somethingHappens = ({ always, outcomes }: BalancedSystem): Always =>
   always((s) => together(outcomes(s)).equals(1))
 
 /**
- * Whoever is healthy gets the next request with the probability `w/W`, for its weight `w` and the sum `W` of the weights of all that are
- * healthy.
+ * A healthy backend receives the next request with probability `w/W`, for its weight `w` and the total weight `W` of
+ * the healthy backends.
  */
 export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSystem): Always =>
   always((s) => {
@@ -39,7 +39,7 @@ export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSyste
   })
 
 /**
- * Dice that are thrown show each outcome as often as it is likely: of numbers evenly spread from 0 to 1, its share stands for it.
+ * Sampling follows the distribution: each outcome is sampled for exactly its share of evenly spaced numbers in [0, 1).
  */
 export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
   always((s) => {
@@ -54,8 +54,8 @@ export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
   })
 
 /**
- * Whoever has at least `x` requests gets the next one with the probability `p²`, if `p` is the share of the healthy backends that have
- * so many: for each `x`.
+ * For each `x`, the next request goes to a backend with at least `x` requests with probability `p²`, where `p` is the
+ * fraction of healthy backends with that load.
  *
  * @param most - the greatest `x`.
  */

@@ -1,7 +1,7 @@
 /**
- * # What Envoy believes of a backend
+ * # Envoy's health state of a backend
  *
- * One backend that is probed again and again. What probes come to is for the environment to choose.
+ * A model of one backend that is probed repeatedly. The environment chooses each result.
  *
  * @module
  */
@@ -11,13 +11,13 @@ import { implies, type Language, type Model, type Properties, type State, variab
 
 /** The variables of {@link probedByEnvoy}. */
 export type EnvoyHealthVariables = {
-  /** What is believed of the backend. */
+  /** The backend's health state. */
   readonly health: typeof Health
-  /** What the last probe came to. */
+  /** The result of the last probe. */
   readonly last: Schema.NullOr<typeof ProbeResult>
   /** Whether that was the first probe. */
   readonly first: Schema.Boolean
-  /** How many probes in a row have succeeded, or have not. It is counted up to the greater threshold. */
+  /** The number of consecutive successes or failures, capped at the higher threshold. */
   readonly inARow: Schema.Int
 }
 
@@ -27,17 +27,17 @@ export interface EnvoyThresholds {
   readonly healthyThreshold: number
 }
 
-/** What {@link probedByEnvoy} gives. */
+/** The property constructors and model builder that {@link probedByEnvoy} returns. */
 export interface EnvoyProbedSystem extends Omit<Language<EnvoyHealthVariables>, "model"> {
   readonly thresholds: EnvoyThresholds
-  /** The model, with these properties. */
+  /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<EnvoyHealthVariables>
 }
 
 /**
- * A backend that is probed.
+ * Models a backend that is probed with this health check.
  *
- * @param thresholds - those that the check ought to have.
+ * @param thresholds - the thresholds that the check is expected to have.
  *
  * @example
  * ```ts
@@ -83,14 +83,14 @@ export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThreshol
 }
 
 /**
- * What Envoy's documentation says of a backend that is probed.
+ * The behaviour that Envoy's documentation specifies for a probed backend.
  *
- * | property | meaning |
- * |---|---|
- * | `firstDecides` | it is believed to be unhealthy until it has been probed, and then what the first probe has shown |
- * | `obeyed` | it is unhealthy after an unexpected answer |
- * | `patient` | it becomes unhealthy only with an unexpected answer or after so many failures in a row, and healthy only with the first probe or after so many successes |
- * | `prompt` | it is not healthy after so many failures in a row, nor unhealthy after so many successes |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `firstDecides` | it is unhealthy until it is probed, and then follows the first probe | `last = null ∨ first ⇒ (healthy ⇔ last = success)` |
+ * | `obeyed` | it is unhealthy after an unexpected response | `last = unexpected ⇒ ¬healthy` |
+ * | `patient` | it becomes unhealthy only on an unexpected response or at the failure threshold, and healthy only on the first probe or at the success threshold | `healthy′ ≠ healthy ⇒ (healthy′ ⇔ last′ = success) ∧ (inARow′ ≥ threshold(last′) ∨ (healthy′ ∧ first′) ∨ last′ = unexpected)` |
+ * | `prompt` | its state follows the results once they reach their threshold | `last ≠ null ∧ inARow ≥ threshold(last) ⇒ (healthy ⇔ last = success)` |
  */
 export const asProbed = ({ always, step, thresholds }: EnvoyProbedSystem): Properties => {
   const { healthyThreshold, unhealthyThreshold } = thresholds

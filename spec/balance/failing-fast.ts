@@ -1,8 +1,8 @@
 /**
  * # A backend that fails fast
  *
- * A backend that is broken in such a way that it answers each request at once, with an error. It has never anything to do, so a balancer
- * that goes by load takes it for the best of all, and gives it everything: a black hole.
+ * A broken backend that responds to every request immediately with an error. It never has active requests, so a
+ * load-aware balancer considers it the best backend and sends it everything: a black hole.
  *
  * @module
  */
@@ -29,26 +29,26 @@ import {
 /** The variables of {@link failingFast}. */
 export type FailingFastVariables = {
   readonly balancer: Schema.Schema<Membership>
-  /** How many requests a backend is working on. */
+  /** The number of active requests on each backend. */
   readonly load: RecordOf<string, Schema.Int>
   readonly ejections: typeof Ejections
-  /** How many requests in a row have failed, up to one more than may. */
+  /** The number of consecutive failed requests, capped at one above the limit. */
   readonly failed: Schema.Int
 }
 
-/** What {@link failingFast} gives. */
+/** The property constructors and model builder that {@link failingFast} returns. */
 export interface FailingFastSystem extends Omit<Language<FailingFastVariables>, "model"> {
-  /** The model, with these properties. */
+  /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<FailingFastVariables>
-  /** No more than so many requests in a row fail, although another backend works. */
+  /** At most `mayFail` consecutive requests fail while another backend works. */
   readonly fewFail: Always
 }
 
 /**
- * A balancer among backends of which one fails fast.
+ * Models a balancer with one backend that fails fast.
  *
- * @param definition - the `balancer`; the `backends`, and which of them is `broken`; how many requests are at work at most (`inFlight`); how many in
- *   a row `mayFail`; and `ejection`, if failures are looked at.
+ * @param definition - the `balancer`; the `backends`, and the name of the `broken` one; `inFlight`: the maximum number
+ *   of active requests; `mayFail`: the limit on consecutive failures; an optional `ejection` policy.
  *
  * @example
  * ```ts

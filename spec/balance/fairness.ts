@@ -1,8 +1,8 @@
 /**
- * # What a balancer must do
+ * # Correctness and fairness of balancers
  *
- * Whatever happens to the backends: only those that are healthy are chosen, and one of them is. Then how evenly the requests are shared
- * out, and that the balancer does not lose count of them.
+ * Whatever happens to the backends, a balancer selects only healthy ones, and selects one whenever it can. Further
+ * properties bound how unevenly it distributes requests.
  *
  * @module
  */
@@ -15,14 +15,14 @@ type Observed = State<LoadBalancingVariables>
 const isHealthy = (s: Observed, backend: string): boolean => s.status[backend] === "healthy"
 
 /**
- * What holds of every balancer.
+ * The properties of every balancer.
  *
- * | property | meaning |
- * |---|---|
- * | `onlyHealthy` | a backend that gets a request was healthy at that moment |
- * | `served` | a request is refused only if no backend is healthy that takes requests |
- * | `somethingHappens` | the probabilities of all that may happen to a request add up to 1 |
- * | `mayServe v` | some behaviour gives a request to the backend `v`, for each that takes any |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `onlyHealthy` | a backend receives a request only while it is healthy | `∀ b : load′[b] > load[b] ⇒ status[b] = healthy` |
+ * | `served` | a request is rejected only if no healthy backend has a positive weight | `refused ⇒ ∀ b : weight[b] = 0 ∨ status[b] ≠ healthy` |
+ * | `somethingHappens` | the probabilities of a request's outcomes sum to 1 | `Σ o ∈ outcomes : probability(o) = 1` |
+ * | `mayServe v` | in some run, the backend `v` receives a request; one property per backend with a positive weight | |
  */
 export const chosenWell = (balanced: BalancedSystem): Properties => {
   const { always, backends, reachable, step } = balanced
@@ -46,7 +46,8 @@ export const chosenWell = (balanced: BalancedSystem): Properties => {
 }
 
 /**
- * No backend starves: one that takes requests and stays healthy gets one again and again, as long as each key is asked for again and again.
+ * No backend starves: one with a positive weight that stays healthy receives requests infinitely often, provided that
+ * every key is requested infinitely often.
  *
  * @example
  * ```ts
@@ -69,7 +70,7 @@ export const nobodyStarves = ({ backends, infinitelyOften }: BalancedSystem): Li
   )
 
 /**
- * In every window, the numbers of requests that two backends have got differ by at most 1, if both have been candidates since it began.
+ * In every window, the request counts of two backends that were candidates throughout differ by at most 1.
  */
 export const evenly = ({ always, backends }: BalancedSystem): Always => {
   const names = backends.map(({ name }) => name)
@@ -83,8 +84,8 @@ export const evenly = ({ always, backends }: BalancedSystem): Always => {
 }
 
 /**
- * In every window, what each candidate has got is less than `H(n) = 1 + 1/2 + … + 1/n` requests away from its share `k·w/W` of the `k`
- * requests in it, for `n` candidates with `W` as the sum of their weights. Both sides are multiplied by `W` and by `n!`.
+ * In every window of `k` requests, each candidate's count is less than `H(n) = 1 + 1/2 + … + 1/n` from its share
+ * `k·w/W`, for `n` candidates with the total weight `W`. Both sides are multiplied by `W` and `n!` to stay in integers.
  */
 export const proportionally = ({ always, backends }: BalancedSystem): Always =>
   always(

@@ -1,8 +1,8 @@
 /**
- * # What a balancer that hashes must do
+ * # Properties of hashing balancers
  *
- * The *home* of a key is the backend that serves it as things are. It is a function of the state, so it is the same for all requests
- * with that key; what is to be shown is what a change of the backends does to it.
+ * The *home* of a key is the backend that currently serves it. It is a function of the state, so all requests with that
+ * key share it. These properties describe how it changes when the backends change.
  *
  * @module
  */
@@ -22,8 +22,7 @@ type Observed = State<LoadBalancingVariables>
 const isHealthy = (s: Observed, backend: string): boolean => s.status[backend] === "healthy"
 
 /**
- * No key moves between two backends that have nothing to do with the change: either the backend that served it is gone, or the one that
- * serves it now has just come.
+ * Minimal disruption: a key moves only if its old backend was removed or its new backend was added.
  */
 export const onlyItsKeysMove = ({ backends, keys, outcomes, step }: BalancedSystem): Step => {
   const isChange = (before: Observed, after: Observed): boolean =>
@@ -42,8 +41,8 @@ export const onlyItsKeysMove = ({ backends, keys, outcomes, step }: BalancedSyst
 }
 
 /**
- * Every backend has keys: each healthy one is the home of one of them at least. With a few keys it is a claim about these keys; how many
- * each has of very many is for a statistical test.
+ * Every healthy backend is the home of at least one key. This covers only the model's few keys; the distribution of
+ * many keys is left to a statistical test.
  */
 export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
   always((s) => {
@@ -52,8 +51,8 @@ export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedS
   })
 
 /**
- * Consistent hashing, as its paper says it: the home of a key is the healthy backend of which a point comes first, clockwise from the key.
- * Of a balancer without a bound.
+ * The definition of consistent hashing: a key's home is the healthy backend with the first point clockwise from the
+ * key. This applies only without a load bound.
  */
 export const firstClockwise = ({ always, keys, outcomes }: BalancedSystem): Always =>
   always({ key: keys }, (s, { key }) => {
@@ -64,7 +63,9 @@ export const firstClockwise = ({ always, keys, outcomes }: BalancedSystem): Alwa
     return outcomes(s, key)[0]?.backend === (first?.backend ?? null)
   })
 
-/** Each key is served by the healthy backend whose score with it is highest; the score mixes the hashes of both. */
+/**
+ * Each key is served by the healthy backend with the highest score, which mixes the hashes of the key and the backend.
+ */
 export const highestScore = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
   always({ key: keys }, (s, { key }) => {
     const score = (name: string): number => mixed(hashOf(key) ^ hashOf(name))
@@ -79,7 +80,7 @@ const tableIn = (s: Observed, backends: BalancedSystem["backends"], size: number
 }
 
 /**
- * Of the places of a Maglev table, no more than so many change hands between two backends that have nothing to do with a change.
+ * On a change, at most `most` slots of a Maglev table move between two backends that are not part of the change.
  */
 export const fewPlacesMove = ({ backends, step }: BalancedSystem, size: number, most: number): Step =>
   step((before, after) => {
@@ -91,7 +92,7 @@ export const fewPlacesMove = ({ backends, step }: BalancedSystem, size: number, 
     return moved.length <= most
   })
 
-/** The numbers of places in the balancer's Maglev table differ by at most 1 among those for whom it was filled. */
+/** The slot counts in the balancer's Maglev table differ by at most 1 among the backends for which it was built. */
 export const evenTable = ({ always }: BalancedSystem): Always =>
   always((s) => {
     const { candidates, table } = s.balancer as typeof MaglevState.Type
@@ -100,8 +101,8 @@ export const evenTable = ({ always }: BalancedSystem): Always =>
   })
 
 /**
- * The balancer's Maglev table is filled as section 3.4 of the paper says: those for whom it is filled take turns, and in its turn each takes
- * the first place of its list that is free.
+ * The balancer's Maglev table follows section 3.4 of the paper: the backends take turns, and each claims the first free
+ * slot in its preference list.
  */
 export const takenInTurn = ({ always }: BalancedSystem): Always =>
   always((s) => {
@@ -116,7 +117,8 @@ export const takenInTurn = ({ always }: BalancedSystem): Always =>
       list.filter((place) => table[place] === candidates[index])
         .map((place, round) => [place, round * candidates.length + index])
     ))
-    // What a backend has passed over was taken before it came to its next place. (Backwards, since behind its last place it took nothing.)
+    // What a backend has passed over was taken before it came to its next place. (Backwards, since behind its last
+    // place it took nothing.)
     return lists.every((list, index) => {
       let next = Infinity
       return list.toReversed().every((place) => {
@@ -132,7 +134,8 @@ const requestsOf = (s: Observed, backends: BalancedSystem["backends"]): Readonly
   backends.filter(({ name }) => isHealthy(s, name)).map(({ name }) => s.load[name] as number)
 
 /**
- * Whoever is given a request has at most ⌈`percent`/100 · `m`/`n`⌉ of them afterwards, if the `n` healthy backends have `m` together.
+ * After receiving a request, a backend has at most ⌈`percent`/100 · `m`/`n`⌉, where the `n` healthy backends have `m`
+ * in total.
  */
 export const givenWithinBound = ({ backends, step }: BalancedSystem, percent: number): Step =>
   step(
@@ -148,7 +151,8 @@ export const givenWithinBound = ({ backends, step }: BalancedSystem, percent: nu
   )
 
 /**
- * Nobody is ever above the bound, as in the paper: ⌈`percent`/100 · `m`/`n`⌉ for all that are healthy, whatever has ended meanwhile.
+ * The paper's stronger bound: no healthy backend ever has more than ⌈`percent`/100 · `m`/`n`⌉ requests, even after
+ * others have completed.
  */
 export const alwaysWithinBound = ({ always, backends }: BalancedSystem, percent: number): Always =>
   always((s) => {

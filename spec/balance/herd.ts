@@ -1,11 +1,11 @@
 /**
  * # The herd effect
  *
- * Several balancers that choose the backend with least to do, and learn from a common report what backends have to do: now and then, and
- * not at each request. Until the next report, the one that was idle in the last looks idle to all of them, and all give to it: the *herd
- * effect* (Mitzenmacher, *How useful is old information?*, 2000; Dahlin, *Interpreting stale load information*, 2000).
+ * Several balancers select the least loaded backend, using a shared load report that is updated only periodically.
+ * Until the next report, the backend that was idle looks idle to all of them, and all send to it: the *herd effect*
+ * (Mitzenmacher, *How useful is old information?*, 2000; Dahlin, *Interpreting stale load information*, 2000).
  *
- * Requests last longer than anybody looks here: none is over.
+ * Requests outlast the model's time span, so none completes.
  *
  * @module
  */
@@ -24,30 +24,30 @@ import {
 
 /** The variables of {@link oldView}. */
 export type OldViewVariables = {
-  /** What a backend has to do. */
+  /** The actual load of each backend. */
   readonly load: RecordOf<string, Schema.Int>
-  /** What each balancer believes that each backend has to do. */
+  /** Each balancer's view of each backend's load. */
   readonly view: RecordOf<string, RecordOf<string, Schema.Int>>
 }
 
 /**
- * How a balancer comes to its view: it knows the loads as they are (`fresh`); it knows the last report (`reported`); or it counts what it has
- * given away itself, and nothing else (`own`).
+ * The source of a balancer's view: the actual loads (`fresh`), the last report (`reported`), or only its own requests
+ * (`own`).
  */
 export type View = "fresh" | "reported" | "own"
 
-/** What {@link oldView} gives. */
+/** The property constructors and model builder that {@link oldView} returns. */
 export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model"> {
-  /** The model, with these properties. */
+  /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<OldViewVariables>
-  /** No backend has more than so many requests more than another one. */
+  /** The loads of two backends differ by at most `most`. */
   readonly noHerd: (most: number) => Always
 }
 
 /**
- * Balancers with a view.
+ * Models least-connections balancers that each have their own view of the load.
  *
- * @param definition - the names of the `balancers`; the `backends`; the `view`; and how many `requests` come at most.
+ * @param definition - the names of the `balancers`; the `backends`; the `view`; the maximum number of `requests`.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * What must hold of load balancing.
+ * Models and properties of load balancing.
  *
  * @module touchstone/spec/balance
  */

@@ -1,11 +1,12 @@
 /**
  * # Load balancing
  *
- * A balancer among backends that come and go, get sick and recover, and die with requests on them. What is checked of every algorithm
- * in `src/balance` is checked of this model: it lets the environment do whatever it may, and the dice show whatever they can.
+ * A model of a balancer whose backends join and leave, become unhealthy and recover, and die with active requests.
+ * Every algorithm in `src/balance` is checked in this model, which explores every behaviour of the environment and
+ * every random choice.
  *
- * In the end, each key is asked for again, and a backend that has a request answers it or dies. Nothing else need happen: dice may show the
- * same for ever, unless they are said to be fair.
+ * The fairness assumptions are that every key is eventually requested again, and that a backend eventually completes
+ * each request or dies. A random choice can repeat forever unless it is declared fair.
  *
  * @module
  */
@@ -32,7 +33,7 @@ import {
 } from "../../src/index.ts"
 import { MILESTONES } from "../../src/model/update.ts"
 
-/** What the balancer's owner believes of a backend. One that is `absent` is no member. */
+/** The status of a backend, as the balancer's owner sees it. An `absent` backend is not a member. */
 export const BackendStatus = Schema.Literals(["absent", "healthy", "unhealthy"])
 
 /** The variables of {@link loadBalancing}. */
@@ -40,47 +41,50 @@ export type LoadBalancingVariables = {
   /** The state of the balancer. */
   readonly balancer: Schema.Schema<Membership>
   readonly status: RecordOf<string, typeof BackendStatus>
-  /** How many requests a backend is working on. */
+  /** The number of active requests on each backend. */
   readonly load: RecordOf<string, Schema.Int>
-  /** Whether a request was refused, since the last that was not and the last change of a status. */
+  /** Whether a request was rejected since the last routed request and the last status change. */
   readonly refused: Schema.Boolean
   /**
-   * How many requests a backend has got since the window began, if it has been a candidate ever since; else `null`. Whenever all of
-   * these have got at least as many as their weight, that is taken off from all.
+   * The requests that each backend has received in the current window, or `null` if it has not been a candidate
+   * throughout. When every count reaches its backend's weight, the weights are subtracted.
    */
   readonly served: RecordOf<string, Schema.NullOr<Schema.Int>>
 }
 
-/** A balancer and its surroundings. */
+/** A balancer and its environment. */
 export interface LoadBalancing<S extends Membership, C> {
   readonly balancer: Balancer<S, C>
-  /** Every backend that there may ever be. */
+  /** All backends that can ever exist. */
   readonly backends: ReadonlyArray<Backend>
-  /** The names of those that are not there at first; none unless given. */
+  /** The names of the backends that are initially absent. Default: none. */
   readonly absent?: ReadonlyArray<string>
-  /** The keys of the requests; one unless given. */
+  /** The request keys. Default: one key. */
   readonly keys?: ReadonlyArray<string>
-  /** How many requests are at work at most. */
+  /** The maximum number of active requests. */
   readonly inFlight: number
-  /** What may happen to backends; nothing unless given. */
+  /** The events that can happen to backends. Default: none. */
   readonly events?: ReadonlyArray<"fail" | "die" | "join">
   /**
-   * Whose change of status ends the window in which requests are counted: that of anybody, or for each backend its own alone. Nobody
-   * counts unless it is given.
+   * Whose status change ends the counting window: any backend's, or only each backend's own. By default, requests are
+   * not counted.
    */
   readonly window?: "anybody" | "itself"
-  /** The dice show at some time whatever they can show again and again. They may show the same for ever, unless given. */
+  /**
+   * Whether random choices are strongly fair: one that is possible infinitely often is eventually made. By default, the
+   * same choice can repeat forever.
+   */
   readonly fairDice?: boolean
 }
 
-/** What {@link loadBalancing} gives: the constructors of properties, and of the model. */
+/** The property constructors and model builder that {@link loadBalancing} returns. */
 export interface BalancedSystem extends Omit<Language<LoadBalancingVariables>, "model"> {
   readonly backends: ReadonlyArray<Backend>
   /** The keys of the requests. */
   readonly keys: ReadonlyArray<string>
-  /** All that may come of the next request, if it has this key, with the probabilities; the first key unless given. */
+  /** All outcomes of the next request with this key, with their probabilities. Default: the first key. */
   readonly outcomes: (s: State<LoadBalancingVariables>, key?: string) => ReadonlyArray<RoutingOutcome<Membership>>
-  /** The model with these properties. */
+  /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<LoadBalancingVariables>
 }
 
@@ -99,7 +103,7 @@ const counted = (served: Counts, backends: ReadonlyArray<Backend>, chosen: strin
 }
 
 /**
- * A balancer among backends.
+ * Models a balancer and its backends.
  *
  * @example
  * ```ts

@@ -1,8 +1,8 @@
 /**
  * # Retries and a slow backend
  *
- * Clients that wait for a slow backend, lose patience, and ask again. What they asked first is still at work there: no client told the
- * backend that they do not wait for it any more. So when it is slow it gets more to do, and becomes slower.
+ * Clients time out on a slow backend and retry. Their first requests keep running, because no client cancels them. A
+ * slow backend therefore receives more work and becomes slower still: a retry storm.
  *
  * @module
  */
@@ -20,25 +20,28 @@ import {
 
 /** The variables of {@link retrying}. */
 export type RetryingVariables = {
-  /** For how many requests of a client the backend is at work. */
+  /** The number of each client's requests that the backend is working on. */
   readonly atWork: RecordOf<string, Schema.Int>
 }
 
-/** What {@link retrying} gives. */
+/** The property constructors and model builder that {@link retrying} returns. */
 export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model"> {
-  /** The model, with these properties. */
+  /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<RetryingVariables>
-  /** The backend has at most so many requests more to do than there are clients that wait. */
+  /** The backend's load exceeds the number of waiting clients by at most `more`. */
   readonly noStorm: (more: number) => Always
-  /** When a retry begins, the backend has at most `percent` of the requests to do that it would have without retries, or `minimum` more. */
+  /**
+   * When a retry starts, the backend's load is at most `percent` of the load without retries, or `minimum` more than
+   * it.
+   */
   readonly loadAtRetry: (most: { readonly percent: number; readonly minimum: number }) => Step
 }
 
 /**
- * Clients that ask a slow backend.
+ * Models clients that retry against a slow backend.
  *
- * @param definition - the names of the `clients`; how many `retries` each makes; whether a client that loses patience `cancels` what it asked first; and
- *   a budget that says whether there `mayRetry` one more, of how many requests and retries are at work: always, unless given.
+ * @param definition - the names of the `clients`; the `retries` per client; `cancels`: whether a retry cancels the
+ *   previous attempt; `mayRetry`: a budget that decides from the active requests and retries (default: always allow).
  *
  * @example
  * ```ts

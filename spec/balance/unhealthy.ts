@@ -1,8 +1,8 @@
 /**
  * # Health
  *
- * A balancer with active and passive health checks. What probes and requests come to is for the environment to choose: a probe may fail
- * although the backend works, and may succeed although it does not.
+ * A model of a balancer with active and passive health checks. The environment chooses the results of probes and
+ * requests, so a probe can fail on a working backend and succeed on a broken one.
  *
  * @module
  */
@@ -36,16 +36,19 @@ const InARow = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })
 /** The variables of {@link withHealthChecks}. */
 export type HealthVariables = {
   readonly balancer: Schema.Schema<Membership>
-  /** How many requests a backend is working on. */
+  /** The number of active requests on each backend. */
   readonly load: RecordOf<string, Schema.Int>
-  /** What is believed of a backend because of probes. */
+  /** Each backend's health state, according to the probes. */
   readonly health: RecordOf<string, typeof Health>
-  /** Who is ejected because of failed requests. */
+  /** The backends that are ejected for failed requests. */
   readonly ejections: typeof Ejections
-  /** The last results of probes since the belief last changed, and of requests since the last ejection: what only the specification remembers. */
+  /**
+   * Ghost state: the latest probe results since the health state last changed, and the latest request results since the
+   * last ejection.
+   */
   readonly probed: RecordOf<string, typeof InARow>
   readonly answered: RecordOf<string, typeof InARow>
-  /** Whether a request was refused. */
+  /** Whether a request was rejected. */
   readonly refused: Schema.Boolean
 }
 
@@ -63,17 +66,17 @@ export interface HealthChecked<S extends Membership, C> {
   /** Passive checks, and their threshold. */
   readonly ejection: OutlierEjection
   readonly failures: number
-  /** How many percent of the backends may be ejected. */
+  /** The maximum percentage of ejected backends. */
   readonly percent: number
-  /** How many percent of the backends must be able to serve; with fewer, all are candidates. */
+  /** The panic threshold: if a lower percentage of the backends is available, all are candidates. */
   readonly panic: number
 }
 
-/** What {@link withHealthChecks} gives. */
+/** The property constructors and model builder that {@link withHealthChecks} returns. */
 export interface HealthCheckedSystem extends Omit<Language<HealthVariables>, "model"> {
-  /** What was given. */
+  /** The definition that was passed in. */
   readonly definition: HealthChecked<any, any>
-  /** The model, with these properties. */
+  /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<HealthVariables>
 }
 
@@ -85,7 +88,7 @@ const isAble = (s: Observed, backend: string): boolean =>
   (s.health[backend] as Health).healthy && !s.ejections.ejected.includes(backend)
 
 /**
- * A balancer whose backends are probed, ejected and readmitted.
+ * Models a balancer whose backends are probed, ejected and readmitted.
  *
  * @example
  * ```ts
@@ -189,18 +192,18 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
 }
 
 /**
- * What holds of a balancer with health checks.
+ * The properties of a balancer with health checks.
  *
- * | property | meaning |
- * |---|---|
- * | `patient` | what is believed of a backend changes only after as many results in a row as the threshold says |
- * | `prompt` | it changes then: no backend is believed to be healthy after `fall` failures in a row, nor unhealthy after `rise` successes |
- * | `floor` | never are more ejected than may be |
- * | `forCause` | a backend that is ejected has failed as often in a row as the threshold says |
- * | `ejectedAtOnce` | a backend that has failed so often in a row is ejected with that failure, unless as many are ejected as may be |
- * | `onlyAble` | a backend that gets a request is healthy and not ejected, unless so few are that all are candidates |
- * | `neverRefused` | in a balancer that panics, there is always a backend to choose |
- * | `mayPanic`, `mayEject`, `mayRecover` | some behaviour leads to a request in a panic, to an ejection, and to a backend that is healthy again |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `patient` | a backend's health state changes only when consecutive results reach the threshold | `∀ b : healthy′[b] ≠ healthy[b] ⇒ probed′[b].succeeded = healthy′[b] ∧ probed′[b].times ≥ (IF healthy′[b] THEN rise ELSE fall)` |
+ * | `prompt` | it does change then: no backend is healthy after `fall` consecutive failures, or unhealthy after `rise` successes | `∀ b : probed[b].succeeded = healthy[b] ∨ probed[b].times < (IF healthy[b] THEN fall ELSE rise)` |
+ * | `floor` | the number of ejected backends never exceeds the cap | `Cardinality(ejected) ≤ mostEjected` |
+ * | `forCause` | a backend is ejected only when its consecutive failures reach the threshold | `∀ b ∈ ejected′ ∖ ejected : ¬answered′[b].succeeded ∧ answered′[b].times ≥ failures` |
+ * | `ejectedAtOnce` | a backend is ejected on the failure that reaches the threshold, unless the cap is reached | |
+ * | `onlyAble` | a request goes only to a healthy backend that is not ejected, except in panic mode | `∀ b : load′[b] > load[b] ⇒ (healthy[b] ∧ b ∉ ejected) ∨ panics` |
+ * | `neverRefused` | with a panic threshold, there is always a backend to select | `¬refused` |
+ * | `mayPanic`, `mayEject`, `mayRecover` | in some run, a request is routed in panic mode, a backend is ejected, and a backend recovers | |
  */
 export const healthy = ({ always, definition, reachable, step }: HealthCheckedSystem): Properties => {
   const { backends, failures, fall, panic, percent, rise } = definition

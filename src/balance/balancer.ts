@@ -1,97 +1,100 @@
 /**
  * # Balancers
  *
- * A balancer decides which backend serves the next request. It is a pure function of its state, a request and a choice, to its next state
- * and the backend that it has chosen. There is no randomness in it: where an algorithm throws dice, what they may show is a list of
- * *chances*, each with its probability, and the caller (a generator of random numbers, a test, the checker) says which it was.
+ * A balancer selects the backend for the next request. It is a pure function from its state, a request and a choice to
+ * its next state and the selected backend. It contains no randomness: a randomised algorithm lists its possible choices
+ * as *chances*, each with a probability, and the caller (a random number generator, a test or the checker) picks one.
  *
- * Which backends may be chosen, and with which weights, is said with each request: the code that looks after health, slow start and
- * ejection decides that, and the algorithm need not know. What an algorithm must remember of its *members* (an order, a number of
- * connections) is in its state.
+ * Each request lists the eligible backends, its *candidates*, with their weights. Health checks, slow start and
+ * ejection determine that list, so the algorithm need not know about them. The algorithm's state holds only what it
+ * must remember about its *members*, such as their order or connection counts.
  *
- * **Promises**, for each of them: only a candidate is chosen, and some candidate is if there is one. A backend with the weight 0 is
- * no candidate: it finishes what it has, and gets nothing new.
+ * **Guarantees**, for every algorithm: only a candidate is selected, and one is selected whenever there is one. A
+ * backend with weight 0 is not a candidate: it drains its requests and receives no new ones.
  *
  * @module
  */
 import { Data, type Schema } from "effect"
 
-/** A server that may be chosen. */
+/** A server that can be selected. */
 export interface Backend {
   readonly name: string
-  /** Its share of the requests, in relation to the weights of the others: a whole number from 0. */
+  /** Its relative share of the requests: a non-negative integer. */
   readonly weight: number
 }
 
-/** What is to be served. */
+/** A request to route. */
 export interface RoutedRequest {
-  /** What those balancers hash that send the same to the same backend: an address, a user, a name of what is asked for. */
+  /** The key that hashing balancers use for affinity: an address, a user, or the name of a resource. */
   readonly key: string
-  /** Who may serve it: members of the balancer. */
+  /** The backends that may serve the request. All must be members of the balancer. */
   readonly candidates: ReadonlyArray<Backend>
 }
 
-/** A probability, as a fraction of whole numbers. */
+/** A probability, as a fraction of integers. */
 export interface Probability {
   readonly numerator: number
   readonly denominator: number
 }
 
-/** Something that the dice may show. */
+/** One possible random choice, with its probability. */
 export interface Chance<C> {
   readonly choice: C
   readonly probability: Probability
 }
 
-/** What came of a request: who serves it, or `null` if there is no candidate. */
+/** The result of routing a request: the next state, and the selected backend, or `null` if there is no candidate. */
 export interface Chosen<S> {
   readonly state: S
   readonly backend: string | null
 }
 
-/** What each balancer has in its state: its members, in the order in which they joined. */
+/** The state that every balancer has: its members, in the order in which they joined. */
 export interface Membership {
   readonly members: ReadonlyArray<string>
 }
 
-/** What an algorithm says of itself; {@link balancer} adds what all have in common. */
+/** The definition of an algorithm. {@link balancer} adds the behaviour that all algorithms share. */
 export interface Algorithm<S extends Membership, C> {
   readonly name: string
   readonly state: Schema.Schema<S>
-  /** Whether all weights but 0 are the same to it: it says so where different ones are given. */
+  /** Whether it treats all non-zero weights as equal. If so, different weights cause a warning. */
   readonly ignoresWeights?: boolean
   /** The state before the first request. */
   readonly start: (members: ReadonlyArray<string>) => S
-  /** A backend that is no member becomes the last of them. */
+  /** Appends a new backend to the members. */
   readonly join: (state: S, backend: string) => S
-  /** A member is one no longer. */
+  /** Removes a member. */
   readonly leave: (state: S, backend: string) => S
-  /** What the dice may show for a request with at least one candidate. Their probabilities add up to 1. */
+  /** The possible random choices for a request with at least one candidate. Their probabilities sum to 1. */
   readonly chances: (state: S, request: RoutedRequest) => ReadonlyArray<Chance<C>>
-  /** Who serves a request with at least one candidate. */
+  /** Selects the backend for a request with at least one candidate. */
   readonly choose: (state: S, request: RoutedRequest, choice: C) => Chosen<S>
-  /** A request is over that this backend was chosen for: it was answered, or the connection broke. */
+  /** Reports that a request on this backend has ended, with a response or a broken connection. */
   readonly release: (state: S, backend: string) => S
 }
 
-/** A balancer, made by {@link balancer}. Its functions are those of an {@link Algorithm}, and refuse what makes no sense. */
+/**
+ * A balancer, created by {@link balancer}. It has the functions of an {@link Algorithm}, and validates their arguments.
+ */
 export interface Balancer<S extends Membership, C> extends Omit<Algorithm<S, C>, "start"> {
   /**
    * The state before the first request.
    *
-   * @throws {@link InvalidBackends} when no backend is given, or one twice, a weight is no whole number from 0, or all are 0.
+   * @throws {@link InvalidBackends} when the list is empty or has a duplicate, a weight is not a non-negative integer,
+   *   or all weights are 0.
    */
   readonly start: (backends: ReadonlyArray<Backend>) => S
 }
 
-/** Backends that no balancer can work with. */
+/** The backends given to a balancer are invalid. */
 export class InvalidBackends extends Data.TaggedError("InvalidBackends")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
   }
 }
 
-/** The only choice there is, where nothing is left to chance. */
+/** The single, certain choice of a deterministic algorithm. */
 export const CERTAIN: ReadonlyArray<Chance<null>> = [{ choice: null, probability: { numerator: 1, denominator: 1 } }]
 
 const refuse = (reason: string): never => {
@@ -110,7 +113,7 @@ const validate = (backends: ReadonlyArray<Backend>): void => {
 }
 
 /**
- * Backends with their weights, as a list.
+ * Converts weights by name into a list of backends.
  *
  * @param weights - the weights by name.
  *
@@ -125,18 +128,18 @@ export const backends = (weights: { readonly [name: string]: number }): Readonly
   Object.entries(weights).map(([name, weight]) => ({ name, weight }))
 
 /**
- * A balancer of an algorithm, which needs to say only what is special about it: a balancer whose members only come and go, that
- * throws no dice and does not count, has no `join`, `leave`, `chances` or `release`.
+ * Creates a balancer from an algorithm, with defaults for the optional parts. A deterministic algorithm that tracks
+ * only its members needs no `join`, `leave`, `chances` or `release`.
  *
- * | function | is refused with {@link InvalidBackends} |
+ * | function | throws {@link InvalidBackends} for |
  * |---|---|
- * | `start` | no backend, a backend twice, a weight that is no whole number from 0, all weights 0 |
- * | `join` | a member |
- * | `leave` | a backend that is no member |
- * | `choose`, `chances` | a candidate that is no member, one given twice, a weight that is no whole number from 0 |
- * | `choose` | a choice that is not among the chances, if it leads to a backend that is no candidate |
+ * | `start` | no backends, a duplicate backend, a weight that is not a non-negative integer, all weights 0 |
+ * | `join` | an existing member |
+ * | `leave` | a backend that is not a member |
+ * | `choose`, `chances` | a candidate that is not a member, a duplicate candidate, a weight that is not a non-negative integer |
+ * | `choose` | a choice outside the chances, if it selects a backend that is not a candidate |
  *
- * A request without a candidate is not refused: no chance has a say in it, and no backend is chosen.
+ * A request without candidates is valid: the choice is ignored, and no backend is selected.
  *
  * @example
  * ```ts
@@ -172,7 +175,7 @@ export const balancer = <S extends Membership, C = null>(
   const able = (state: S, { candidates, key }: RoutedRequest): RoutedRequest => {
     validate(candidates)
     const stranger = candidates.find(({ name }) => !state.members.includes(name))
-    if (stranger !== undefined) refuse(`${stranger.name} is a candidate, and no member; let it join first`)
+    if (stranger !== undefined) refuse(`${stranger.name} is a candidate but not a member; let it join first`)
     return { key, candidates: candidates.filter(({ weight }) => weight > 0) }
   }
   return {
@@ -187,12 +190,12 @@ export const balancer = <S extends Membership, C = null>(
     },
     join: (state, backend) =>
       state.members.includes(backend)
-        ? refuse(`${backend} joins, and is a member already; add each backend once`)
+        ? refuse(`${backend} cannot join, because it is already a member; add each backend once`)
         : join(state, backend),
     leave: (state, backend) =>
       state.members.includes(backend)
         ? leave(state, backend)
-        : refuse(`${backend} leaves, and is no member; remove each backend once`),
+        : refuse(`${backend} cannot leave, because it is not a member; remove each backend once`),
     chances: (state, asked) => {
       const request = able(state, asked)
       return request.candidates.length === 0 ? [] : chances(state, request)
@@ -203,14 +206,14 @@ export const balancer = <S extends Membership, C = null>(
       const chosen = choose(state, request, choice)
       return request.candidates.some(({ name }) => name === chosen.backend)
         ? chosen
-        : refuse(`${chosen.backend} is chosen, and no candidate; give a choice that is among the chances`)
+        : refuse(`${chosen.backend} was chosen but is not a candidate; give a choice that is among the chances`)
     },
     release: algorithm.release ?? ((state) => state),
   }
 }
 
 /**
- * What a balancer says of these backends: that it ignores their weights, if they differ. `null` where there is nothing to say.
+ * A warning that the balancer ignores the differing weights of these backends, or `null` if there is none.
  *
  * @example
  * ```ts
@@ -230,12 +233,12 @@ export const ignoredWeights = (
   return ignoresWeights && weights.length > 1
     ? `${name} ignores weights: ${
       weights.join(" and ")
-    } are the same to it; give all backends the same, or take a balancer with weights`
+    } are treated as equal; give all backends the same weight, or use a weighted balancer`
     : null
 }
 
 /**
- * That each of these is equally likely.
+ * Assigns equal probability to each choice.
  *
  * @example
  * ```ts
@@ -248,10 +251,10 @@ export const equallyLikely = <C>(choices: ReadonlyArray<C>): ReadonlyArray<Chanc
   choices.map((choice) => ({ choice, probability: { numerator: 1, denominator: choices.length } }))
 
 /**
- * Throws the dice.
+ * Samples one choice from a distribution.
  *
- * @param chances - what they may show, at least one thing.
- * @param random - a number from 0 to 1, which it is not, as `Math.random` gives it.
+ * @param chances - the possible choices; at least one.
+ * @param random - a number in [0, 1), as returned by `Math.random`.
  *
  * @example
  * ```ts
@@ -273,13 +276,14 @@ export const thrown = <C>(chances: ReadonlyArray<Chance<C>>, random: number): C 
   return (chances.at(-1) as Chance<C>).choice
 }
 
-/** One of the things that may come of a request. */
+/** One possible result of routing a request, with its probability. */
 export interface RoutingOutcome<S> extends Chosen<S> {
   readonly probability: Probability
 }
 
 /**
- * All that may come of a request, with the probabilities. Without a candidate, it is certain that none is chosen.
+ * Lists all possible results of routing a request, with their probabilities. Without a candidate, the only result
+ * selects no backend.
  *
  * @example
  * ```ts

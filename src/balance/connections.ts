@@ -1,34 +1,34 @@
 /**
  * # Connections
  *
- * How many requests a balancer has given to each backend that are not over yet. The caller must report each end, however it comes: an
- * answer, a timeout, a connection that breaks because the backend died. An end that is not reported makes a backend look busy for ever; one
- * that is reported twice makes it look idle.
+ * The number of active requests that a balancer has sent to each backend. The caller must report every completion,
+ * whether it is a response, a timeout, or a connection that breaks because the backend died. A missed completion makes
+ * a backend look busy forever, and a duplicate makes it look idle.
  *
- * A backend that leaves finishes what it has. So its requests are counted until the last of them is over, and if it joins again before
- * that, it does not begin with none.
+ * A backend that leaves drains its requests. They are counted until the last one ends, so a backend that rejoins before
+ * then does not start at zero.
  *
  * @module
  */
 import { Schema } from "effect"
 import { InvalidBackends } from "./balancer.ts"
 
-/** The requests at work, by backend: of each member, and of who has left with requests to finish. */
+/** The active requests of each member, and of each former member that is still draining. */
 export const Connections = Schema.Record(Schema.String, Schema.Int)
 
-/** The members of a balancer, and the requests at work on each. */
+/** The members of a balancer, and their active requests. */
 export const CountingState = Schema.Struct({ members: Schema.Array(Schema.String), connections: Connections })
 
-/** What a balancer that counts has in its state. */
+/** The state of a balancer that counts connections. */
 export type CountingState = typeof CountingState.Type
 
-/** Nobody has anything to do. */
+/** The initial state, with no active requests. */
 export const idle = (members: ReadonlyArray<string>): CountingState => ({
   members,
   connections: Object.fromEntries(members.map((member) => [member, 0])),
 })
 
-/** A backend joins, with what it still has to do. */
+/** Adds a backend, keeping the count of any requests that it is still draining. */
 export const countJoin = ({ connections, members }: CountingState, backend: string): CountingState => ({
   members: [...members, backend],
   connections: { [backend]: 0, ...connections },
@@ -37,27 +37,27 @@ export const countJoin = ({ connections, members }: CountingState, backend: stri
 const without = (connections: CountingState["connections"], backend: string): CountingState["connections"] =>
   Object.fromEntries(Object.entries(connections).filter(([name]) => name !== backend))
 
-/** A backend leaves, and finishes what it has to do. */
+/** Removes a backend, which drains its remaining requests. */
 export const countLeave = ({ connections, members }: CountingState, backend: string): CountingState => ({
   members: members.filter((member) => member !== backend),
   connections: connections[backend] === 0 ? without(connections, backend) : connections,
 })
 
-/** A backend gets a request. */
+/** Counts a new request on a backend. */
 export const countRequest = ({ connections, members }: CountingState, backend: string): CountingState => ({
   members,
   connections: { ...connections, [backend]: (connections[backend] as number) + 1 },
 })
 
 /**
- * A request is over.
+ * Counts the completion of a request.
  *
- * @throws {@link InvalidBackends} when the backend has no request.
+ * @throws {@link InvalidBackends} when the backend has no active request.
  */
 export const countRelease = ({ connections, members }: CountingState, backend: string): CountingState => {
   const left = (connections[backend] ?? 0) - 1
   if (left < 0) {
-    throw new InvalidBackends({ reason: `${backend} is released, and has no request; release each request once` })
+    throw new InvalidBackends({ reason: `${backend} is released but has no active request; release each request once` })
   }
   return {
     members,

@@ -1,33 +1,34 @@
 /**
  * # Consistent hashing with bounded loads
  *
- * Keys and backends on a circle: a key is served by the first backend clockwise from it. That is consistent hashing (Karger et al.,
- * *Consistent hashing and random trees*, STOC 1997). With a bound, a backend that is full is passed over: after Mirrokni, Thorup and
- * Zadimoghaddam, *Consistent hashing with bounded loads* (2016; SODA 2018).
+ * Consistent hashing places keys and backends on a hash ring, and serves a key from the first backend clockwise from it
+ * (Karger et al., *Consistent hashing and random trees*, STOC 1997). With a load bound, a full backend is skipped,
+ * following Mirrokni, Thorup and Zadimoghaddam, *Consistent hashing with bounded loads* (2016; SODA 2018).
  *
- * Each backend is on the circle with several points, so that the next one is not always the same. With `m` requests at work on `n`
- * candidates, the new one included, and a factor `c`, a candidate is full if it has ⌈`c`·`m`/`n`⌉.
+ * Each backend has several points (virtual nodes) on the ring, so that its successor varies. With `m` active requests
+ * including the new one, `n` candidates and a factor `c`, a candidate is full when it has ⌈`c`·`m`/`n`⌉ requests.
  *
- * **Promises.** A backend that is given a request has at most ⌈`c`·`m`/`n`⌉ of them afterwards. Without a bound, when a candidate goes only
- * its keys move, and when one comes keys move to it alone. With a bound they also move when the backend that should serve them is full: the
- * smaller `c`, the more of them.
+ * **Guarantees.** After receiving a request, a backend has at most ⌈`c`·`m`/`n`⌉ of them. Without a bound, removing a
+ * candidate moves only its keys, and adding one moves keys only to it. With a bound, keys also move when their backend
+ * is full, and a smaller `c` moves more of them.
  *
- * | the papers | here | shown by |
+ * | the papers | result | shown by |
  * |---|---|---|
- * | a key belongs to the first backend clockwise, and only the keys of the backend that comes or goes move | so, without a bound | `unbounded-3`; otherwise `sabotage-remainder`; with a bound, `full-moves` |
- * | no backend has more than its bound | none is *given* more | `bounded-3`, `tight-3`; otherwise `no-bound`; `above-after-release` |
- * |  | a backend that has keys gets requests again and again, if all keys are asked for | `all-keys-asked`; otherwise `one-key-asked` |
+ * | a key belongs to the first backend clockwise, and only the keys of an added or removed backend move | confirmed, without a bound | `unbounded-3`; otherwise `sabotage-remainder`; with a bound, `full-moves` |
+ * | no backend exceeds its bound | none is *assigned* a request beyond it | `bounded-3`, `tight-3`; otherwise `no-bound`; `above-after-release` |
+ * |  | a backend that owns keys receives requests infinitely often, if all keys are requested | `all-keys-asked`; otherwise `one-key-asked` |
  *
- * **Assumes** a hash function as good as random, and that the caller reports the end of each request.
+ * **Assumes** a hash function that behaves like a random one, and that the caller reports every completion.
  *
- * **Does not promise** that no backend is *ever* above the bound: when requests end, `m` goes down, and the others have what they have. In
- * the paper the bound holds at all times, for there what is on a backend can be moved to another one when the bound goes down; a request at
- * work cannot.
+ * **Does not guarantee** that a backend is *never* above the bound. When requests complete, `m` falls while other
+ * backends keep their load. In the paper the bound always holds, because items are moved when it falls; an active
+ * request cannot be moved.
  *
- * **Costs** one number per backend and a sorted list of points; per request a search in it, and a walk from there.
+ * **Costs** one counter per backend and a sorted list of points. Each request searches the list and walks on from
+ * there.
  *
- * **Not in the paper**: the hash function, and several points for each backend, which are those of Karger et al. The weights do not matter,
- * unless they are 0.
+ * **Differences from the paper.** The hash function is ours, and the multiple points per backend come from Karger et
+ * al. Non-zero weights are ignored.
  *
  * @module
  */
@@ -40,7 +41,7 @@ import { hashOf } from "./hash.ts"
 /** A place on the circle, and whose it is. */
 const Point = Schema.Struct({ at: Schema.Int, backend: Schema.String })
 
-/** The members, the requests at work on each, and the circle: the points of all members, clockwise. */
+/** The members, their active requests, and the ring: the points of all members, clockwise. */
 export const ConsistentHashingState = Schema.Struct({
   members: Schema.Array(Schema.String),
   connections: Connections,
@@ -50,7 +51,7 @@ export const ConsistentHashingState = Schema.Struct({
 type State = typeof ConsistentHashingState.Type
 
 /**
- * How many requests a candidate may have: ⌈`percent`/100 · `requests`/`candidates`⌉.
+ * The maximum requests per candidate: ⌈`percent`/100 · `requests`/`candidates`⌉.
  *
  * @example
  * ```ts
@@ -65,9 +66,9 @@ export const capacity = (percent: number, requests: number, candidates: number):
 /**
  * Consistent hashing.
  *
- * @param options - `points` of each backend on the circle, 100 unless given; `percent`: the factor `c` as a percentage, a whole number from 100;
- *   there is no bound unless it is given.
- * @throws InvalidDefinition when the numbers are not such.
+ * @param options - `points`: the points of each backend on the ring (default: 100); `percent`: the factor `c` as an
+ *   integer percentage of at least 100 (default: no bound).
+ * @throws InvalidDefinition when an option is out of range or not an integer.
  *
  * @example
  * ```ts

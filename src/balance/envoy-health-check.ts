@@ -1,27 +1,29 @@
 /**
  * # Envoy's health checks
  *
- * Whether a backend is believed to be healthy, as Envoy decides it. A probe that times out may have failed by chance, so several in a row are
- * needed. An answer over HTTP with a status that is not expected is no chance: the backend itself says that it wants no requests, and gets none
- * from then on. At the start nothing is known of a backend, and its first probe decides.
+ * Active health checking as Envoy does it. A timeout can be transient, so it takes several consecutive ones to mark a
+ * backend unhealthy. An unexpected HTTP status is not transient: the backend itself is declining requests, and is
+ * marked unhealthy immediately. A new backend's first probe decides its initial state.
  *
- * **Promises** that a backend is believed to be unhealthy until it has been probed, and as its first probe says after that. It becomes unhealthy exactly
- * with an unexpected answer, or with `unhealthyThreshold` failures in a row; and healthy again exactly with `healthyThreshold` successes in a row.
+ * **Guarantees** that a backend is unhealthy until it has been probed, and then follows its first probe. It becomes
+ * unhealthy exactly on an unexpected response or `unhealthyThreshold` consecutive failures, and healthy again exactly
+ * on `healthyThreshold` consecutive successes.
  *
- * | Envoy's documentation | here | shown by |
+ * | Envoy's documentation | result | shown by |
  * |---|---|---|
- * | `unhealthy_threshold` probes must fail | so, if they time out, cannot connect, or are answered with one of the `retriable_statuses` | `counted`; otherwise `sabotage-hasty`, `sabotage-late` |
- * | it is ignored where the status is neither expected nor retriable: the host is unhealthy immediately | so | `counted`; otherwise `sabotage-counts-answers` |
- * | `healthy_threshold` probes must succeed | so | `counted`; otherwise `sabotage-forgets-failures` |
- * | at the start one success is enough | so, if it is the first probe: after a failure the threshold counts | `counted`; otherwise `sabotage-slow-start` |
+ * | `unhealthy_threshold` probes must fail | confirmed, for timeouts, connection failures and the `retriable_statuses` | `counted`; otherwise `sabotage-hasty`, `sabotage-late` |
+ * | the threshold is ignored if the status is neither expected nor retriable: the host is unhealthy immediately | confirmed | `counted`; otherwise `sabotage-counts-answers` |
+ * | `healthy_threshold` probes must succeed | confirmed | `counted`; otherwise `sabotage-forgets-failures` |
+ * | at startup one success is enough | confirmed, if it is the first probe; after a failure the threshold applies | `counted`; otherwise `sabotage-slow-start` |
  *
- * HAProxy counts all failures alike, and begins with a backend that is healthy: see {@link healthCheck}.
+ * HAProxy treats all failures equally, and starts with healthy backends; see {@link healthCheck}.
  *
- * **Does not promise** that a backend that died gets no requests: it does until so many probes have failed. That is what {@link outlierEjection} is for.
+ * **Does not guarantee** that a dead backend receives no requests: it does until enough probes have failed.
+ * {@link outlierEjection} addresses that.
  *
- * **Costs** a flag and a number per backend, and a request to each backend per interval from each balancer.
+ * **Costs** a flag and a counter per backend, and one probe per backend, balancer and interval.
  *
- * **Not here**: backends that are *degraded*, and the header with which a backend asks in the answer to any request to be taken out.
+ * **Not implemented**: *degraded* backends, and the response header with which a backend asks to be removed.
  *
  * @module
  */
@@ -29,28 +31,28 @@ import { Schema } from "effect"
 import { type Health, healthCheck, validThresholds } from "./health-check.ts"
 
 /**
- * What a probe comes to: a `success`; a `failure`, which may be chance, such as a time-out; or an `unexpected` answer, by which the backend says that
- * it wants no requests.
+ * The result of a probe: a `success`; a `failure` that may be transient, such as a timeout; or an `unexpected`
+ * response, with which the backend declines requests.
  */
 export const ProbeResult = Schema.Literals(["success", "failure", "unexpected"])
 
 /** The type of {@link ProbeResult}. */
 export type ProbeResult = typeof ProbeResult.Type
 
-/** What {@link envoyHealthCheck} gives. */
+/** A health check, created by {@link envoyHealthCheck}. */
 export interface EnvoyHealthCheck {
-  /** What is believed of a backend before its first probe. */
+  /** The health of a backend before its first probe. */
   readonly start: Health
-  /** What is believed of it after one more. */
+  /** The health after another probe. */
   readonly probed: (health: Health, result: ProbeResult) => Health
 }
 
 /**
- * Health checks as Envoy has them.
+ * Creates an Envoy-style health check.
  *
- * @param thresholds - `unhealthyThreshold`: so many failures in a row make a backend unhealthy; `healthyThreshold`: so many successes make it healthy.
- *   Envoy has no defaults for them.
- * @throws InvalidDefinition when one of them is no whole number from 1.
+ * @param thresholds - `unhealthyThreshold`: the consecutive failures that make a backend unhealthy; `healthyThreshold`:
+ *   the consecutive successes that make it healthy. Envoy has no defaults for them.
+ * @throws InvalidDefinition when a threshold is not a positive integer.
  *
  * @example
  * ```ts

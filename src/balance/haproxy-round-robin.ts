@@ -1,51 +1,53 @@
 /**
  * # HAProxy's round robin
  *
- * Weighted round robin that remembers *when* each backend is due, and not how much it is owed: with a third of the weights, it is due at every third
- * request. So a request costs a look at whoever is due first, however many backends there are. After HAProxy (Willy Tarreau, *Fast Weighted Round Robin*,
- * 2007–2009, `src/lb_fwrr.c`), where it is `balance roundrobin`, and the default.
+ * Weighted round robin that tracks *when* each backend is due, instead of its credit: a backend with a third of the
+ * total weight is due every third request. Each request takes the backend that is due first, however many backends
+ * there are. Follows HAProxy (Willy Tarreau, *Fast Weighted Round Robin*, 2007–2009, `src/lb_fwrr.c`), where it is the
+ * default, `balance roundrobin`.
  *
- * Time is counted in requests. A *round* has 16 requests for each unit of weight. In it, each backend first waits until nobody is due, the heaviest
- * first, and is then due again every `W/w` requests, for its weight `w` and the sum `W` of all weights. What is rounded off counts the next time.
- * Whoever would be due after the end of the round waits for the next one.
+ * Time is counted in requests. A *round* has 16 requests per unit of weight. In each round, a backend first waits until
+ * no other is due, heaviest first. It is then due every `W/w` requests, for its weight `w` and the total weight `W`,
+ * with rounding errors carried over. A backend that would be due after the end of the round waits for the next round.
  *
- * **Promises.** As long as the candidates and their weights stay the same, each gets its share of the requests, or for some weights a few in a
- * hundred more or less.
+ * **Guarantees.** While the candidates and their weights are stable, each receives its share of the requests, or for
+ * some weights a few percent more or less.
  *
- * | HAProxy's manual | here | shown by |
+ * | HAProxy's manual | result | shown by |
  * |---|---|---|
- * | each server is used in turns, according to its weight | for most weights: then it is as near to its share as with {@link smoothWeightedRoundRobin} | `stable-5-1-1`, `stable-3-2`; otherwise `sabotage-rounded-off`, `sabotage-unweighted` |
- * | the smoothest and fairest of its algorithms | for some weights not so fair: with 3, 3 and 2, the last gets 31 requests of 128, round after round, and not 32 | `short-3-3-2` |
- * |  | each gets requests again and again, also where others leave and come back | `others-rejoin-1-1-1`; otherwise `sabotage-stands-still` |
+ * | each server is used in turns, according to its weight | for most weights, it is as close to its share as with {@link smoothWeightedRoundRobin} | `stable-5-1-1`, `stable-3-2`; otherwise `sabotage-rounded-off`, `sabotage-unweighted` |
+ * | the smoothest and fairest of its algorithms | less fair for some weights: with 3, 3 and 2, the last backend gets 31 of 128 requests in every round, instead of 32 | `short-3-3-2` |
+ * |  | each backend receives requests infinitely often, even if others leave and rejoin | `others-rejoin-1-1-1`; otherwise `sabotage-stands-still` |
  *
- * **Assumes** that one process of HAProxy has all requests, and that no server has reached its `maxconn`, has a `slowstart`, or is a `backup`. It sees
- * who is gone and who has come when the next request comes, so between two requests at most one server comes or goes.
+ * **Assumes** that one HAProxy process handles all requests, and that no server has reached its `maxconn`, has a
+ * `slowstart`, or is a `backup`. Membership changes are detected at the next request, so at most one server may join or
+ * leave between two requests.
  *
- * **Does not promise** the shares across a change of the candidates. Who comes back is due within one of its turns, and gets nothing for what it has
- * missed.
+ * **Does not guarantee** the shares across a change of candidates. A returning backend is due within one of its turns,
+ * and is not compensated for what it missed.
  *
- * **Costs** two numbers for each backend. HAProxy keeps their order in a tree, so the next one is found at once.
+ * **Costs** two numbers per backend. HAProxy orders them in a tree, so it finds the next backend without a scan.
  *
  * @module
  */
 import { Schema } from "effect"
 import { type Backend, type Balancer, balancer, type RoutedRequest } from "./balancer.ts"
 
-/** The members, who of them is due when, and how far the round is. */
+/** The members, their due times, and the position in the round. */
 export const HaproxyRoundRobinState = Schema.Struct({
   members: Schema.Array(Schema.String),
-  /** How many requests there are in a round for each unit of weight. */
+  /** The number of requests per unit of weight in a round. */
   scale: Schema.Int,
-  /** How many requests there have been in this round, and how many there are in it. */
+  /** The requests so far in this round, and the round's length. */
   now: Schema.Int,
   length: Schema.Int,
-  /** Those who have not had a request in this round, the heaviest first. */
+  /** The backends that have had no request in this round, heaviest first. */
   waiting: Schema.Array(Schema.String),
-  /** Those who have, and when they are due again. */
+  /** The backends that have had one, with their next due time. */
   due: Schema.Array(Schema.Struct({ name: Schema.String, at: Schema.Int })),
-  /** Those whose next request is one of the next round. */
+  /** The backends that are next due in the following round. */
   over: Schema.Array(Schema.String),
-  /** What was rounded off when it was last said when each is due, in parts of its weight. */
+  /** The rounding remainder of each backend's last due time, in fractions of its weight. */
   rest: Schema.Record(Schema.String, Schema.Int),
 })
 
@@ -95,9 +97,9 @@ const withRound = (state: State, { candidates }: RoutedRequest): State =>
   }
 
 /**
- * HAProxy's round robin with shorter or longer rounds.
+ * HAProxy's round robin with a custom round length.
  *
- * @param scale - how many requests there are in a round for each unit of weight.
+ * @param scale - the number of requests per unit of weight in a round.
  *
  * @example
  * ```ts

@@ -1,12 +1,11 @@
 /**
  * # The hash function
  *
- * What the balancers that hash agree on. FNV-1a with 32 bits (Fowler, Noll and Vo, 1991; Eastlake et al., *The FNV Non-Cryptographic Hash
- * Algorithm*) reads the text byte by byte, in UTF-8. Its last bytes change few of its bits, so the finaliser of MurmurHash3 (Appleby,
- * 2011) mixes them: each bit of its result depends on every bit of what it is given.
+ * The hash function that all hashing balancers share. 32-bit FNV-1a (Fowler, Noll and Vo, 1991; Eastlake et al., *The
+ * FNV Non-Cryptographic Hash Algorithm*) reads the text's UTF-8 bytes. The last bytes affect only a few bits of its
+ * result, so the MurmurHash3 finaliser (Appleby, 2011) then makes every output bit depend on every input bit.
  *
- * It is fast, and an attacker can find two keys with the same hash. Where keys come from strangers, take one with a secret, such as
- * SipHash.
+ * It is fast, but an attacker can find collisions. For untrusted keys, use a keyed hash such as SipHash.
  *
  * @module
  */
@@ -14,7 +13,7 @@
 const encoder = new TextEncoder()
 
 /**
- * FNV-1a with 32 bits.
+ * The 32-bit FNV-1a hash of a text.
  *
  * @example
  * ```ts
@@ -30,7 +29,7 @@ export const fnv1a = (text: string): number => {
 }
 
 /**
- * The finaliser of MurmurHash3 with 32 bits. It maps no two numbers to the same.
+ * The 32-bit finaliser of MurmurHash3, which is a bijection.
  *
  * @example
  * ```ts
@@ -47,9 +46,9 @@ export const mixed = (number: number): number => {
 }
 
 /**
- * The hash of a text: 32 bits.
+ * The 32-bit hash of a text.
  *
- * @param seed - another number gives another hash function.
+ * @param seed - selects a different hash function.
  *
  * @example
  * ```ts

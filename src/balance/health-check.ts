@@ -1,43 +1,44 @@
 /**
  * # Health checks
  *
- * Whether a backend is believed to be healthy. A probe may fail by chance, and may succeed by chance; so one result changes nothing, and
- * several in a row do. The thresholds are those of HAProxy, `fall` and `rise`.
+ * Active health checking with hysteresis. A single probe can fail or succeed by chance, so it takes several consecutive
+ * results to change a backend's state. The thresholds are HAProxy's `fall` and `rise`.
  *
- * **Promises** that a backend which is believed to be healthy becomes unhealthy exactly when the last `fall` results since it was believed
- * so were all failures, and one that is believed to be unhealthy becomes healthy exactly after `rise` successes.
+ * **Guarantees** that a healthy backend becomes unhealthy exactly after `fall` consecutive failures, and an unhealthy
+ * one becomes healthy exactly after `rise` consecutive successes.
  *
- * | HAProxy | here | shown by |
+ * | HAProxy | result | shown by |
  * |---|---|---|
- * | a server is down after `fall` failures in a row, 3 unless given | so | `two`; otherwise `sabotage-hasty`, `sabotage-not-in-a-row`, `sabotage-late` |
- * | it is up again after `rise` successes in a row, 2 unless given | so | `two`; otherwise `sabotage-for-good` |
- * | at the start a server is up, and one failure is enough | begin with `{ healthy: true, against: fall - 1 }`; with `against: 0`, `fall` failures are needed | |
+ * | a server is down after `fall` consecutive failures (default: 3) | confirmed | `two`; otherwise `sabotage-hasty`, `sabotage-not-in-a-row`, `sabotage-late` |
+ * | it is up again after `rise` consecutive successes (default: 2) | confirmed | `two`; otherwise `sabotage-for-good` |
+ * | at startup a server is up, and one failure is enough | start with `{ healthy: true, against: fall - 1 }`; with `against: 0`, it takes `fall` failures | |
  *
- * Envoy takes a backend out at once that answers with an error, and begins with backends that are unhealthy: see {@link envoyHealthCheck}.
+ * Envoy removes a backend immediately on an error response, and starts with unhealthy backends; see
+ * {@link envoyHealthCheck}.
  *
- * **Assumes** nothing about probes. A backend that died is believed to be healthy until `fall` probes have failed, and gets requests until
- * then: that is what {@link outlierEjection} is for.
+ * **Assumes** nothing about probes. A dead backend counts as healthy, and receives requests, until `fall` probes have
+ * failed. {@link outlierEjection} addresses that.
  *
- * **Costs** a flag and a number per backend, and a request to each backend per interval from each balancer.
+ * **Costs** a flag and a counter per backend, and one probe per backend, balancer and interval.
  *
  * @module
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 
-/** What is believed of a backend, and how many results in a row say otherwise. */
+/** A backend's health state, and the number of consecutive results that contradict it. */
 export const Health = Schema.Struct({ healthy: Schema.Boolean, against: Schema.Int })
 
-/** What is believed of a backend, and how many results in a row say otherwise. */
+/** A backend's health state, and the number of consecutive results that contradict it. */
 export type Health = typeof Health.Type
 
-/** The function of the health that was believed and the result of a probe, to the health that is believed then. */
+/** A function from a backend's health and a probe result to its new health. */
 export type HealthCheck = (health: Health, succeeded: boolean) => Health
 
 /**
- * Thresholds as they were given.
+ * Validates thresholds, and returns them.
  *
- * @throws InvalidDefinition when one of them is no whole number from 1.
+ * @throws InvalidDefinition when a threshold is not a positive integer.
  */
 export const validThresholds = <T extends { readonly [name: string]: number }>(thresholds: T): T => {
   for (const [name, threshold] of Object.entries(thresholds)) {
@@ -49,10 +50,11 @@ export const validThresholds = <T extends { readonly [name: string]: number }>(t
 }
 
 /**
- * Health checks with thresholds.
+ * Creates a health check with HAProxy-style thresholds.
  *
- * @param thresholds - `fall`: so many failures in a row make a backend unhealthy; `rise`: so many successes make it healthy.
- * @throws InvalidDefinition when one of them is no whole number from 1.
+ * @param thresholds - `fall`: the consecutive failures that make a backend unhealthy; `rise`: the consecutive successes
+ *   that make it healthy.
+ * @throws InvalidDefinition when a threshold is not a positive integer.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Load balancing: which backend serves the next request.
+ * Load balancing algorithms, health checks and retry budgets.
  *
  * @module touchstone/balance
  */

@@ -1,33 +1,33 @@
 /**
  * # Jump hash
  *
- * A hash of a key to one of *n* numbered buckets, such that almost nothing moves when *n* changes. After Lamping and Veach, *A fast,
- * minimal memory, consistent hash algorithm* (2014).
+ * Jump consistent hash maps a key to one of *n* numbered buckets, and moves as few keys as possible when *n* changes.
+ * Follows Lamping and Veach, *A fast, minimal memory, consistent hash algorithm* (2014).
  *
- * Imagine that buckets are added one by one. With each, a key either stays or jumps to the new one. The algorithm does not go through
- * all buckets, but computes from one jump where the next one is: with a random number *r* from a generator that starts from the key, a
- * key that has jumped to bucket *b* jumps next to ⌊(*b* + 1) / *r*⌋.
+ * Suppose that buckets are added one at a time. Each time, a key either stays or jumps to the new bucket. The algorithm
+ * computes each jump directly from the previous one: with a random number *r* from a generator seeded with the key, a
+ * key in bucket *b* next jumps to ⌊(*b* + 1) / *r*⌋.
  *
- * **Promises.** Each bucket has 1/*n* of the keys, very evenly. When a bucket is added at the end, 1/(*n* + 1) of the keys move, all to it;
- * when the last one is taken away, only its keys move.
+ * **Guarantees.** Each bucket owns very nearly 1/*n* of the keys. Appending a bucket moves 1/(*n* + 1) of the keys, all
+ * to that bucket. Removing the last bucket moves only its keys.
  *
- * | the paper | here | shown by |
+ * | the paper | result | shown by |
  * |---|---|---|
- * | only the last bucket comes and goes; then only its keys move | so | `anything-3`; `from-the-middle` |
- * |  | a bucket that is no candidate keeps its number, and only its keys move | `sick-4`; otherwise `sabotage-healthy-only` |
- * |  | a backend that has keys gets requests again and again, if all keys are asked for | `all-keys-asked` |
+ * | only the last bucket is added or removed, and only its keys move | confirmed | `anything-3`; `from-the-middle` |
+ * |  | a bucket that is not a candidate keeps its number, and only its keys move | `sick-4`; otherwise `sabotage-healthy-only` |
+ * |  | a backend that owns keys receives requests infinitely often, if all keys are requested | `all-keys-asked` |
  *
- * **Assumes** that buckets are numbered 0 to *n* − 1, and that only the last one comes and goes: it was made for shards of data, of which
- * none vanishes.
+ * **Assumes** that buckets are numbered 0 to *n* − 1, and that only the last is added or removed. It was designed for
+ * data shards, which never disappear.
  *
- * **Does not promise** anything for a bucket that is taken away from the middle: then those behind it move up, and many keys that had
- * nothing to do with it move. Let the backend stay a member, and be no candidate.
+ * **Does not guarantee** anything if a bucket is removed from the middle: the later buckets are renumbered, and many
+ * unrelated keys move. Keep such a backend as a member, and leave it out of the candidates.
  *
- * **Costs** no state but the order of the members, and about ln *n* steps per request. Where only one in *k* members is a candidate, it
- * takes *k* times as many, on average.
+ * **Costs** no state except the order of the members, and about ln *n* steps per request. If only one in *k* members is
+ * a candidate, it takes *k* times as many steps on average.
  *
- * **Not in the paper**: what happens to the keys of a bucket that is no candidate. They are hashed anew until they fall to a candidate, so
- * only they move, and they spread. The weights do not matter, unless they are 0.
+ * **Differences from the paper.** The keys of a bucket that is not a candidate are rehashed until they reach a
+ * candidate, so only they move, and they spread evenly. Non-zero weights are ignored.
  *
  * @module
  */
@@ -41,9 +41,9 @@ const MULTIPLIER = 2862933555777941757n
 /**
  * The bucket of a key.
  *
- * @param key - 64 bits, without a sign.
- * @param buckets - how many there are: at least one.
- * @returns a number from 0, less than `buckets`.
+ * @param key - an unsigned 64-bit integer.
+ * @param buckets - the number of buckets; at least one.
+ * @returns an integer from 0 to `buckets - 1`.
  * @throws {@link InvalidBackends} when there is no bucket.
  *
  * @example

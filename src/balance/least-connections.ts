@@ -1,27 +1,29 @@
 /**
  * # Least connections
  *
- * The backend with least to do. The balancer counts the requests that it has given to each backend and that are not over yet, and gives the
- * next to one that has fewest for its weight. Known from nginx (`least_conn`), HAProxy (`leastconn`) and others; as *join the shortest
- * queue* it is as old as queueing theory (Haight, *Two queues in parallel*, Biometrika 45, 1958).
+ * Sends each request to a backend with the fewest active requests relative to its weight. This is nginx's `least_conn`
+ * and HAProxy's `leastconn`. Queueing theory calls it *join the shortest queue* (Haight, *Two queues in parallel*,
+ * Biometrika 45, 1958).
  *
- * **Promises** that no candidate has fewer requests for its weight than the one that is chosen, and that each of those with fewest is
- * chosen with the same probability. A slow backend gets fewer requests, for those that it has last longer.
+ * **Guarantees** that no candidate has fewer requests per unit of weight than the selected one, and that ties are
+ * broken uniformly at random. A slow backend receives fewer requests, because its requests stay active for longer.
  *
- * **Assumes** that the caller reports the end of each request, that its count is the whole load, and that *few requests* means *fast*.
+ * **Assumes** that the caller reports every completion, that the balancer's count is the whole load, and that *few
+ * requests* means *fast*.
  *
- * | nginx and HAProxy | here | shown by |
+ * | nginx and HAProxy | result | shown by |
  * |---|---|---|
- * | a backend with fewest connections for its weight is chosen | so | `stable-2-1`; otherwise `sabotage-unweighted`, `sabotage-fullest` |
- * |  | what is over is counted off, also where a backend dies | `anything-1-1-1`; otherwise `silent-death`, `sabotage-leak` |
- * | equals take turns | the dice choose, and may always show the same | `fair-dice-1-1-1`; `same-for-ever` |
+ * | a backend with the fewest connections for its weight is selected | confirmed | `stable-2-1`; otherwise `sabotage-unweighted`, `sabotage-fullest` |
+ * |  | completed requests are subtracted, also when a backend dies | `anything-1-1-1`; otherwise `silent-death`, `sabotage-leak` |
+ * | tied backends take turns | ties are broken at random, so the same backend can always win | `fair-dice-1-1-1`; `same-for-ever` |
  *
- * **Does not promise** anything where that is not so. A backend that fails at once has no requests, and so it gets all of them. Several
- * balancers that share a view which is a little old all give to the same backend, until they see what they have done.
+ * **Does not guarantee** anything without these assumptions. A backend that fails immediately has no active requests,
+ * and so attracts all of them. Balancers that share a slightly stale view all select the same backend until the view
+ * catches up.
  *
- * **Costs** one number per backend, and a look at each candidate per request.
+ * **Costs** one counter per backend, and a scan of the candidates per request.
  *
- * **Not everywhere so**: of equals, this one lets the dice choose; nginx takes turns among them.
+ * **Differences from nginx.** Ties are broken at random here; nginx uses round robin.
  *
  * @module
  */
@@ -29,7 +31,7 @@ import { type Backend, balancer, equallyLikely } from "./balancer.ts"
 import { CountingState, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 
 /**
- * Least connections. The choice is the name of one of the candidates with fewest requests.
+ * Least connections. The choice is the name of one of the least loaded candidates.
  *
  * @example
  * ```ts

@@ -1,36 +1,38 @@
 /**
  * # Maglev hashing
  *
- * A table that says for each hash of a key which backend serves it, filled so that all have equally many places in it and few places change
- * hands. After Eisenbud et al., *Maglev: A fast and reliable software network load balancer* (NSDI 2016), section 3.4.
+ * A lookup table from key hashes to backends, filled so that all backends own equally many slots and few slots change
+ * owner when backends change. Follows Eisenbud et al., *Maglev: A fast and reliable software network load balancer*
+ * (NSDI 2016), section 3.4.
  *
- * Each backend has an order in which it prefers the places of the table, from two hashes of its name. They take turns: each takes the
- * first place that it prefers and that is free, until none is. The size of the table is a prime number, so that each order goes
- * through all places.
+ * Each backend has a preference order over the slots, derived from two hashes of its name. The backends take turns,
+ * each claiming its most preferred free slot, until the table is full. The table size is prime, so that every
+ * preference order covers all slots.
  *
- * **Promises.** The numbers of places that two candidates have differ by at most 1. All balancers that know the same candidates have the same
- * table, in whatever order they have learned of them.
+ * **Guarantees.** The slot counts of two candidates differ by at most 1. Balancers with the same candidates build the
+ * same table, in whatever order they learned of them.
  *
- * | the paper | here | shown by |
+ * | the paper | result | shown by |
  * |---|---|---|
- * | all have almost as many places | the numbers differ by at most 1 | `anything-3`; otherwise `sabotage-greedy` |
- * | few places change hands | so: beside those of the backend that goes, 1 of 31 and 4 of 53 in these tables | `anything-3`, `sick-4`; `others-move`, `fewer-moves` |
- * |  | a backend that has keys gets requests again and again, if all keys are asked for | `all-keys-asked` |
+ * | all backends own almost equally many slots | the counts differ by at most 1 | `anything-3`; otherwise `sabotage-greedy` |
+ * | few slots change owner | confirmed: besides those of the removed backend, 1 of 31 and 4 of 53 in these tables | `anything-3`, `sick-4`; `others-move`, `fewer-moves` |
+ * |  | a backend that owns keys receives requests infinitely often, if all keys are requested | `all-keys-asked` |
  *
- * **Assumes** a table much larger than the number of backends: the paper takes 65,537 places, and recommends a hundred for each backend, so
- * that the shares differ by no more than 1 %.
+ * **Assumes** a table much larger than the number of backends. The paper uses 65,537 slots, and recommends a hundred
+ * per backend, so that shares differ by at most 1 %.
  *
- * **Does not promise** that only the keys of the backend that goes move. A few others do, for the others take their places in turn: the
- * larger the table, the fewer. Maglev keeps a table of connections beside it for that reason, so that those that are open stay where they
- * are.
+ * **Does not guarantee** that only the removed backend's keys move. A few others do, because the remaining backends
+ * claim slots in turn; a larger table moves fewer. Maglev therefore also keeps a connection table, so that open
+ * connections stay on their backend.
  *
- * **Measured**, for each of ten backends that goes alone: with 65,537 places, beside its own share at most 0.41 % of the places change hands
- * if there are 10 backends, and 0.60 % if there are 100; with 1,009 places and 10 backends, 3.8 %.
+ * **Measured**, removing each of ten backends in turn: with 65,537 slots, at most 0.41 % of the slots change owner
+ * besides the removed backend's own with 10 backends, and 0.60 % with 100. With 1,009 slots and 10 backends, the figure
+ * is 3.8 %.
  *
- * **Costs** a table, which is filled anew when the candidates change; per request one hash and one look.
+ * **Costs** a table, which is rebuilt when the candidates change, and one hash and one lookup per request.
  *
- * **Not in the paper**: the hash function. With another one, fill the same table by {@link filledMaglevTable}, which gives the paper's
- * table 1. The weights do not matter, unless they are 0.
+ * **Differences from the paper.** The hash function is ours. To use another, call {@link filledMaglevTable}, which
+ * reproduces the paper's table 1. Non-zero weights are ignored.
  *
  * @module
  */
@@ -39,7 +41,7 @@ import { InvalidDefinition } from "../model/errors.ts"
 import { type Balancer, balancer, InvalidBackends } from "./balancer.ts"
 import { hashOf } from "./hash.ts"
 
-/** The members, the candidates for whom the table was filled (sorted), and the table: of each place, who has it. */
+/** The members, the sorted candidates for which the table was built, and the table with each slot's owner. */
 export const MaglevState = Schema.Struct({
   members: Schema.Array(Schema.String),
   candidates: Schema.Array(Schema.String),
@@ -54,25 +56,25 @@ const isPrime = (number: number): boolean => {
   return true
 }
 
-/** The order in which a backend prefers the places of a Maglev table: from `offset` on, in steps of `skip`. */
+/** A backend's preference order over the slots of a Maglev table: starting at `offset`, in steps of `skip`. */
 export interface MaglevPreference {
   readonly name: string
-  /** From 0, and less than the size of the table. */
+  /** At least 0, and less than the table size. */
   readonly offset: number
-  /** From 1, and less than the size of the table. */
+  /** At least 1, and less than the table size. */
   readonly skip: number
-  /** Its share of the places, in relation to the weights of the others: a whole number from 1, and 1 unless given. */
+  /** Its relative share of the slots: a positive integer. Default: 1. */
   readonly weight?: number
 }
 
 /**
- * Fills a Maglev table, whatever hash functions the preferences come from. The backends take turns in the order in which they are given. Those with
- * the greatest weight take a place in each round, and others in as many rounds fewer as they weigh less: as in Envoy, whose tables these are with its
- * hash function.
+ * Fills a Maglev table from preferences computed with any hash functions. The backends take turns in the given order.
+ * Those with the highest weight claim a slot in every round, and the others in proportionally fewer rounds. With
+ * Envoy's hash function, this gives Envoy's tables.
  *
- * @param size - the places of the table: a prime number.
- * @throws {@link InvalidBackends} when there are more backends than places, or none, a weight is no whole number from 1, or a backend never comes
- *   to a free place, since the size is no prime number.
+ * @param size - the number of slots: a prime.
+ * @throws {@link InvalidBackends} when there are no backends or more backends than slots, a weight is not a positive
+ *   integer, or a backend never reaches a free slot because the size is not prime.
  *
  * @example
  * ```ts
@@ -93,7 +95,7 @@ export const filledMaglevTable = (
   if (preferences.length === 0 || preferences.length > size) {
     throw new InvalidBackends({
       reason:
-        `a table of ${size} places has to do for ${preferences.length} backends; give at least one, and a place for each`,
+        `a table of ${size} slots cannot serve ${preferences.length} backends; give at least one backend, and a slot for each`,
     })
   }
   const invalid = preferences.find(({ weight = 1 }) => !Number.isSafeInteger(weight) || weight < 1)
@@ -117,7 +119,7 @@ export const filledMaglevTable = (
       for (let steps = 0; table[turn.place] !== undefined; steps++) {
         if (steps === size) {
           throw new InvalidBackends({
-            reason: `${turn.name} comes to no free place of a table of ${size}; give a prime number of places`,
+            reason: `${turn.name} reaches no free slot in a table of ${size}; give a prime number of slots`,
           })
         }
         turn.place = (turn.place + turn.skip) % size
@@ -131,11 +133,11 @@ export const filledMaglevTable = (
 }
 
 /**
- * The table for these backends, with the hash functions of this package.
+ * Builds the Maglev table for these backends, with this package's hash functions.
  *
  * @param names - the backends, in any order.
- * @param size - the places of the table: a prime number.
- * @throws {@link InvalidBackends} when there are more backends than places, or none.
+ * @param size - the number of slots: a prime.
+ * @throws {@link InvalidBackends} when there are no backends, or more backends than slots.
  *
  * @example
  * ```ts
@@ -158,8 +160,8 @@ export const maglevTable = (names: ReadonlyArray<string>, size: number): Readonl
 /**
  * Maglev hashing.
  *
- * @param size - the places of the table: a prime number, 65,537 unless given.
- * @throws InvalidDefinition when that is not a prime number.
+ * @param size - the number of slots: a prime. Default: 65,537.
+ * @throws InvalidDefinition when the size is not prime.
  *
  * @example
  * ```ts
@@ -174,7 +176,7 @@ export const maglevTable = (names: ReadonlyArray<string>, size: number): Readonl
  */
 export const maglev = (size = 65_537): Balancer<State, null> => {
   if (!isPrime(size)) {
-    throw new InvalidDefinition({ reason: `a Maglev table of ${size} places; give a prime number` })
+    throw new InvalidDefinition({ reason: `a Maglev table of ${size} slots; give a prime number` })
   }
   return balancer<State>({
     name: "Maglev hashing",

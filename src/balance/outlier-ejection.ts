@@ -1,61 +1,62 @@
 /**
  * # Outlier ejection
  *
- * Passive health checks: a backend whose answers to real requests are failures, several in a row, is not chosen for a while. After Envoy's
- * *outlier detection*, with its `consecutive_5xx` and `max_ejection_percent`.
+ * Passive health checking: a backend that fails several consecutive real requests is ejected for a while. Follows
+ * Envoy's *outlier detection*, with its `consecutive_5xx` and `max_ejection_percent`.
  *
- * A balancer that ejects all backends serves no request; and where all fail, the fault is hardly with the backends. So there is a floor:
- * never more than a percentage of the members is ejected at a time. The first is ejected whatever the percentage, as Envoy did from the
- * beginning and now does with `always_eject_one_host`; but not if it is the only member.
+ * A balancer that ejects all backends serves nothing, and if all of them fail, the cause is probably elsewhere. The
+ * percentage of ejected members is therefore capped. The first member is ejected regardless of the cap, as Envoy
+ * originally did and now does with `always_eject_one_host`, unless it is the only member.
  *
- * **Promises** that a member is ejected directly when its last `failures` results were all failures, unless that many are ejected already;
- * and that at any time at most `mostEjected`(members) are. The caller decides how long a member is ejected.
+ * **Guarantees** that a member is ejected immediately after `failures` consecutive failures, unless the cap is reached,
+ * and that at most `mostEjected`(members) are ejected at any time. The caller decides how long an ejection lasts.
  *
- * | Envoy | here | shown by |
+ * | Envoy | result | shown by |
  * |---|---|---|
- * | a host is ejected after `consecutive_5xx` failures in a row, 5 unless given | so | `health-check/three`; otherwise `health-check/sabotage-unforgiving`, `health-check/sabotage-slow-ejection` |
- * | at most `max_ejection_percent` are, 10 % unless given | so, and the first whatever the percentage | `health-check/three`; otherwise `health-check/sabotage-no-floor` |
- * |  | a backend that fails fast draws all requests of a balancer that goes by connections, until it is ejected | `failing-fast/ejected`; otherwise `failing-fast/black-hole` |
+ * | a host is ejected after `consecutive_5xx` consecutive failures (default: 5) | confirmed | `health-check/three`; otherwise `health-check/sabotage-unforgiving`, `health-check/sabotage-slow-ejection` |
+ * | at most `max_ejection_percent` are ejected (default: 10 %) | confirmed, except that the first always is | `health-check/three`; otherwise `health-check/sabotage-no-floor` |
+ * |  | a backend that fails fast attracts all requests of a least-connections balancer, until it is ejected | `failing-fast/ejected`; otherwise `failing-fast/black-hole` |
  *
- * **Does not promise** that every failing member is ejected: at the floor it stays, and gets its share.
+ * **Does not guarantee** that every failing member is ejected: once the cap is reached, it stays and receives its
+ * share.
  *
- * **Costs** two numbers per backend, and no request of its own.
+ * **Costs** two numbers per backend, and no extra requests.
  *
- * **Not in Envoy**: that a single member is never ejected. Its statistical methods (success rate,
- * failure percentage) are left out.
+ * **Differences from Envoy.** A sole member is never ejected. The statistical methods (success rate, failure
+ * percentage) are not implemented.
  *
  * @module
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 
-/** The failures in a row of each member, and the names of those that are ejected. */
+/** The consecutive failures of each member, and the names of the ejected members. */
 export const Ejections = Schema.Struct({
   failures: Schema.Record(Schema.String, Schema.Int),
   ejected: Schema.Array(Schema.String),
 })
 
-/** The failures in a row of each member, and the names of those that are ejected. */
+/** The consecutive failures of each member, and the names of the ejected members. */
 export type Ejections = typeof Ejections.Type
 
-/** What {@link outlierEjection} gives. */
+/** An ejection policy, created by {@link outlierEjection}. */
 export interface OutlierEjection {
-  /** Nobody has failed. */
+  /** The initial state, with no failures. */
   readonly start: (members: ReadonlyArray<string>) => Ejections
-  /** A member has answered a request. */
+  /** Records a member's response to a request. */
   readonly answered: (state: Ejections, backend: string, succeeded: boolean) => Ejections
-  /** The time of a member's ejection is over. */
+  /** Ends a member's ejection. */
   readonly readmit: (state: Ejections, backend: string) => Ejections
-  /** How many of so many members may be ejected at a time. */
+  /** The maximum number of ejected members, given the number of members. */
   readonly mostEjected: (members: number) => number
 }
 
 /**
- * Outlier ejection.
+ * Creates an outlier ejection policy.
  *
- * @param options - `failures` in a row after which a member is ejected, from 1; `percent` of the members that may be ejected at a time, from 0
- *   to 100.
- * @throws InvalidDefinition when they are not such whole numbers.
+ * @param options - `failures`: the consecutive failures that eject a member, at least 1; `percent`: the maximum
+ *   percentage of ejected members, from 0 to 100.
+ * @throws InvalidDefinition when an option is out of range or not an integer.
  *
  * @example
  * ```ts

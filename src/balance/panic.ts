@@ -1,19 +1,21 @@
 /**
  * # Panic
  *
- * What to do when hardly any backend is healthy. To send all requests to the few that are left would bring these down too; and where all
- * look unhealthy, it is more likely that the health checks are at fault. So a balancer panics: below a threshold it disregards health, and
- * balances among all members. After Envoy's *panic threshold*, whose default is 50 %.
+ * Panic mode handles the case in which few backends are healthy. Sending all requests to the remaining ones would
+ * overload them too, and if all look unhealthy, the health checks are probably at fault. Below a threshold, the
+ * balancer therefore ignores health and uses all members. Follows Envoy's *panic threshold*, whose default is 50 %.
  *
- * **Promises** that the candidates are the healthy members if these are at least so many percent of all, and else all members. So with a
- * threshold above 0 there is always a backend to choose, and each backend gets at most the load of 100/`percent` of its usual share.
+ * **Guarantees** that the candidates are the healthy members if they make up at least `percent` of all, and otherwise
+ * all members. With a positive threshold there is always a candidate, and no backend receives more than 100/`percent`
+ * times its usual share.
  *
- * | Envoy | here | shown by |
+ * | Envoy | result | shown by |
  * |---|---|---|
- * | with fewer healthy hosts than the threshold, 50 % unless given, all are candidates | so | `health-check/two`; `health-check/sick-chosen` |
- * | a threshold of 0 turns it off | so, and there may be none to choose | `health-check/calm`; `health-check/nobody-left` |
+ * | if the healthy hosts are below the threshold (default: 50 %), all are candidates | confirmed | `health-check/two`; `health-check/sick-chosen` |
+ * | a threshold of 0 disables panic mode | confirmed; there may then be no candidate | `health-check/calm`; `health-check/nobody-left` |
  *
- * **Does not promise** that only healthy backends are chosen: in a panic, some requests fail that could have succeeded.
+ * **Does not guarantee** that only healthy backends are selected: in panic mode, some requests fail that could have
+ * succeeded.
  *
  * @module
  */
@@ -21,10 +23,10 @@ import { InvalidDefinition } from "../model/errors.ts"
 import type { Backend } from "./balancer.ts"
 
 /**
- * Who may be chosen.
+ * Creates a function that selects the candidates, with a panic threshold.
  *
- * @param percent - how many of the members must be healthy, from 0 (never panic) to 100.
- * @throws InvalidDefinition when that is no such whole number.
+ * @param percent - the percentage of members that must be healthy, from 0 (never panic) to 100.
+ * @throws InvalidDefinition when `percent` is out of range or not an integer.
  *
  * @example
  * ```ts

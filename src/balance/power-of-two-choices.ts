@@ -1,29 +1,30 @@
 /**
  * # The power of two choices
  *
- * Two backends at random, and of these the one that has less to do. After Azar, Broder, Karlin and Upfal, *Balanced allocations* (SIAM
- * Journal on Computing 29(1), 1999), and Mitzenmacher, *The power of two choices in randomized load balancing* (IEEE Transactions on
- * Parallel and Distributed Systems 12(10), 2001).
+ * Picks two backends at random, and sends the request to the less loaded one. Follows Azar, Broder, Karlin and Upfal,
+ * *Balanced allocations* (SIAM Journal on Computing 29(1), 1999), and Mitzenmacher, *The power of two choices in
+ * randomized load balancing* (IEEE Transactions on Parallel and Distributed Systems 12(10), 2001).
  *
- * **Promises** that a candidate with at least `x` requests is chosen with the probability `p²`, if `p` is the share of the candidates
- * that have so many: both dice must show one of these. So the fullest are avoided without being looked for: of *n* requests to *n*
- * backends, the one with most gets about ln ln *n* / ln 2, and with one choice ln *n* / ln ln *n*.
+ * **Guarantees** that if a fraction `p` of the candidates has at least `x` requests, one of them is selected with
+ * probability `p²`, since both samples must fall among them. The most loaded backends are thus avoided without a
+ * search. With *n* requests and *n* backends, the maximum load is about ln ln *n* / ln 2, compared with ln *n* / ln ln
+ * *n* for a single random choice.
  *
- * **Assumes** dice that are fair and independent, and that the caller reports the end of each request.
+ * **Assumes** uniform, independent random choices, and that the caller reports every completion.
  *
- * | the papers | here | shown by |
+ * | the papers | result | shown by |
  * |---|---|---|
- * | the fullest is chosen only if both dice show it | so | `anything-3`; otherwise `sabotage-first-of-two` |
- * |  | the backend with least to do need not be chosen | `not-the-least` |
- * |  | each gets requests again and again, unless the dice always show the same | `fair-dice-3`; `same-for-ever` |
+ * | the most loaded backend is selected only if both samples hit it | confirmed | `anything-3`; otherwise `sabotage-first-of-two` |
+ * |  | the least loaded backend need not be selected | `not-the-least` |
+ * |  | each backend receives requests infinitely often, unless the random choice never varies | `fair-dice-3`; `same-for-ever` |
  *
- * **Does not promise** that the backend with least to do is chosen, nor, whatever the dice show, any bound at all.
+ * **Does not guarantee** that the least loaded backend is selected, or any worst-case bound on the load.
  *
- * **Costs** one number per backend, two throws of the dice, and a look at two candidates. A view that is a little old does less harm than
- * to {@link leastConnections}: not all run to the same backend (Mitzenmacher, *How useful is old information?*, 2000). The weights do not
- * matter, unless they are 0.
+ * **Costs** one counter per backend, and two random samples and one comparison per request. Stale load information does
+ * less harm than with {@link leastConnections}, because balancers do not all select the same backend (Mitzenmacher,
+ * *How useful is old information?*, 2000). Non-zero weights are ignored.
  *
- * As in the papers, both dice may show the same backend. Of equals the first is taken.
+ * As in the papers, both samples can be the same backend. A tie goes to the first.
  *
  * @module
  */
@@ -31,7 +32,7 @@ import { balancer, equallyLikely } from "./balancer.ts"
 import { CountingState, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 
 /**
- * The power of two choices. The choice is what both dice show.
+ * The power of two choices. The choice is the pair of sampled backends.
  *
  * @example
  * ```ts

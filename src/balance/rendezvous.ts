@@ -1,28 +1,28 @@
 /**
  * # Rendezvous hashing
  *
- * Each backend and each key have a score together, and a key is served by the backend whose score with it is highest. After Thaler and
- * Ravishankar, *Using name-based mappings to increase hit rates* (IEEE/ACM Transactions on Networking 6(1), 1998; a technical report in
- * 1996), where it is called *highest random weight*.
+ * Each pair of a backend and a key has a score, and a key is served by the backend with the highest score. Follows
+ * Thaler and Ravishankar, *Using name-based mappings to increase hit rates* (IEEE/ACM Transactions on Networking 6(1),
+ * 1998; technical report 1996), who call it *highest random weight* (HRW).
  *
- * **Promises.** All balancers that know the same candidates choose the same one for a key, without a state and without talking to each
- * other, in whatever order they have learned of them. When a candidate goes, only its keys move, each to the one with the next highest
- * score; so they spread over all others. When one comes, keys move to it alone. Of *n* equal candidates each has 1/*n* of the keys, on
+ * **Guarantees.** Balancers with the same candidates, in any order, select the same backend for a key, without state or
+ * coordination. Removing a candidate moves only its keys, each to the backend with the next highest score, so they
+ * spread over all the others. Adding one moves keys only to it. Each of *n* equal candidates owns 1/*n* of the keys on
  * average.
  *
- * | the paper | here | shown by |
+ * | the paper | result | shown by |
  * |---|---|---|
- * | the highest score wins | so | `anything-4`; otherwise `sabotage-lowest` |
- * | only the keys of the backend that comes or goes move | so | `anything-4`; otherwise `sabotage-remainder`, `sabotage-by-place` |
- * |  | a backend that has keys gets requests again and again, if all keys are asked for | `all-keys-asked` |
+ * | the highest score wins | confirmed | `anything-4`; otherwise `sabotage-lowest` |
+ * | only the keys of an added or removed backend move | confirmed | `anything-4`; otherwise `sabotage-remainder`, `sabotage-by-place` |
+ * |  | a backend that owns keys receives requests infinitely often, if all keys are requested | `all-keys-asked` |
  *
- * **Assumes** that the hash function is as good as random.
+ * **Assumes** a hash function that behaves like a random one.
  *
- * **Does not promise** anything about the load: keys that are asked for often are served by one backend each.
+ * **Does not guarantee** anything about load: each hot key is served by a single backend.
  *
- * **Costs** no state, and a hash for each candidate per request. Jump hash and Maglev are faster where there are many.
+ * **Costs** no state, and one hash per candidate and request. Jump hash and Maglev are faster with many backends.
  *
- * **Not in the paper**: the hash function. The weights do not matter, unless they are 0.
+ * **Differences from the paper.** The hash function is ours. Non-zero weights are ignored.
  *
  * @module
  */

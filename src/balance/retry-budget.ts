@@ -1,34 +1,36 @@
 /**
  * # A budget of retries
  *
- * When a backend is slow, requests time out, and each that is tried again adds to what it has to do, for the first try is still at work
- * there. So the load doubles when it should go down. A budget lets few retries through however many requests fail. After Envoy's *retry
- * budget*, with its defaults of 20 % and at least 3; see also the *Site Reliability Engineering* book (Beyer et al., 2016), chapter 22.
+ * When a backend is slow, requests time out, and each retry adds to its load, because the first attempt is still
+ * running. The load thus doubles just when it should fall. A retry budget admits only a few retries, however many
+ * requests fail. Follows Envoy's *retry budget*, whose defaults are 20 % and a minimum of 3; see also *Site Reliability
+ * Engineering* (Beyer et al., 2016), chapter 22.
  *
- * **Promises** that at the moment at which a retry begins, the retries at work are at most the greater of `minimum` and `percent` of the requests at
- * work. Retries are among these requests, so the load is then at most 1 / (1 − `percent`/100) times what it would be without retries, or
- * `minimum` more: 1.25 times at 20 %, twice at 50 %.
+ * **Guarantees** that when a retry starts, the active retries are at most the greater of `minimum` and `percent` of the
+ * active requests. Retries count as requests, so the load is then at most 1 / (1 − `percent`/100) times the load
+ * without retries, or `minimum` more: 1.25 times at 20 %, and twice at 50 %.
  *
- * **Does not promise** any bound at 100 %. Nor one at other moments: requests that are answered leave the retries of others behind.
+ * **Does not guarantee** any bound at 100 %, or at other moments: when requests complete, the retries of others remain.
  *
- * | product | what a retry is counted against | here | shown by |
+ * | product | a retry is counted against | result | shown by |
  * |---|---|---|---|
- * | Envoy | a percentage of the requests that are active, with a minimum | so | `retrying/budget`, `retrying/budget-half` |
- * | | that this adds a percentage to the load | not so: retries allow retries | `retrying/budget-is-no-sum` |
- * | Finagle | deposits that each request makes over some time, and retries take out | not this one | |
+ * | Envoy | a percentage of the active requests, with a minimum | confirmed | `retrying/budget`, `retrying/budget-half` |
+ * | | the belief that this adds only that percentage to the load | refuted: retries make room for more retries | `retrying/budget-is-no-sum` |
+ * | Finagle | a token bucket into which requests deposit over time, and from which retries withdraw | not implemented here | |
  *
- * **Does not promise** that a request is tried again: where many fail, most are not.
+ * **Does not guarantee** that a request is retried: if many fail, most are not.
  *
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
 
 /**
- * Whether a request may be tried again.
+ * Creates a function that decides whether a request may be retried.
  *
- * @param budget - `percent` of the requests at work that may be retries, and the `minimum` of them that may always be.
- * @returns a function of the numbers of `requests` and of `retries` at work before this one.
- * @throws InvalidDefinition when they are no whole numbers from 0.
+ * @param budget - `percent`: the maximum percentage of active requests that are retries; `minimum`: the number of
+ *   retries that is always allowed.
+ * @returns a function of the numbers of active `requests` and `retries`, excluding this one.
+ * @throws InvalidDefinition when a number is not a non-negative integer.
  *
  * @example
  * ```ts

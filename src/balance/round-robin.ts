@@ -1,31 +1,31 @@
 /**
  * # Round robin
  *
- * Each backend in turn. The oldest way to balance load, and the default of most proxies; the name comes from time-sharing
- * (Kleinrock, *Analysis of a time-shared processor*, 1964).
+ * Sends requests to each backend in turn. It is the oldest load balancing algorithm, and the default of most proxies.
+ * The name comes from time-sharing (Kleinrock, *Analysis of a time-shared processor*, 1964).
  *
- * **Promises.** While the candidates stay the same, in every window of successive requests the numbers that two candidates have got differ
- * by at most 1. A change of membership does not begin from the front: the backend that was next is next.
+ * **Guarantees.** While the candidates are stable, the request counts of any two differ by at most 1 in every window of
+ * consecutive requests. A membership change does not restart the rotation: the backend that was next stays next.
  *
- * | what is said of it | here | shown by |
+ * | common claim | result | shown by |
  * |---|---|---|
- * | each has its turn | so: the numbers of two that stay differ by at most 1, in every window | `stable`, `sick`, `dying`; otherwise `sabotage-first-healthy` |
- * | a change of the list does no harm | if the place of the next is corrected | `changing`; otherwise `restarts`, `sabotage-leaves-gap` |
- * | so each gets requests again and again | so, where others get sick and die. A backend that leaves and comes back stands behind all others, and so before the first: two that do that again and again pass over a third | `sick`, `dying`; `others-rejoin` |
+ * | each backend gets its turn | confirmed: the counts of two stable backends differ by at most 1 in every window | `stable`, `sick`, `dying`; otherwise `sabotage-first-healthy` |
+ * | changing the list is harmless | only if the position of the next backend is adjusted | `changing`; otherwise `restarts`, `sabotage-leaves-gap` |
+ * | each backend receives requests infinitely often | confirmed when others become unhealthy or die. A rejoining backend is appended, which puts it just before the first, so two that rejoin repeatedly can starve a third | `sick`, `dying`; `others-rejoin` |
  *
- * **Assumes** that requests cost about the same, and backends are equally fast.
+ * **Assumes** that requests cost about the same, and that backends are equally fast.
  *
- * **Does not promise** anything about the load: a slow backend gets as many requests as a fast one, and they pile up there. Several
- * balancers do not know of each other, and nor do the numbers of one tell anything about a window in which the candidates change.
+ * **Does not guarantee** anything about load: a slow backend receives as many requests as a fast one, and they queue up
+ * there. Separate balancers do not coordinate, and the bound does not apply to a window in which the candidates change.
  *
- * **Costs** one number as state, and a step over those that may not be chosen. The weights do not matter, unless they are 0.
+ * **Costs** one index as state, and a step per skipped backend. Non-zero weights are ignored.
  *
  * @module
  */
 import { Schema } from "effect"
 import { balancer, type RoutedRequest } from "./balancer.ts"
 
-/** The members in their order, and the place of the one whose turn it is. */
+/** The members in order, and the index of the next one. */
 export const RoundRobinState = Schema.Struct({ members: Schema.Array(Schema.String), next: Schema.Int })
 
 type State = typeof RoundRobinState.Type

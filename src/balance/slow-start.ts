@@ -1,18 +1,18 @@
 /**
  * # Slow start
  *
- * A backend that has just come is cold: its caches are empty, its code is not compiled, its connections are not open. So it gets little at
- * first, and more step by step. After Envoy's *slow start* with its default aggression of 1, and nginx's `slow_start`: the weight grows
- * linearly over a window.
+ * A new backend is cold: its caches are empty, its code is not yet compiled, and its connections are not open. Slow
+ * start increases its weight linearly over a window. Follows Envoy's *slow start*, with the default aggression of 1,
+ * and nginx's `slow_start`.
  *
- * **Promises** that a backend which came `age` steps ago has the weight `weight · max(minimum, age)` for an age up to `window`, and from
- * then on `weight · window`: so of equal backends, a new one gets from `minimum/window` to all of a full share, and never less than before. A
- * backend with a positive weight never has the weight 0.
+ * **Guarantees** that a backend that joined `age` steps ago has the weight `weight · max(minimum, age)` up to the age
+ * `window`, and `weight · window` afterwards. Among equal backends, a new one thus ramps up monotonically from
+ * `minimum/window` of a share to a full share. A positive weight never becomes 0.
  *
- * **Assumes** a balancer that goes by weights, and that others are there: where all are new, all have the same small weight, and none gets
- * less.
+ * **Assumes** a weighted balancer, and that other backends are warm. If all are new, all have the same small weight,
+ * and none is spared.
  *
- * **Not in Envoy**: weights are whole numbers, so all are multiplied by the steps of the window.
+ * **Differences from Envoy.** Weights are integers, so all are multiplied by the number of steps in the window.
  *
  * @module
  */
@@ -20,10 +20,10 @@ import { InvalidDefinition } from "../model/errors.ts"
 import type { Backend } from "./balancer.ts"
 
 /**
- * The weight of a backend, by its age.
+ * Creates a function that computes a backend's weight from its age.
  *
- * @param options - `window`: after so many steps it has its full weight; `minimum`: the steps with which it begins.
- * @throws InvalidDefinition unless they are whole numbers with 1 ≤ `minimum` ≤ `window`.
+ * @param options - `window`: the number of steps until it has its full weight; `minimum`: the step at which it starts.
+ * @throws InvalidDefinition unless both are integers with 1 ≤ `minimum` ≤ `window`.
  *
  * @example
  * ```ts

@@ -1,35 +1,39 @@
 /**
  * # Smooth weighted round robin
  *
- * Round robin for backends of different strength, without bursts: with the weights 5, 1, 1 it goes a a b a c a a, and not a a a a a b
- * c. After nginx (Maxim Dounin, *Upstream: smooth weighted round-robin balancing*, 2012), where it is the default.
+ * Weighted round robin without bursts: the weights 5, 1, 1 give a a b a c a a instead of a a a a a b c. Follows nginx
+ * (Maxim Dounin, *Upstream: smooth weighted round-robin balancing*, 2012), where it is the default.
  *
- * Each candidate has a *current weight*. With each request, it grows by the weight of the candidate; the greatest is chosen, and goes
- * down by the sum of all weights. So a current weight is what a backend is owed, in units of a request divided by that sum.
+ * Each candidate has a *current weight*, which grows by its weight on every request. The candidate with the highest is
+ * selected, and its current weight is reduced by the total weight. A current weight is thus a backend's credit, in
+ * requests multiplied by the total weight.
  *
- * **Promises.** While the candidates and their weights stay the same, with `n` of them and `W` as the sum of their weights:
+ * **Guarantees.** While the `n` candidates and their weights, with the total `W`, are stable:
  *
- * - in every window of `W` successive requests from the start, each is chosen exactly as often as its weight says;
- * - of the first `k` requests, a candidate with the weight `w` gets less than `k·w/W + 1`, and at least `k·w/W − (H(n) − 1)`, where
- *   `H(n) = 1 + 1/2 + … + 1/n`. So in *every* window it is less than `H(n)` requests away from its share.
+ * - in every window of `W` consecutive requests from the start, each candidate is selected exactly as many times as its
+ *   weight;
+ * - of the first `k` requests, a candidate with the weight `w` receives fewer than `k·w/W + 1`, and at least
+ *   `k·w/W − (H(n) − 1)`, where `H(n) = 1 + 1/2 + … + 1/n`. In *every* window it is therefore less than `H(n)` requests
+ *   from its share.
  *
- * The second is the bound of Adler, Berenbrink, Friedetzky, Goldberg, Goldberg and Paterson (*A proportionate fair scheduling rule with
- * good worst-case performance*, SPAA 2003), which studies the same rule for processors. It follows by induction from this: together, any `k` of
- * the current weights are at most `k·(H(n) − H(k))·W`.
+ * The second bound is due to Adler, Berenbrink, Friedetzky, Goldberg, Goldberg and Paterson (*A proportionate fair
+ * scheduling rule with good worst-case performance*, SPAA 2003), who study the same rule for processors. It follows by
+ * induction from the invariant that any `k` current weights sum to at most `k·(H(n) − H(k))·W`.
  *
- * | nginx | here | shown by |
+ * | nginx | result | shown by |
  * |---|---|---|
- * | each has its share in every round | so, while the candidates stay the same | `stable-5-1-1`; otherwise `sabotage-unweighted`; after a change not, `after-recovery-2-1-1` |
- * | without bursts | so | `stable-5-1-1`; otherwise `sabotage-bursts` |
- * |  | each gets requests again and again, also where others leave and come back: what it is owed grows | `others-rejoin-1-1-1`; otherwise `sabotage-owed-nothing` |
+ * | each backend gets its share in every round | confirmed, while the candidates are stable | `stable-5-1-1`; otherwise `sabotage-unweighted`; not after a change, `after-recovery-2-1-1` |
+ * | there are no bursts | confirmed | `stable-5-1-1`; otherwise `sabotage-bursts` |
+ * |  | each backend receives requests infinitely often, even if others leave and rejoin, because its credit grows | `others-rejoin-1-1-1`; otherwise `sabotage-owed-nothing` |
  *
- * **Does not promise** either of these across a change of the candidates. A backend that is out keeps its current weight, as in nginx, and
- * gets what it was owed when it is back.
+ * **Does not guarantee** either bound across a change of candidates. As in nginx, an unavailable backend keeps its
+ * current weight, and collects that credit when it returns.
  *
- * **Costs** one number per member, and a look at each candidate per request.
+ * **Costs** one number per member, and a scan of the candidates per request.
  *
- * **Not in nginx**: a backend that joins begins with 0, and no other is touched; there, a new configuration begins anew. Nginx also lowers
- * the weight of a backend that fails for a while; here the caller does that, for it makes the list of candidates.
+ * **Differences from nginx.** A joining backend starts at 0 and the others are unaffected, whereas nginx resets all on
+ * a new configuration. nginx also temporarily lowers the weight of a failing backend; here the caller does that, since
+ * it supplies the candidates.
  *
  * @module
  */

@@ -1,30 +1,31 @@
 /**
  * # Uniform random
  *
- * Any backend, each as likely as the others. It needs no state, so any number of balancers do together what one would do.
+ * Selects a backend uniformly at random. It has no state, so any number of balancers together behave like one.
  *
- * **Promises** for each request that every candidate is chosen with the same probability, independently of all that was before.
+ * **Guarantees** that for each request, every candidate is selected with the same probability, independently of earlier
+ * requests.
  *
- * **Assumes** dice that are fair and independent. A remainder of a random number is not fair unless the numbers are a multiple of the
- * candidates: of 256 values and 3 candidates, the first gets 86.
+ * **Assumes** uniform, independent random choices. A random number modulo the candidate count is biased unless its
+ * range is a multiple of that count: of 256 values and 3 candidates, the first gets 86.
  *
- * | what is said of it | here | shown by |
+ * | common claim | result | shown by |
  * |---|---|---|
- * | all are equally likely | so | `anything`; a remainder is not fair, `sabotage-remainder` |
- * | in the long run all get the same | with probability 1, and with no bound: dice may show one backend for ever | `fair-dice`; `uneven`, `same-for-ever` |
+ * | all backends are equally likely | confirmed | `anything`; modulo bias in `sabotage-remainder` |
+ * | in the long run all receive the same | with probability 1, but without a bound: the same backend can be selected forever | `fair-dice`; `uneven`, `same-for-ever` |
  *
- * **Does not promise** any bound for what a backend gets: of *n* requests to *n* backends, the one with most gets about ln *n* / ln ln
- * *n* (Azar, Broder, Karlin and Upfal, *Balanced allocations*, SIAM Journal on Computing 29(1), 1999). See
- * {@link powerOfTwoChoices}, which is nearly as cheap.
+ * **Does not guarantee** any bound on a backend's load. With *n* requests and *n* backends, the maximum load is about
+ * ln *n* / ln ln *n* (Azar, Broder, Karlin and Upfal, *Balanced allocations*, SIAM Journal on Computing 29(1), 1999).
+ * See {@link powerOfTwoChoices}, which is nearly as cheap.
  *
- * **Costs** no state, and one throw of the dice. The weights do not matter, unless they are 0.
+ * **Costs** no state, and one random choice per request. Non-zero weights are ignored.
  *
  * @module
  */
 import { Schema } from "effect"
 import { balancer, equallyLikely, type Membership } from "./balancer.ts"
 
-/** The members, and no more. */
+/** The state of a balancer that tracks only its members. */
 export const MembersOnly = Schema.Struct({ members: Schema.Array(Schema.String) })
 
 /**

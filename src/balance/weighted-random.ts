@@ -1,23 +1,23 @@
 /**
  * # Weighted random
  *
- * Any backend, as likely as its weight says. It is to {@link uniformRandom} what {@link smoothWeightedRoundRobin} is to
- * {@link roundRobin}, without a state.
+ * Selects a backend at random, with a probability proportional to its weight. It is the stateless counterpart of
+ * {@link smoothWeightedRoundRobin}, as {@link uniformRandom} is of {@link roundRobin}.
  *
- * **Promises** for each request that a candidate with the weight `w` is chosen with the probability `w/W`, if `W` is the sum of the
- * weights of all candidates, independently of all that was before.
+ * **Guarantees** that for each request, a candidate with the weight `w` is selected with probability `w/W`, where `W`
+ * is the candidates' total weight, independently of earlier requests.
  *
- * **Assumes** dice that are fair and independent.
+ * **Assumes** uniform, independent random numbers.
  *
- * | what is said of it | here | shown by |
+ * | common claim | result | shown by |
  * |---|---|---|
- * | each is as likely as its weight says | so | `anything-2-1-1`; otherwise `sabotage-unweighted` |
- * | in the long run each has its share | with probability 1, and with no bound: dice may show one backend for ever | `fair-dice-2-1-0`; `far-off`, `same-for-ever` |
+ * | each backend's probability matches its weight | confirmed | `anything-2-1-1`; otherwise `sabotage-unweighted` |
+ * | in the long run each receives its share | with probability 1, but without a bound: the same backend can be selected forever | `fair-dice-2-1-0`; `far-off`, `same-for-ever` |
  *
- * **Does not promise** any bound for what a backend gets in a window: the difference from its share grows with the square root of the
- * number of requests.
+ * **Does not guarantee** any bound within a window: a backend's deviation from its share grows with the square root of
+ * the number of requests.
  *
- * **Costs** no state, and one throw of the dice.
+ * **Costs** no state, and one random choice per request.
  *
  * @module
  */

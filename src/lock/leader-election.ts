@@ -69,7 +69,7 @@ export class NoTimeToStepDown extends Data.TaggedError("NoTimeToStepDown")<{
 }> {
   override get message(): string {
     const after = this.retryPeriod + this.renewDeadline
-    return `a leader may receive a renewal late, and steps down ${after} ticks after that, when its lease of ${this.duration}` +
+    return `a leader may receive a renewal late, and steps down ${after} ticks after that, when its lease of ${this.duration} ` +
       `may have expired for others; ${
         this.least === Infinity ? "no duration is safe with these clocks" : `give a duration of ${this.least} or more`
       }, or set mayOverlap to allow it`
@@ -82,7 +82,7 @@ export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
   readonly retryPeriod: number
 }> {
   override get message(): string {
-    return `a leader steps down although nothing fails: it tries to renew its lease for ${this.renewDeadline} ticks, and polls the record every` +
+    return `a leader steps down although nothing fails: it tries to renew its lease for ${this.renewDeadline} ticks, and polls the record every ` +
       `${this.retryPeriod}; give a renewDeadline of more than 1.2 × the retryPeriod, as client-go requires`
   }
 }

@@ -35,7 +35,7 @@ export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
     const remedy = this.least === Infinity
       ? "give the clock jumps a finite total"
       : `give a lease of ${this.least} or more`
-    return `a lease of ${this.lease} ticks may expire at the server while a client still relies on it for its term of ${this.term}, with` +
+    return `a lease of ${this.lease} ticks may expire at the server while a client still relies on it for its term of ${this.term}, with ` +
       `these clocks; ${remedy}, or set mayOverlap to allow it`
   }
 }

@@ -1,18 +1,18 @@
 /**
- * How the pages of load balancers tell a trace: each server has a lane, and each request goes to one of them.
+ * The narration that the load balancer pages share: each server has a lane, and each request goes to one of them.
  *
  * @module
  */
 import type { ToldProtocol } from "../../suite-definition/protocol-page.ts"
 
-/** The server to which a request goes in a step, if one does. */
+/** The server that receives a request in a step, if any. */
 export const chosenIn = ({ after, before }: { readonly after: any; readonly before: any }): string | undefined =>
   Object.keys(after.load).find((backend) => after.load[backend] > before.load[backend])
 
-/** How many requests each server has had since the counting began. */
+/** The number of requests that a server has received in the current window. */
 export const hasHad = ({ served }: any, backend: string): string => String(served[backend] ?? "–")
 
-/** How a load balancer is told, whatever its algorithm. */
+/** The lanes, state columns and sentences for any load balancer. */
 export const balancerLook = {
   parties: {
     names: ({ load }) => Object.keys(load),
@@ -26,31 +26,31 @@ export const balancerLook = {
       : load[backend] > 0
       ? "waits"
       : "free",
-  looks: { waits: "at work", undone: "sick" },
-  state: { "has to do": ({ load }, backend) => String(load[backend]) },
+  looks: { waits: "busy", undone: "unhealthy" },
+  state: { "active requests": ({ load }, backend) => String(load[backend]) },
   words: {
     start: "The servers are ready.",
     request: (happening) => {
       const chosen = chosenIn(happening)
-      return chosen === undefined ? "A request comes, and is refused." : `A request comes, and goes to ${chosen}.`
+      return chosen === undefined ? "A request is rejected." : `A request is routed to ${chosen}.`
     },
-    release: ({ args }) => `${args["backend"]} has answered.`,
-    leave: ({ args }) => `${args["backend"]} is taken out.`,
-    join: ({ args }) => `${args["backend"]} comes back.`,
-    fail: ({ args }) => `${args["backend"]} gets sick.`,
-    recover: ({ args }) => `${args["backend"]} is well again.`,
-    die: ({ args }) => `${args["backend"]} dies.`,
-    begin: "We count from here.",
+    release: ({ args }) => `${args["backend"]} completes a request.`,
+    leave: ({ args }) => `${args["backend"]} is removed.`,
+    join: ({ args }) => `${args["backend"]} rejoins.`,
+    fail: ({ args }) => `${args["backend"]} becomes unhealthy.`,
+    recover: ({ args }) => `${args["backend"]} recovers.`,
+    die: ({ args }) => `${args["backend"]} crashes.`,
+    begin: "A new counting window starts.",
   },
   claims: {
-    onlyHealthy: "the sick get nothing",
+    onlyHealthy: "unhealthy servers receive no requests",
     served: "each request is served",
-    nobodyStarves: "each gets requests again and again",
-    evenly: "no one gets more than one request more than another",
-    proportionally: "each is near its share",
-    asLikelyAsWeighted: "each is as likely as it should be",
-    accounted: "the balancer knows what each has to do",
-    leastLoaded: "the server with least to do is chosen",
+    nobodyStarves: "every server receives requests infinitely often",
+    evenly: "request counts differ by at most one",
+    proportionally: "every server stays close to its share",
+    asLikelyAsWeighted: "each server's probability matches its weight",
+    accounted: "the balancer's counts match the actual load",
+    leastLoaded: "the least loaded server is selected",
   },
 } as const satisfies ToldProtocol & {
   readonly claims: { readonly [property: string]: string }

@@ -1,5 +1,5 @@
 /**
- * What suites of load balancers are written with: a balancer among backends, what happens to these, and what is another balancer than its own.
+ * The building blocks of the load balancer suites: a balancer with its backends, their events, and seeded bugs.
  *
  * @module
  */
@@ -8,24 +8,24 @@ import { type Backend, backends, type Balancer, type Membership } from "../../..
 import { names } from "../../../src/index.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 
-/** What is not as the suite has it unless given. */
+/** Overrides of a suite's default environment. */
 export interface Surroundings<S extends Membership, C> extends Timing, Partial<Omit<LoadBalancing<S, C>, "window">> {
   readonly window?: LoadBalancing<S, C>["window"] | undefined
-  /** What the balancer does instead, as its author might think. */
+  /** Replacements for the balancer's functions, to seed a bug. */
   readonly change?: Partial<Balancer<S, C>> | ((balancer: Balancer<S, C>) => Partial<Balancer<S, C>>)
 }
 
-/** Backends `b1`, `b2`, …: so many that are alike, or one for each weight. */
+/** Backends `b1`, `b2`, …: this number of equal ones, or one per weight. */
 export const weighted = (weights: number | ReadonlyArray<number>): ReadonlyArray<Backend> =>
   typeof weights === "number"
     ? backends(Object.fromEntries(names("b", weights).map((name) => [name, 1])))
     : backends(Object.fromEntries(weights.map((weight, index) => [`b${index + 1}`, weight])))
 
 /**
- * What the suite of a balancer makes its rows with: see {@link claims}.
+ * The row constructors of a balancer's suite; see {@link claims}.
  *
  * @param definitionOf - the balancer and its backends, with these constants.
- * @param all - whatever is claimed of it.
+ * @param all - all properties of the balancer.
  */
 export const balancing = <K, S extends Membership, C>(
   definitionOf: (constants: K) => LoadBalancing<S, C>,

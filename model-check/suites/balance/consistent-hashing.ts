@@ -1,5 +1,5 @@
 /**
- * Consistent hashing, without and with a bound for the loads; and ways to break it.
+ * The suite for consistent hashing, with and without a load bound. Seeded bugs follow.
  *
  * @module
  */
@@ -22,8 +22,8 @@ import { consistentHashingPage } from "./consistent-hashing/page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),
-  keys: atLeast(1, "different keys"),
-  inFlight: atLeast(1, "requests at work at once"),
+  keys: atLeast(1, "distinct keys"),
+  inFlight: atLeast(1, "maximum active requests"),
   percent: atLeast(100, "the bound, as a percentage of the average"),
 }
 
@@ -66,7 +66,7 @@ export const consistentHashingSuite: Suite = suite({
   name: "balance/consistent-hashing",
   page: consistentHashingPage,
   aliases: ["consistent-hashing"],
-  description: "Consistent hashing with bounded loads among backends that come and go, get sick and die",
+  description: "Consistent hashing with bounded loads, while backends join, leave, become unhealthy and crash",
   source: "Mirrokni, Thorup and Zadimoghaddam, Consistent hashing with bounded loads (2016)",
   constants,
   configurations: [
@@ -82,16 +82,16 @@ export const consistentHashingSuite: Suite = suite({
     holds("bounded-2", { ...base, backends: 2, inFlight: 5 }, bounded, 348, 3057, 11),
     holds("bounded-3", { ...base, inFlight: 3 }, bounded, 1740, 18475, 12),
     holds("tight-3", { ...base, inFlight: 3, percent: 100 }, bounded, 1740, 18475, 12),
-    // The claim of the paper, where balls are moved when others are taken away: that nobody is ever above the bound.
+    // The paper's claim that no backend is ever above the bound. It relies on moving items when others are removed.
     violating("above-after-release", base, "alwaysWithinBound", 4, {}),
-    // The claim that only the keys of who comes or goes move, made of a balancer with a bound.
+    // The claim that only the keys of an added or removed backend move, for a balancer with a bound.
     violating("full-moves", { ...base, keys: 12 }, "onlyItsKeysMove", 2, { events: ["fail"] }),
-    // The bound, of a balancer that has none: a key that everybody asks for.
+    // The load bound, for a balancer without one: all requests have the same hot key.
     violating("no-bound", { ...base, keys: 1 }, "givenWithinBound", 2, withoutBound),
     violating("one-key-asked", { ...base, keys: 1 }, "nobodyStarves", 2, withoutBound),
-    // What is over is not counted off: the bound grows with all that was ever asked.
+    // Completed requests are not subtracted, so the bound grows with every request ever made.
     violating("sabotage-leak", base, "accounted", 2, { change: () => ({ release: (state) => state }) }),
-    // The request that comes is not counted: the bound is that of those before it, and the first fits nowhere.
+    // The new request is not counted in the bound, so the first request fits nowhere.
     violating("sabotage-late-count", base, "served", 1, {
       change: ({ choose }) => ({
         choose: (state, request) => {
@@ -102,7 +102,7 @@ export const consistentHashingSuite: Suite = suite({
         },
       }),
     }),
-    // One more than the bound is let in.
+    // A backend accepts one request more than the bound.
     violating("sabotage-one-more", { ...base, percent: 100 }, "givenWithinBound", 2, {
       change: ({ choose }) => ({
         choose: (state, request) => {
@@ -120,7 +120,7 @@ export const consistentHashingSuite: Suite = suite({
         },
       }),
     }),
-    // The remainder of the hash says who serves a key: almost all keys move with each change.
+    // The hash modulo the backend count selects the backend, so almost all keys move on each change.
     violating("sabotage-remainder", { ...base, keys: 12 }, "onlyItsKeysMove", 1, {
       events: ["fail"],
       change: ({ choose }) => ({
@@ -131,7 +131,7 @@ export const consistentHashingSuite: Suite = suite({
         },
       }),
     }),
-    // A backend is on the circle, and nobody asks whether it is healthy.
+    // The ring lookup ignores health.
     violating("sabotage-blind", base, "onlyHealthy", 2, {
       events: ["fail"],
       change: ({ choose }) => ({

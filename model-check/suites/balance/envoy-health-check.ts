@@ -1,5 +1,5 @@
 /**
- * Health checks as Envoy has them; and ways to break them.
+ * The suite for Envoy's health checks, with seeded bugs.
  *
  * @module
  */
@@ -13,8 +13,8 @@ import { showing } from "../sabotage.ts"
 import { envoyHealthCheckPage } from "./envoy-health-check/page.ts"
 
 const constants = {
-  unhealthyThreshold: atLeast(1, "failed probes in a row that make a backend unhealthy"),
-  healthyThreshold: atLeast(1, "successful probes in a row that make it healthy"),
+  unhealthyThreshold: atLeast(1, "consecutive failed probes that make a backend unhealthy"),
+  healthyThreshold: atLeast(1, "consecutive successful probes that make a backend healthy"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -33,26 +33,26 @@ const broken =
     return showing(probed, asProbed(probed), claim)
   }
 
-/** An answer that says no is one failure among others, as for HAProxy. */
+/** An unexpected response counts as an ordinary failure, as in HAProxy. */
 const countsAnswers = broken("obeyed", ({ healthyThreshold, unhealthyThreshold }) => {
   const counted = healthCheck({ fall: unhealthyThreshold, rise: healthyThreshold })
   return { probed: (health, result) => counted(health, result === "success") }
 })
 
-/** One time-out is enough, whatever the threshold. */
+/** One timeout marks a backend unhealthy, regardless of the threshold. */
 const hasty = broken("patient", ({ healthyThreshold }) => envoyHealthCheck({ unhealthyThreshold: 1, healthyThreshold }))
 
-/** One more failure is needed than the threshold says. */
+/** It takes one failure more than the threshold. */
 const late = broken(
   "prompt",
   ({ healthyThreshold, unhealthyThreshold }) =>
     envoyHealthCheck({ unhealthyThreshold: unhealthyThreshold + 1, healthyThreshold }),
 )
 
-/** At the start as many successes are needed as later. */
+/** A new backend needs the full number of successes. */
 const slowStart = broken("firstDecides", () => ({ start: { healthy: false, against: 0 } }))
 
-/** One success is enough for a backend that has never been healthy, however often it has failed. */
+/** One success suffices for a backend that has never been healthy, however often it has failed. */
 const forgetsFailures = broken("patient", (_, { probed, start }) => ({
   probed: (health, result) =>
     !health.healthy && health.against === start.against && result !== "success" ? health : probed(health, result),
@@ -65,7 +65,7 @@ export const envoyHealthCheckSuite: Suite = suite({
   name: "balance/envoy-health-check",
   page: envoyHealthCheckPage,
   aliases: ["envoy-health-check"],
-  description: "Health checks that obey an answer at once, and count what may be chance",
+  description: "Health checks that act immediately on an unexpected response, and count transient failures",
   source: "The documentation of Envoy: health checking",
   constants,
   configurations: [

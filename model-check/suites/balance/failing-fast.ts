@@ -1,6 +1,6 @@
 /**
- * A backend that fails fast draws all requests of a balancer that goes by connections, and not of one that takes turns; and what ejection
- * does about it.
+ * The suite for a backend that fails fast. It attracts all requests under least connections but not under round robin,
+ * and ejection limits the damage.
  *
  * @module
  */
@@ -14,8 +14,8 @@ import { failingFastPage } from "./failing-fast/page.ts"
 
 const constants = {
   backends: atLeast(2, "backends, of which the last is broken"),
-  inFlight: atLeast(1, "requests at work at once"),
-  mayFail: atLeast(0, "how many requests in a row may fail"),
+  inFlight: atLeast(1, "maximum active requests"),
+  mayFail: atLeast(0, "maximum consecutive failed requests"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -36,16 +36,16 @@ const among = (
   return system.model({ fewFail: system.fewFail })
 }
 
-/** Everybody in turn, also the one that is broken. */
+/** Round robin, which includes the broken backend. */
 const inTurn = (constants: Constants): Model<any> => among(constants, roundRobin)
 
-/** Whoever fails twice in a row is ejected. */
+/** A backend is ejected after two consecutive failures. */
 const ejected = (constants: Constants): Model<any> => among(constants, leastConnections, 2)
 
-/** Whoever has least to do: that is always the one that is broken. */
+/** Least connections, which always finds the broken backend idle. */
 const blackHole = (constants: Constants): Model<any> => among(constants, leastConnections)
 
-/** Whoever fails is ejected, but after three failures. */
+/** A backend is ejected only after three consecutive failures. */
 const ejectedLate = (constants: Constants): Model<any> => among(constants, leastConnections, 3)
 
 /** The suite `failing-fast`. */
@@ -53,7 +53,7 @@ export const failingFastSuite: Suite = suite({
   name: "balance/failing-fast",
   page: failingFastPage,
   aliases: ["failing-fast"],
-  description: "A backend that fails at once has never anything to do, and draws all requests",
+  description: "A backend that fails immediately looks idle, and attracts all requests",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 20, Load balancing in the datacenter",
   constants,
   configurations: [

@@ -1,5 +1,6 @@
 /**
- * HAProxy's round robin: near its shares while the candidates stay the same, but for some weights; and ways to break it.
+ * The suite for HAProxy's round robin. With stable candidates it stays close to the shares, except for some weights.
+ * Seeded bugs follow.
  *
  * @module
  */
@@ -14,7 +15,7 @@ import { haproxyRoundRobinPage } from "./haproxy-round-robin/page.ts"
 
 const constants = {
   weights: Schema.Array(Schema.Int).annotate({ description: "the weight of each backend" }),
-  scale: atLeast(1, "requests in a round for each unit of weight: 16 in HAProxy"),
+  scale: atLeast(1, "requests per unit of weight in a round; 16 in HAProxy"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -44,7 +45,7 @@ export const haproxyRoundRobinSuite: Suite = suite({
   name: "balance/haproxy-round-robin",
   page: haproxyRoundRobinPage,
   aliases: ["haproxy-round-robin"],
-  description: "HAProxy's weighted round robin among backends that come and go, get sick, and die",
+  description: "HAProxy's weighted round robin, while backends join, leave, become unhealthy and crash",
   source: "Tarreau, Fast Weighted Round Robin (HAProxy, 2009)",
   constants,
   configurations: [
@@ -56,7 +57,7 @@ export const haproxyRoundRobinSuite: Suite = suite({
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1], scale: 1 }, othersRejoin, 1530, 6121, 19),
     violated("short-3-3-2", { weights: [3, 3, 2], scale: 1 }, sharesAlone(), "proportionally", 31),
     violated("after-recovery-2-1", { weights: [2, 1], scale: 16 }, sharesAlone("fail"), "proportionally", 40),
-    // What is rounded off does not count the next time: whoever is due at every 5/3 requests gets every request.
+    // Rounding errors are not carried over, so a backend that is due every 5/3 requests receives all of them.
     violating("sabotage-rounded-off", { weights: [3, 2], scale: 1 }, "proportionally", 7, {
       change: ({ choose }) => ({
         choose: (state, request) => {
@@ -67,14 +68,14 @@ export const haproxyRoundRobinSuite: Suite = suite({
     }),
     // The weights are ignored: plain round robin.
     violating("sabotage-unweighted", { weights: [5, 1, 1], scale: 1 }, "proportionally", 10, { balancer: roundRobin }),
-    // It looks at when its members are due, and not at whether they are healthy.
+    // The balancer selects by due time and ignores health.
     violating("sabotage-blind", { weights: [1, 1], scale: 1 }, "onlyHealthy", 2, {
       events: ["fail"],
       change: ({ choose }) => ({
         choose: (state, request) => choose(state, { ...request, candidates: backends({ b1: 1, b2: 1 }) }, null),
       }),
     }),
-    // Who is due first refuses the request if it is not healthy.
+    // The request is rejected if the backend that is due first is unhealthy.
     violating("sabotage-refusing", { weights: [1, 1], scale: 1 }, "served", 2, {
       events: ["fail"],
       change: ({ choose }) => ({
@@ -86,7 +87,7 @@ export const haproxyRoundRobinSuite: Suite = suite({
         },
       }),
     }),
-    // The requests are not counted: the first that was due is so for ever.
+    // Requests are not counted, so the first due backend stays due forever.
     violating("sabotage-stands-still", { weights: [2, 1], scale: 1 }, "nobodyStarves", 2, {
       window: undefined,
       change: ({ choose }) => ({ choose: (state, request) => ({ ...choose(state, request, null), state }) }),

@@ -1,5 +1,5 @@
 /**
- * How the pages of balancers that hash tell a trace: what matters is which keys each server has, and which of them move.
+ * The narration that the pages of hashing balancers share: the keys that each server owns, and those that move.
  *
  * @module
  */
@@ -14,7 +14,7 @@ type Choosing = Pick<Balancer<any, null>, "choose">
 /** The keys that are shown: more than there are in a model, for few of them say little of how many move. */
 const KEYS = names("k", 24)
 
-/** How a balancer that hashes is told. */
+/** The lanes, state columns and sentences for a hashing balancer. */
 export const hashingLook = ({ choose }: Choosing) => {
   const homeOf = ({ balancer, status }: any, key: string): string | null => {
     const healthy = Object.keys(status).filter((name) => status[name] === "healthy")
@@ -31,7 +31,7 @@ export const hashingLook = ({ choose }: Choosing) => {
   return {
     ...balancerLook,
     state: {
-      "has the keys": (s, backend) =>
+      keys: (s, backend) =>
         KEYS.filter((key) => homeOf(s, key) === backend).map((key) => key.slice(1)).join(", ") || "–",
     },
     words: {
@@ -40,32 +40,32 @@ export const hashingLook = ({ choose }: Choosing) => {
         const chosen = chosenIn(happening)
         const { key } = happening.args
         return chosen === undefined
-          ? `A request for ${key} comes, and is refused.`
-          : `A request for ${key} comes, and goes to ${chosen}.`
+          ? `A request for ${key} is rejected.`
+          : `A request for ${key} is routed to ${chosen}.`
       },
-      fail: moving("gets sick"),
-      die: moving("dies"),
+      fail: moving("becomes unhealthy"),
+      die: moving("crashes"),
       leave: moving("leaves"),
-      recover: moving("is well again"),
-      join: moving("comes"),
+      recover: moving("recovers"),
+      join: moving("joins"),
     },
     claims: {
       ...balancerLook.claims,
-      onlyItsKeysMove: "only the keys of a server that comes or goes move",
-      everybodyHasKeys: "each has some of the keys",
+      onlyItsKeysMove: "only the keys of an added or removed server move",
+      everybodyHasKeys: "every server owns some keys",
     },
   } as const satisfies ToldProtocol & { readonly claims: { readonly [property: string]: string } }
 }
 
-/** The trouble of all balancers whose keys move. */
+/** The index key for stories in which keys move. */
 export const CACHES_ARE_EMPTY = "A server leaves, and caches are empty"
 
-/** What everybody does first, and why there are other ways: without the rule that is missing. */
+/** The story of modulo hashing, which motivates the other algorithms. Each page adds its own broken rule. */
 export const remainderStory: Story = {
   id: "remainder",
-  title: "One server leaves, and most keys move",
-  why: "The hash modulo the number of servers names the server. With ten servers, nine of ten keys move.",
-  end: "Keys have moved that b1 never had: their caches are of no use.",
+  title: "With modulo hashing, removing one server moves most keys",
+  why: "The hash modulo the number of servers selects the server. With ten servers, nine of ten keys move.",
+  end: "Keys have moved that never belonged to b1, and their cache entries are now useless.",
   troubles: [CACHES_ARE_EMPTY],
   telling: hashingLook({
     choose: (state, { candidates, key }) => ({
@@ -75,11 +75,13 @@ export const remainderStory: Story = {
   }),
 }
 
-/** Where the server of a key is sick, and nobody takes its place: without the reason, and the rule that is missing. */
+/**
+ * The story in which a key's server is unhealthy and no other takes over. Each page adds the cause and the broken rule.
+ */
 export const refusedStory = {
   id: "refused",
-  title: "A server is sick: its keys are refused",
-  end: "Two servers are well, and the request is refused.",
+  title: "An unhealthy server's keys are rejected",
+  end: "Two servers are healthy, but the request is rejected.",
   troubles: ["Requests are refused although servers are up"],
   telling: {
     state: balancerLook.state,

@@ -1,5 +1,5 @@
 /**
- * Active and passive health checks with thresholds, a floor for ejections, and panic; and ways to break them.
+ * The suite for active and passive health checks, with thresholds, an ejection cap and panic mode. Seeded bugs follow.
  *
  * @module
  */
@@ -21,11 +21,11 @@ import { healthCheckPage } from "./health-check/page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),
-  fall: atLeast(1, "failed probes in a row that make a backend unhealthy"),
-  rise: atLeast(1, "successful probes in a row that make it healthy"),
-  failures: atLeast(1, "failed requests in a row after which a backend is ejected"),
-  percent: atLeast(0, "how many percent may be ejected"),
-  panic: atLeast(0, "below how many percent of able backends all are candidates"),
+  fall: atLeast(1, "consecutive failed probes that make a backend unhealthy"),
+  rise: atLeast(1, "consecutive successful probes that make a backend healthy"),
+  failures: atLeast(1, "consecutive failed requests that eject a backend"),
+  percent: atLeast(0, "maximum percentage of ejected backends"),
+  panic: atLeast(0, "the percentage of available backends below which all are candidates"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -54,13 +54,13 @@ const anything = (constants: Constants): Model<any> => {
   return system.model(healthy(system))
 }
 
-/** The claim that somebody is always there to choose, made of a balancer that never panics. */
+/** The claim that there is always a candidate, for a balancer that never panics. */
 const nobodyLeft = (constants: Constants): Model<any> => {
   const system = checked(constants)
   return system.model({ neverRefused: system.always((s) => !s.refused) })
 }
 
-/** The claim that only those are chosen that are able, made of a balancer that panics. */
+/** The claim that only available backends are selected, for a balancer that panics. */
 const sickChosen = (constants: Constants): Model<any> => {
   const system = checked(constants)
   const calm = healthy({ ...system, definition: { ...system.definition, panic: 0 } })
@@ -76,23 +76,23 @@ const broken = (
   return showing(system, healthy(system), claim)
 }
 
-/** One failed probe is enough, whatever the threshold. */
+/** One failed probe marks a backend unhealthy, regardless of the threshold. */
 const hasty = broken("patient", ({ rise }) => ({ check: healthCheck({ fall: 1, rise }) }))
 
-/** Failures are counted, and a success between them is not looked at. */
+/** A success does not reset the count of failed probes. */
 const notInARow = broken("patient", ({ fall, rise }) => ({
   check: (health, succeeded) => succeeded === health.healthy ? health : healthCheck({ fall, rise })(health, succeeded),
 }))
 
-/** One more failure is needed than the threshold says. */
+/** It takes one failure more than the threshold. */
 const late = broken("prompt", ({ fall, rise }) => ({ check: healthCheck({ fall: fall + 1, rise }) }))
 
-/** Who is unhealthy stays so: nobody looks whether it has recovered. */
+/** An unhealthy backend is never checked for recovery. */
 const forGood = broken("prompt", ({ fall, rise }) => ({
   check: (health, succeeded) => health.healthy ? healthCheck({ fall, rise })(health, succeeded) : health,
 }))
 
-/** There is no floor: all may be ejected. */
+/** There is no cap, so all backends can be ejected. */
 const noFloor = broken("floor", ({ failures, percent }) => ({
   ejection: {
     ...outlierEjection({ failures, percent }),
@@ -100,7 +100,7 @@ const noFloor = broken("floor", ({ failures, percent }) => ({
   },
 }))
 
-/** A success does not make up for the failures before it. */
+/** A success does not reset the count of failed requests. */
 const unforgiving = broken("forCause", ({ failures, percent }) => {
   const ejection = outlierEjection({ failures, percent })
   return {
@@ -111,12 +111,12 @@ const unforgiving = broken("forCause", ({ failures, percent }) => {
   }
 })
 
-/** One more failure is needed than the threshold says. */
+/** It takes one failure more than the threshold. */
 const slowEjection = broken("ejectedAtOnce", ({ failures, percent }) => ({
   ejection: outlierEjection({ failures: failures + 1, percent }),
 }))
 
-/** Who is ejected is forgotten at once, and goes on being chosen. */
+/** An ejected backend is still selected. */
 const withoutEffect = (constants: Constants): Model<any> => {
   const system = checked({ ...constants, panic: 100 })
   return showing(
@@ -133,7 +133,7 @@ export const healthCheckSuite: Suite = suite({
   name: "balance/health-check",
   page: healthCheckPage,
   aliases: ["health-check"],
-  description: "Active and passive health checks, ejection with a floor, and panic",
+  description: "Active and passive health checks, with capped ejection and panic mode",
   source: "The documentation of Envoy: health checking, outlier detection, panic threshold",
   constants,
   configurations: [

@@ -1,5 +1,5 @@
 /**
- * The herd effect: balancers that share an old view all give to the same backend.
+ * The suite for the herd effect: balancers that share a stale view all select the same backend.
  *
  * @module
  */
@@ -16,15 +16,15 @@ const constants = {
   balancers: atLeast(1, "balancers"),
   backends: atLeast(1, "backends"),
   view: Schema.Literals(["fresh", "reported", "own"]).annotate({
-    description: "how a balancer knows what backends have to do: as it is, as last reported, or as it has given itself",
+    description: "the source of a balancer's load information: the actual load, the last report, or its own requests",
   }),
   requests: atLeast(1, "requests"),
-  most: atLeast(0, "how many requests more than another a backend may have"),
+  most: atLeast(0, "maximum difference between two backends' loads"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Balancers that go by their views. */
+/** Balancers that select by their own view of the load. */
 const views = ({ backends: count, balancers, most, requests, view }: Constants): Model<any> => {
   const system = oldView({
     balancers: names("p", balancers),
@@ -42,7 +42,7 @@ export const herdSuite: Suite = suite({
   name: "balance/herd",
   page: herdPage,
   aliases: ["herd"],
-  description: "Balancers that share a view of the loads, which is fresh, old, or their own",
+  description: "Several balancers with fresh, stale or local load information",
   source: "Mitzenmacher, How useful is old information? (2000)",
   constants,
   configurations: [

@@ -1,5 +1,6 @@
 /**
- * Jump hash: only the keys of who comes last, goes last or gets sick move; and what happens where somebody goes from the middle.
+ * The suite for jump hash. Only the keys of an appended, last-removed or unhealthy backend move, but removal from the
+ * middle moves more.
  *
  * @module
  */
@@ -17,8 +18,8 @@ import { jumpHashPage } from "./jump-hash/page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),
-  keys: atLeast(1, "different keys"),
-  leave: Schema.Literals(["last", "any"]).annotate({ description: "who may leave: the last member, or any" }),
+  keys: atLeast(1, "distinct keys"),
+  leave: Schema.Literals(["last", "any"]).annotate({ description: "the members that may leave: the last, or any" }),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -61,7 +62,7 @@ export const jumpHashSuite: Suite = suite({
   name: "balance/jump-hash",
   page: jumpHashPage,
   aliases: ["jump-hash"],
-  description: "Jump hash among backends that come last and go last, get sick and die",
+  description: "Jump hash, while backends join and leave at the end, become unhealthy and crash",
   source: "Lamping and Veach, A fast, minimal memory, consistent hash algorithm (2014)",
   constants,
   configurations: [
@@ -73,14 +74,14 @@ export const jumpHashSuite: Suite = suite({
       853,
       6,
     ),
-    // In the end everybody gets requests who has a key, if each key is asked for again and again.
+    // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
     holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 20, 2),
     lastLeaves(
       holds("anything-3", base, claiming({}, chosenWell, { onlyItsKeysMove, everybodyHasKeys }), 332, 3615, 11),
     ),
-    // A backend leaves from the middle: those behind it move up, and take keys with them that have nothing to do with it.
+    // A backend leaves from the middle, so the later ones are renumbered and unrelated keys move.
     violating("from-the-middle", { ...base, leave: "any" }, "onlyItsKeysMove", 1, { events: ["join"] }),
-    // The remainder of the hash is the bucket: almost all keys move with each change.
+    // The hash modulo the backend count selects the bucket, so almost all keys move on each change.
     lastLeaves(violating("sabotage-remainder", base, "onlyItsKeysMove", 1, {
       change: {
         choose: (state, { candidates, key }) => ({
@@ -89,7 +90,7 @@ export const jumpHashSuite: Suite = suite({
         }),
       },
     })),
-    // Only the healthy are buckets: who is sick leaves from the middle.
+    // Only healthy backends are buckets, so an unhealthy one leaves from the middle.
     lastLeaves(violating("sabotage-healthy-only", base, "onlyItsKeysMove", 1, {
       change: {
         choose: (state, request) => ({
@@ -98,7 +99,7 @@ export const jumpHashSuite: Suite = suite({
         }),
       },
     })),
-    // The bucket is chosen whoever it is, healthy or not.
+    // The key's bucket is selected even if it is unhealthy.
     lastLeaves(violating("sabotage-blind", base, "onlyHealthy", 2, {
       change: {
         choose: (state, { candidates, key }) => ({
@@ -109,7 +110,7 @@ export const jumpHashSuite: Suite = suite({
         }),
       },
     })),
-    // Where the bucket is sick, the request is refused.
+    // The request is rejected if the key's bucket is unhealthy.
     lastLeaves(violating("sabotage-refusing", base, "served", 2, {
       change: {
         choose: (state, { candidates, key }) => {
@@ -120,7 +121,7 @@ export const jumpHashSuite: Suite = suite({
         },
       },
     })),
-    // Each key is hashed as if it were the same.
+    // All keys get the same hash.
     lastLeaves(violating("sabotage-keyless", base, "everybodyHasKeys", 0, {
       change: { choose: (state, request) => jumpHashing.choose(state, { ...request, key: "k" }, null) },
     })),

@@ -1,5 +1,6 @@
 /**
- * Least connections: it knows what its backends have to do, and gives to who has least; and ways to lose count.
+ * The suite for least connections. The balancer's counts match the load, and it selects the least loaded backend.
+ * Seeded bugs lose count.
  *
  * @module
  */
@@ -17,7 +18,7 @@ import { leastConnectionsPage } from "./least-connections/page.ts"
 
 const constants = {
   weights: Schema.Array(Schema.Int).annotate({ description: "the weight of each backend" }),
-  inFlight: atLeast(1, "requests at work at once"),
+  inFlight: atLeast(1, "maximum active requests"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -30,7 +31,10 @@ const { claiming, violating } = balancing(
 const stable = claiming({}, chosenWell, { accounted, leastLoaded })
 const anything = claiming({ events: ["fail", "die", "join"] }, chosenWell, { accounted, leastLoaded })
 
-/** Nobody tells the balancer when a backend dies with requests on it: it looks busy when it is back, and gets nothing more. */
+/**
+ * The balancer is not notified when a backend crashes with active requests. The backend looks busy after it recovers,
+ * and receives nothing more.
+ */
 const silentDeath = (constants: Constants): Model<any> =>
   variant(
     claiming({ events: ["die"] }, { accounted })(constants),
@@ -53,7 +57,7 @@ export const leastConnectionsSuite: Suite = suite({
   name: "balance/least-connections",
   page: leastConnectionsPage,
   aliases: ["least-connections"],
-  description: "Least connections among backends that come and go, get sick, and die with requests on them",
+  description: "Least connections, while backends join, leave, become unhealthy and crash with active requests",
   source: "Haight, Two queues in parallel (1958); the directives least_conn of nginx and leastconn of HAProxy",
   constants,
   configurations: [
@@ -70,11 +74,11 @@ export const leastConnectionsSuite: Suite = suite({
       2,
     ),
     violated("silent-death", base, silentDeath, "accounted", 2),
-    // The dice may show the same for ever.
+    // The random choice can be the same forever.
     violating("same-for-ever", base, "nobodyStarves", 2, {}),
-    // A release is not counted: who has had many requests looks as if it still had them.
+    // Completions are not counted, so past requests look active.
     violating("sabotage-leak", base, "accounted", 2, { change: { release: (state) => state } }),
-    // When a backend leaves, what it still has to do is forgotten, and it comes back as if it were idle.
+    // A leaving backend's active requests are forgotten, so it looks idle when it rejoins.
     violating("sabotage-forgetful", base, "accounted", 2, {
       events: ["join"],
       change: {
@@ -86,7 +90,7 @@ export const leastConnectionsSuite: Suite = suite({
           (state.connections[backend] ?? 0) > 0 ? leastConnections.release(state, backend) : state,
       },
     }),
-    // Who joins is taken for idle, whatever it still has to do from before.
+    // A joining backend is assumed to be idle, although it is still draining requests.
     violating("sabotage-fresh-start", base, "accounted", 3, {
       events: ["join"],
       change: {
@@ -98,14 +102,14 @@ export const leastConnectionsSuite: Suite = suite({
           (state.connections[backend] ?? 0) > 0 ? leastConnections.release(state, backend) : state,
       },
     }),
-    // Requests are not counted when they are given away, as by a balancer that looks at an average from time to time.
+    // Requests are not counted when they are routed, as in a balancer that samples an average periodically.
     violating("sabotage-uncounted", base, "leastLoaded", 2, {
       change: {
         choose: (state, _, choice) => ({ state, backend: choice }),
         release: (state) => state,
       },
     }),
-    // The weights are ignored: a backend that is twice as strong gets no more than the others.
+    // The weights are ignored, so a backend with twice the capacity receives no more requests.
     violating("sabotage-unweighted", { ...base, weights: [2, 1] }, "leastLoaded", 3, {
       change: {
         chances: (state, request) =>
@@ -115,7 +119,7 @@ export const leastConnectionsSuite: Suite = suite({
           }),
       },
     }),
-    // The fullest is taken for the emptiest.
+    // The most loaded backend is selected instead of the least loaded.
     violating("sabotage-fullest", base, "leastLoaded", 2, {
       change: {
         chances: (state, request) =>
@@ -125,7 +129,7 @@ export const leastConnectionsSuite: Suite = suite({
           }, request),
       },
     }),
-    // It looks at what its members have to do, and not at whether they are healthy.
+    // The balancer selects by load and ignores health.
     violating("sabotage-blind", base, "onlyHealthy", 2, {
       events: ["fail"],
       change: {

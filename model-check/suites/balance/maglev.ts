@@ -1,5 +1,5 @@
 /**
- * Maglev hashing: an even table of which few places change hands; and ways to break it.
+ * The suite for Maglev hashing: the table is even, and few slots change owner. Seeded bugs follow.
  *
  * @module
  */
@@ -22,9 +22,9 @@ import { maglevPage } from "./maglev/page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),
-  keys: atLeast(1, "different keys"),
-  size: atLeast(2, "places of the table, a prime number"),
-  moved: atLeast(0, "places that may change hands between two who have nothing to do with a change"),
+  keys: atLeast(1, "distinct keys"),
+  size: atLeast(2, "slots in the table; a prime"),
+  moved: atLeast(0, "slots that may move between two backends that are not part of a change"),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -55,20 +55,20 @@ export const maglevSuite: Suite = suite({
   name: "balance/maglev",
   page: maglevPage,
   aliases: ["maglev"],
-  description: "Maglev hashing among backends that come and go and get sick",
+  description: "Maglev hashing, while backends join, leave and become unhealthy",
   source: "Eisenbud et al., Maglev: A fast and reliable software network load balancer (2016), section 3.4",
   constants,
   configurations: [
     holds("anything-3", { ...base, moved: 1 }, claiming({ events: ["fail", "join"] }, whole), 1613, 20421, 11),
     holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, claiming({}, whole), 767, 7661, 10),
     holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 20, 2),
-    // The claim that only the keys of who comes or goes move.
+    // The claim that only the keys of an added or removed backend move.
     violating("others-move", base, "onlyItsKeysMove", 1, { events: ["fail", "join"] }),
-    // The claim that so few places change hands.
+    // The claim that even fewer slots change owner.
     violating("fewer-moves", { ...base, backends: 4, size: 53, moved: 3 }, "fewPlacesMove", 1, {
       events: ["fail", "join"],
     }),
-    // The table is not filled anew when somebody gets sick.
+    // The table is not rebuilt when a backend becomes unhealthy.
     violating("sabotage-stale", base, "onlyHealthy", 2, {
       change: ({ choose }) => ({
         choose: (state, request) => {
@@ -78,7 +78,7 @@ export const maglevSuite: Suite = suite({
         },
       }),
     }),
-    // Each backend takes all that it prefers before the next has its turn: the first has most.
+    // Each backend claims all its preferred slots before the next has a turn, so the first owns most.
     violating("sabotage-greedy", base, "evenTable", 1, {
       change: ({ choose }) => ({
         choose: (state, request) => {
@@ -91,7 +91,8 @@ export const maglevSuite: Suite = suite({
         },
       }),
     }),
-    // Whose place is taken takes the one behind it, and not the next of its own list: neighbours get each other's keys.
+    // On a collision, a backend takes the adjacent slot instead of its next preference, so neighbours get each other's
+    // keys.
     violating("sabotage-neighbours", base, "takenInTurn", 1, {
       change: ({ choose }) => ({
         choose: (state, request) => {
@@ -107,13 +108,13 @@ export const maglevSuite: Suite = suite({
         },
       }),
     }),
-    // All keys are looked up in the same place.
+    // All keys are looked up in the same slot.
     violating("sabotage-keyless", base, "everybodyHasKeys", 0, {
       change: ({ choose }) => ({
         choose: (state, request) => choose(state, { ...request, key: "k" }, null),
       }),
     }),
-    // Where the place belongs to somebody who is sick, the request is refused.
+    // The request is rejected if its slot belongs to an unhealthy backend.
     violating("sabotage-refusing", base, "served", 2, {
       change: () => ({
         choose: (state, { candidates, key }) => {

@@ -1,5 +1,6 @@
 /**
- * The power of two choices: the fullest are unlikely, by the square of their share; and ways to break it.
+ * The suite for the power of two choices: the most loaded backends are selected with the square of their share. Seeded
+ * bugs follow.
  *
  * @module
  */
@@ -14,7 +15,7 @@ import { atLeast } from "../constants.ts"
 import { balancing, weighted } from "./balancing.ts"
 import { powerOfTwoChoicesPage } from "./power-of-two-choices/page.ts"
 
-const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "requests at work at once") }
+const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "maximum active requests") }
 
 type Constants = ConstantsOf<typeof constants>
 
@@ -38,24 +39,25 @@ export const powerOfTwoChoicesSuite: Suite = suite({
   name: "balance/power-of-two-choices",
   page: powerOfTwoChoicesPage,
   aliases: ["power-of-two-choices"],
-  description: "The power of two choices among backends that come and go, get sick, and die with requests on them",
+  description:
+    "The power of two random choices, while backends join, leave, become unhealthy and crash with active requests",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
   configurations: [
     holds("anything-2", { ...base, inFlight: 4 }, claiming({ events: ["fail", "die", "join"] }, whole), 245, 1781, 9),
     holds("anything-3", { ...base, backends: 3 }, claiming({ events: ["fail", "die", "join"] }, whole), 854, 8121, 10),
     holds("fair-dice-3", { backends: 3, inFlight: 1 }, claiming({ fairDice: true }, { nobodyStarves }), 4, 13, 2),
-    // The claim that least connections can make: that nobody has less to do than who is chosen.
+    // The guarantee of least connections: no backend is less loaded than the selected one.
     violating("not-the-least", { backends: 3, inFlight: 3 }, "leastLoaded", 2, {}),
-    // The dice may show the same for ever.
+    // The random choice can be the same forever.
     violating("same-for-ever", { ...base, inFlight: 1 }, "nobodyStarves", 2, {}),
-    // Of the two, the first is taken whatever it has to do: this is uniform random.
+    // The first sample is always selected, which is uniform random.
     violating("sabotage-first-of-two", base, "fullestAvoided", 1, {
       change: {
         choose: (state, request, [first]) => powerOfTwoChoices.choose(state, request, [first, first]),
       },
     }),
-    // Of the two, the one is taken that has more to do.
+    // The more loaded of the two samples is selected.
     violating("sabotage-fuller-of-two", base, "fullestAvoided", 1, {
       change: {
         choose: (state, request, [one, other]) => {
@@ -65,9 +67,9 @@ export const powerOfTwoChoicesSuite: Suite = suite({
         },
       },
     }),
-    // What is over is not counted off.
+    // Completed requests are not subtracted.
     violating("sabotage-leak", base, "accounted", 2, { change: { release: (state) => state } }),
-    // The dice are thrown among all members, healthy or not.
+    // The samples are drawn from all members, including unhealthy ones.
     violating("sabotage-blind", base, "onlyHealthy", 2, {
       events: ["fail"],
       change: {

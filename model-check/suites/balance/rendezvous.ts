@@ -1,5 +1,5 @@
 /**
- * Rendezvous hashing: only the keys of who comes or goes move; and ways to break it.
+ * The suite for rendezvous hashing: only the keys of an added or removed backend move. Seeded bugs follow.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { atLeast } from "../constants.ts"
 import { balancing, weighted } from "./balancing.ts"
 import { rendezvousPage } from "./rendezvous/page.ts"
 
-const constants = { backends: atLeast(1, "backends"), keys: atLeast(1, "different keys") }
+const constants = { backends: atLeast(1, "backends"), keys: atLeast(1, "distinct keys") }
 
 type Constants = ConstantsOf<typeof constants>
 
@@ -37,15 +37,15 @@ export const rendezvousSuite: Suite = suite({
   name: "balance/rendezvous",
   page: rendezvousPage,
   aliases: ["rendezvous"],
-  description: "Rendezvous hashing among backends that come and go, get sick and die",
+  description: "Rendezvous hashing, while backends join, leave, become unhealthy and crash",
   source: "Thaler and Ravishankar, Using name-based mappings to increase hit rates (1998)",
   constants,
   configurations: [
     holds("anything-3", base, anything, 332, 3733, 9),
     holds("anything-4", { backends: 4, keys: 16 }, anything, 3230, 44861, 12),
-    // In the end everybody gets requests who has a key, if each key is asked for again and again.
+    // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
     holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 16, 2),
-    // The remainder of the hash says who serves a key: almost all keys move with each change.
+    // The hash modulo the backend count selects the backend, so almost all keys move on each change.
     violating("sabotage-remainder", base, "onlyItsKeysMove", 1, {
       change: {
         choose: (state, { candidates, key }) => ({
@@ -54,7 +54,7 @@ export const rendezvousSuite: Suite = suite({
         }),
       },
     }),
-    // The scores are those of places in the list, not of names: who is gone makes all others somebody else.
+    // Scores are computed from list positions instead of names, so removing a backend changes the scores of the others.
     violating("sabotage-by-place", base, "onlyItsKeysMove", 1, {
       change: {
         choose: (state, request) => {
@@ -64,11 +64,11 @@ export const rendezvousSuite: Suite = suite({
         },
       },
     }),
-    // The score is that of the backend alone: one of them has all keys.
+    // The score ignores the key, so one backend owns all keys.
     violating("sabotage-keyless", base, "everybodyHasKeys", 0, {
       change: { choose: (state, request) => rendezvous.choose(state, { ...request, key: "k" }, null) },
     }),
-    // The lowest score wins. Keys move as little as with the highest, but whoever takes that goes elsewhere.
+    // The lowest score wins. Equally few keys move, but the result disagrees with balancers that use the highest.
     violating("sabotage-lowest", base, "highestScore", 0, {
       change: {
         choose: (state, { candidates, key }) => ({
@@ -79,7 +79,7 @@ export const rendezvousSuite: Suite = suite({
         }),
       },
     }),
-    // Whoever has the highest score of all members is chosen, healthy or not.
+    // The member with the highest score is selected even if it is unhealthy.
     violating("sabotage-blind", base, "onlyHealthy", 2, {
       change: {
         choose: (state, request) => {
@@ -88,7 +88,7 @@ export const rendezvousSuite: Suite = suite({
         },
       },
     }),
-    // If the backend with the highest score is not healthy, the request is refused.
+    // The request is rejected if the backend with the highest score is unhealthy.
     violating("sabotage-refusing", base, "served", 2, {
       change: {
         choose: (state, request) => {

@@ -1,5 +1,6 @@
 /**
- * Retries double the load of a slow backend, unless they cancel what was asked first, or have a budget.
+ * The suite for retries. They double the load of a slow backend, unless they cancel the previous attempt or have a
+ * budget.
  *
  * @module
  */
@@ -14,20 +15,20 @@ import { retryingPage } from "./retrying/page.ts"
 
 const constants = {
   clients: atLeast(1, "clients"),
-  retries: atLeast(0, "retries of each client"),
-  cancels: Schema.Boolean.annotate({ description: "whether a client that asks again cancels what it asked first" }),
-  more: atLeast(0, "how many requests more than clients that wait may be at work"),
+  retries: atLeast(0, "retries per client"),
+  cancels: Schema.Boolean.annotate({ description: "whether a retry cancels the previous attempt" }),
+  more: atLeast(0, "maximum active requests beyond the number of waiting clients"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Clients that ask again when they lose patience. */
+/** Clients that retry when they time out. */
 const impatient = ({ cancels, clients, more, retries }: Constants): Model<any> => {
   const system = retrying({ clients: names("c", clients), retries, cancels })
   return system.model({ noStorm: system.noStorm(more) })
 }
 
-/** The same, with a budget of 20 % and at least one retry. */
+/** Clients that retry, with a budget of 20 % and a minimum of one retry. */
 const budgeted = ({ cancels, clients, more, retries }: Constants): Model<any> => {
   const mayRetry = retryBudget({ percent: 20, minimum: 1 })
   const system = retrying({ clients: names("c", clients), retries, cancels, mayRetry })
@@ -48,7 +49,7 @@ export const retryingSuite: Suite = suite({
   name: "balance/retrying",
   page: retryingPage,
   aliases: ["retrying"],
-  description: "Clients that ask a slow backend again, while it is still at work for what they asked first",
+  description: "Clients that retry against a slow backend while their first attempts are still running",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing cascading failures",
   constants,
   configurations: [

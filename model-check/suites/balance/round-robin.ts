@@ -1,5 +1,5 @@
 /**
- * Round robin: fair in every window, whatever the others do; and ways to break it.
+ * The suite for round robin, which is fair in every window regardless of other backends. Seeded bugs follow.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { roundRobinPage } from "./round-robin/page.ts"
 
 type State = typeof RoundRobinState.Type
 
-const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "requests at work at once") }
+const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "maximum active requests") }
 
 type Constants = ConstantsOf<typeof constants>
 
@@ -40,7 +40,7 @@ export const roundRobinSuite: Suite = suite({
   name: "balance/round-robin",
   page: roundRobinPage,
   aliases: ["round-robin"],
-  description: "Round robin among backends that come and go, get sick, and die with requests on them",
+  description: "Round robin, while backends join, leave, become unhealthy and crash with active requests",
   source: "Kleinrock, Analysis of a time-shared processor (1964)",
   constants,
   configurations: [
@@ -50,10 +50,10 @@ export const roundRobinSuite: Suite = suite({
     holds("changing", base, joining([], "join"), 725, 3626, 16),
     holds("joining", base, joining(["b1"], "join"), 725, 3626, 17),
     holds("anything", { ...base, inFlight: 2 }, joining([], "fail", "die", "join"), 9356, 100859, 17),
-    // Whoever leaves and comes back stands behind all others: before the first, if that one is next. So two that come and go pass over a third. Nobody is
-    // counted, since there is no end to the requests of who gets all of them.
+    // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin
+    // repeatedly thus starve a third. Requests are not counted here, since the counts would be unbounded.
     violating("others-rejoin", base, "nobodyStarves", 8, { events: ["join"], window: undefined }),
-    // After each change of membership, it begins with the first backend again. Others that come and go make the first do all the work.
+    // The rotation restarts after each membership change, so churn sends all requests to the first backend.
     violating("restarts", base, "evenly", 4, {
       events: ["join"],
       change: ({ join, leave }) => ({
@@ -61,7 +61,7 @@ export const roundRobinSuite: Suite = suite({
         leave: (state, backend) => ({ ...leave(state, backend), next: 0 }),
       }),
     }),
-    // When a backend leaves, the place of the next is not corrected: whoever stood there is passed over.
+    // The index is not adjusted when a backend leaves, so one backend is skipped.
     violating("sabotage-leaves-gap", base, "evenly", 6, {
       events: ["join"],
       change: ({ leave }) => ({
@@ -71,32 +71,32 @@ export const roundRobinSuite: Suite = suite({
         },
       }),
     }),
-    // Whoever joins stands in front of all others, and the place of the next is not corrected.
+    // A joining backend is prepended, and the index is not adjusted.
     violating("sabotage-joins-in-front", base, "evenly", 5, {
       events: ["join"],
       change: () => ({
         join: ({ members, next }, backend) => ({ members: [backend, ...members], next }),
       }),
     }),
-    // Of those that are healthy it takes the first: those in front of the one whose turn it is get everything.
+    // The first healthy backend is selected, instead of the next in the rotation.
     violating("sabotage-first-healthy", base, "evenly", 3, {
       change: ({ choose }) => ({
         choose: (state, request) => choose({ ...state, next: 0 }, request, null),
       }),
     }),
-    // The same, and what becomes of the others in the end.
+    // The first healthy backend is always selected, so the others starve.
     violating("sabotage-first-alone", base, "nobodyStarves", 3, {
       window: undefined,
       change: ({ choose }) => ({ choose: (state, request) => choose({ ...state, next: 0 }, request, null) }),
     }),
-    // It asks nobody who is healthy.
+    // The balancer ignores health.
     violating("sabotage-blind", base, "onlyHealthy", 2, {
       events: ["fail"],
       change: ({ choose }) => ({
         choose: (state, request) => choose(state, { ...request, candidates: all(state) }, null),
       }),
     }),
-    // Where the one whose turn it is is not healthy, the request is refused.
+    // The request is rejected if the next backend is unhealthy.
     violating("sabotage-gives-up", base, "served", 2, {
       events: ["fail"],
       change: ({ choose }) => ({

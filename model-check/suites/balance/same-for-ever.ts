@@ -1,19 +1,19 @@
 /**
- * What all balancers that throw dice have in common: the dice may always show the same.
+ * The story that all randomised balancers share: the random choice can be the same forever.
  *
  * @module
  */
 import type { ToldConfiguration } from "../../suite-definition/protocol-page.ts"
 
-/** The story of dice that are not fair. */
+/** The story of an unfair random choice. */
 export const sameForEver: ToldConfiguration = {
-  fails: "The dice always show the same",
+  fails: "The random choice never varies",
   story: {
     id: "same-for-ever",
-    title: "The dice always show the same server",
-    why: "Nothing but chance says that another one has its turn. Dice that are not fair need never show it.",
-    end: "It begins again: b2 gets every request, and b1 none.",
-    helps: "Fair dice. With them each server gets requests again and again: that was checked too.",
+    title: "The same server is picked at random forever",
+    why: "Only probability gives the other servers a turn. An unfair random source may never pick them.",
+    end: "The cycle repeats: b2 receives every request, and b1 none.",
+    helps: "Use a fair random source. Every server then receives requests infinitely often, which is also checked.",
     troubles: ["A server gets no requests any more"],
   },
 }

@@ -1,5 +1,6 @@
 /**
- * Smooth weighted round robin: near its shares in every window while the candidates stay the same; and ways to break it.
+ * The suite for smooth weighted round robin, which stays close to the shares in every window while the candidates are
+ * stable. Seeded bugs follow.
  *
  * @module
  */
@@ -40,10 +41,10 @@ const stable = claiming({}, chosenWell, { proportionally, nobodyStarves })
 /** Others leave and come back: they begin with nothing, and whoever waits is owed more with each request. */
 const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves })
 
-/** Backends get sick and recover, with the claim that the shares hold directly afterwards. */
+/** Backends become unhealthy and recover, with the claim that the shares hold immediately afterwards. */
 const sharesAfterRecovery = claiming({ events: ["fail"] }, { proportionally })
 
-/** Who is chosen goes down by the weights of all members, also of those that are not healthy. */
+/** The selected backend's credit is reduced by the weights of all members, including unhealthy ones. */
 const totalOfAll = (balancer: Balancer<State, null>, total: number): Partial<Balancer<State, null>> => ({
   choose: (state, request) => {
     const { backend, state: { current, members } } = balancer.choose(state, request, null)
@@ -58,7 +59,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
   name: "balance/smooth-weighted-round-robin",
   page: smoothWeightedRoundRobinPage,
   aliases: ["smooth-weighted-round-robin"],
-  description: "Smooth weighted round robin among backends that come and go, get sick, and die",
+  description: "Smooth weighted round robin, while backends join, leave, become unhealthy and crash",
   source: "Dounin, Upstream: smooth weighted round-robin balancing (nginx, 2012)",
   constants,
   configurations: [
@@ -71,7 +72,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
     holds("joining-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["join"] }, chosenWell), 12530, 62651, 48),
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1] }, othersRejoin, 1197, 4789, 23),
     violated("after-recovery-2-1-1", { weights: [2, 1, 1] }, sharesAfterRecovery, "proportionally", 17),
-    // Whoever is chosen goes back to nothing, and not down by the sum of the weights.
+    // The selected backend's credit is reset to zero, instead of being reduced by the total weight.
     violating("sabotage-forgiving", { weights: [3, 2] }, "proportionally", 24, {
       change: {
         choose: (state, request) => {
@@ -86,7 +87,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
     })),
     // The weights are ignored: plain round robin.
     violating("sabotage-unweighted", { weights: [5, 1, 1] }, "proportionally", 10, { balancer: roundRobin }),
-    // Weighted round robin as it was before: a backend gets all that it is to have at once, then the next.
+    // Classic weighted round robin: each backend receives its whole share in one burst.
     violating("sabotage-bursts", { weights: [3, 3, 3] }, "proportionally", 5, {
       balancer: {
         ...roundRobin,
@@ -96,7 +97,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
         },
       },
     }),
-    // It looks at what its members are owed, and not at whether they are healthy.
+    // The balancer selects by credit and ignores health.
     violating("sabotage-blind", { weights: [2, 1, 1] }, "onlyHealthy", 2, {
       change: {
         choose: (state, request) => {
@@ -108,7 +109,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
       },
       events: ["fail"],
     }),
-    // Who is owed most refuses the request if it is not healthy.
+    // The request is rejected if the backend with the most credit is unhealthy.
     violating("sabotage-refusing", { weights: [2, 1] }, "served", 1, {
       change: {
         choose: (state, request) => {
@@ -120,7 +121,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
         },
       },
     }),
-    // What is owed is not counted: the first of the strongest gets everything.
+    // Credit is not tracked, so the first of the heaviest backends receives every request.
     violating("sabotage-owed-nothing", { weights: [2, 1] }, "nobodyStarves", 2, {
       window: undefined,
       change: ({ choose }) => ({ choose: (state, request) => ({ ...choose(state, request, null), state }) }),

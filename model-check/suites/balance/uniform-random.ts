@@ -1,5 +1,5 @@
 /**
- * Uniform random: each candidate is equally likely, and nothing is certain.
+ * The suite for uniform random selection: all candidates are equally likely, but there is no worst-case bound.
  *
  * @module
  */
@@ -37,16 +37,16 @@ export const uniformRandomSuite: Suite = suite({
   name: "balance/uniform-random",
   page: uniformRandomPage,
   aliases: ["uniform-random"],
-  description: "Uniform random among backends that come and go, get sick and die",
+  description: "Uniform random selection, while backends join, leave, become unhealthy and crash",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
   configurations: [
     holds("anything", { backends: 3 }, anything, 854, 7785, 10),
     holds("fair-dice", { backends: 3 }, claiming({ ...inTheEnd, fairDice: true }, { nobodyStarves }), 4, 7, 2),
-    // The claim that round robin can make: that nobody gets two requests more than somebody else.
+    // The guarantee of round robin: request counts differ by at most one.
     violating("uneven", { backends: 2 }, "evenly", 2, { events: [], window: "itself" }),
     violating("same-for-ever", { backends: 2 }, "nobodyStarves", 2, inTheEnd),
-    // A byte at random, and its remainder: the first backends are more likely.
+    // A random byte modulo the backend count favours the first backends.
     violating("sabotage-remainder", { backends: 3 }, "asLikelyAsWeighted", 0, {
       change: {
         chances: (_, { candidates }) =>
@@ -56,7 +56,7 @@ export const uniformRandomSuite: Suite = suite({
           })),
       },
     }),
-    // The dice are thrown among all members, healthy or not.
+    // The choice is made among all members, including unhealthy ones.
     violating("sabotage-blind", { backends: 2 }, "onlyHealthy", 2, {
       change: {
         chances: ({ members }, request) =>
@@ -67,7 +67,7 @@ export const uniformRandomSuite: Suite = suite({
         choose: (state, _, backend) => ({ state, backend }),
       },
     }),
-    // The dice are thrown among all members, and where somebody is not healthy the request is refused.
+    // The choice is made among all members, and the request is rejected if it hits an unhealthy one.
     violating("sabotage-refusing", { backends: 2 }, "served", 2, {
       change: {
         chances: ({ members }, request) =>

@@ -1,5 +1,5 @@
 /**
- * Weighted random: each candidate is as likely as its weight says; and ways to break it.
+ * The suite for weighted random selection: each candidate's probability matches its weight. Seeded bugs follow.
  *
  * @module
  */
@@ -37,7 +37,7 @@ export const weightedRandomSuite: Suite = suite({
   name: "balance/weighted-random",
   page: weightedRandomPage,
   aliases: ["weighted-random"],
-  description: "Weighted random among backends that come and go, get sick and die",
+  description: "Weighted random selection, while backends join, leave, become unhealthy and crash",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
   configurations: [
@@ -51,14 +51,14 @@ export const weightedRandomSuite: Suite = suite({
       5,
       2,
     ),
-    // The claim that smooth weighted round robin can make: that everybody is near its share in every window.
+    // The guarantee of smooth weighted round robin: every backend is close to its share in every window.
     violating("far-off", { weights: [2, 1] }, "proportionally", 4, { events: [], window: "anybody" }),
     violating("same-for-ever", { weights: [2, 1] }, "nobodyStarves", 2, inTheEnd),
     // The weights are ignored.
     violating("sabotage-unweighted", { weights: [2, 1] }, "asLikelyAsWeighted", 0, {
       change: { chances: uniformRandom.chances },
     }),
-    // The dice have a side for every member, and where they show one that is sick, the next in line takes the request.
+    // The choice is made among all members, and an unhealthy pick passes the request to its successor.
     violating("sabotage-next-in-line", { weights: [1, 1, 1] }, "asLikelyAsWeighted", 1, {
       change: {
         chances: ({ members }, request) => {

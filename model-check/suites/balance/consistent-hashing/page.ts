@@ -1,5 +1,5 @@
 /**
- * What the page of consistent hashing says first.
+ * The text of the specification page for consistent hashing.
  *
  * @module
  */
@@ -14,64 +14,67 @@ const look = hashingLook(consistentHashing({ points: 3 }))
 export const consistentHashingPage: ProtocolPage = {
   ...look,
   group: "balance",
-  purpose: "The same key always goes to the same server, so that its cache helps. No server gets too much.",
+  keywords: ["hash ring", "virtual nodes", "bounded loads", "ketama"],
+  usedIn: "Envoy's ring hash, nginx's `hash … consistent`, and HAProxy's `hash-balance-factor`.",
+  purpose:
+    "Consistent hashing sends each key to the same server, so that caches stay warm. A load bound keeps any one server from being overloaded.",
   idea:
-    "Keys and servers stand on a circle, and a key belongs to the next server clockwise. A server that is full is passed over.",
-  surprise: "With a bound on the load, keys move that have nothing to do with the server that left.",
+    "Keys and servers are placed on a hash ring, and a key belongs to the next server clockwise. A server that is full is skipped.",
+  surprise: "With a load bound, keys move that are unrelated to the server that left.",
   promises:
-    "Without a bound on the load, only the keys of a server that comes or goes move. With a bound, no server gets more requests than that.",
-  assumes: "The hash function is as good as random, and the balancer hears of the end of each request.",
-  doesNotPromise: "Both at once. A bound moves keys whenever a server is full.",
-  costs: "A count of running requests for each server, and a sorted list of points on the circle.",
+    "Without a load bound, only the keys of an added or removed server move. With a bound, no server is assigned a request beyond it.",
+  assumes: "The hash function behaves like a random one, and the balancer is notified when each request ends.",
+  doesNotPromise: "The two guarantees do not hold together: a bound moves keys whenever a server is full.",
+  costs: "A count of active requests per server, and a sorted list of points on the ring.",
   good: {
     configuration: "unbounded-3",
-    title: "A server gets sick, without a bound",
+    title: "A server becomes unhealthy, without a bound",
     reaches: (s) => s.status.b1 === "unhealthy" && s.load.b2 === 1,
   },
   claims: {
     ...look.claims,
-    givenWithinBound: "no server is given more than the bound",
-    alwaysWithinBound: "no server ever has more than the bound",
+    givenWithinBound: "no server is assigned a request beyond the bound",
+    alwaysWithinBound: "no server is ever above the bound",
     firstClockwise: "a key belongs to the next server clockwise",
   },
   configurations: {
-    "unbounded-3": { fails: "Servers leave, come back, get sick and die, without a bound" },
-    "all-keys-asked": { fails: "Nothing, without a bound" },
-    "bounded-2": { fails: "Servers leave, come back, get sick and die, with a bound" },
-    "bounded-3": { fails: "Servers leave, come back, get sick and die, with a bound" },
-    "tight-3": { fails: "The same, and no server may have more than its share" },
+    "unbounded-3": { fails: "Servers leave, rejoin, become unhealthy and crash; no bound" },
+    "all-keys-asked": { fails: "No faults; no bound" },
+    "bounded-2": { fails: "Servers leave, rejoin, become unhealthy and crash; with a bound" },
+    "bounded-3": { fails: "Servers leave, rejoin, become unhealthy and crash; with a bound" },
+    "tight-3": { fails: "Servers leave, rejoin, become unhealthy and crash; the bound is the average load" },
     "sabotage-remainder": {
-      story: { ...remainderStory, rule: "Put keys and servers on a circle: then only the keys of that server move." },
+      story: { ...remainderStory, rule: "Use a hash ring, so that only the removed server's keys move." },
     },
     "no-bound": {
-      fails: "All ask for the same key, without a bound",
+      fails: "All requests have the same key; no bound",
       story: {
         id: "hot-key",
-        title: "All ask for one key, and one server",
-        why: "A key has one server, however many ask for it. The others have nothing to do.",
+        title: "A hot key overloads one server",
+        why: "A key maps to one server, however often it is requested. The other servers stay idle.",
         end: "b1 has two requests, and the others none.",
-        rule: "Pass over a server that is full: a bound on the load.",
+        rule: "Bound the load, and skip a server that is full.",
         troubles: ["One server gets all the requests"],
         telling: { state: balancerLook.state },
       },
     },
     "full-moves": {
-      fails: "A server gets sick, with a bound",
+      fails: "A server becomes unhealthy, with a bound",
       story: {
         id: "full-moves",
-        title: "One gets sick, and another one's keys move",
-        why: "b1 was full, and b2 had its keys. Now each may have more, so b1 has room again.",
-        end: "Keys have moved that b3 never had.",
-        helps: "A larger bound: then fewer keys move.",
+        title: "One server's failure moves another server's keys",
+        why: "b1 was full, so b2 served its keys. With fewer servers the bound rises, and b1 has room again.",
+        end: "Keys have moved that never belonged to b3.",
+        helps: "Use a larger bound, which moves fewer keys.",
         troubles: [CACHES_ARE_EMPTY],
         telling: hashingLook(consistentHashing({ percent: 125, points: 3 })),
       },
     },
-    "above-after-release": { fails: "Others are done, and the bound goes down" },
-    "one-key-asked": { fails: "All ask for the same key again and again" },
+    "above-after-release": { fails: "Other requests complete, and the bound falls" },
+    "one-key-asked": { fails: "The same key is requested forever" },
   },
   next: {
-    "balance/rendezvous": "the same without a circle",
-    "balance/maglev": "faster, and the keys are spread more evenly",
+    "balance/rendezvous": "the same stability without a ring",
+    "balance/maglev": "faster lookups, and a more even distribution",
   },
 }

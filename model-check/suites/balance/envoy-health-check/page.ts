@@ -1,5 +1,5 @@
 /**
- * What the page of Envoy's health checks says first.
+ * The text of the specification page for Envoy's health checks.
  *
  * @module
  */
@@ -8,33 +8,35 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 const RESULTS: { readonly [result: string]: string } = {
   success: "succeeds",
   failure: "times out",
-  unexpected: "is answered with an error",
+  unexpected: "returns an error",
 }
 
 /** The page of Envoy's health checks. */
 export const envoyHealthCheckPage: ProtocolPage = {
   group: "balance",
-  purpose: "A balancer finds out whether a server is sick, and takes the server at its word.",
+  keywords: ["Envoy", "unhealthy_threshold"],
+  usedIn: "Envoy.",
+  purpose: "Envoy's active health checks probe each backend, and treat an error response differently from a timeout.",
   idea:
-    "A probe that times out may be chance, so several are needed. An answer that says no is no chance, and one is enough.",
-  surprise: "One unexpected answer is enough, and a server is out.",
+    "A timeout can be transient, so it takes several to mark a server unhealthy. An unexpected HTTP status is deliberate, so one is enough.",
+  surprise: "A single unexpected response removes a server.",
   promises:
-    "The first probe of a server decides whether it gets requests. After that, an answer that says no, or several results in a row.",
-  assumes: "A server that answers with an error wants no requests.",
-  doesNotPromise: "That a dead server gets nothing: it does until enough probes have timed out.",
-  costs: "A request to each server, again and again, from each balancer.",
+    "A server's first probe decides whether it receives requests. After that, its state changes on an unexpected response, or on enough consecutive results.",
+  assumes: "A server that responds with an error wants no requests.",
+  doesNotPromise: "A dead server keeps receiving requests until enough probes have timed out.",
+  costs: "Each balancer probes each server periodically.",
   good: {
     configuration: "counted",
-    title: "The first probe decides, and so does a no",
+    title: "The first probe decides, and so does an error response",
     reaches: (s) => !s.first && s.last === "unexpected" && s.inARow === 1,
   },
   state: {
-    "the server": ({ health }) => health.healthy ? "gets requests" : "gets none",
-    "the last probe": ({ last }) => RESULTS[last] ?? "none yet",
-    "alike in a row": ({ inARow }) => String(inARow),
+    server: ({ health }) => health.healthy ? "receives requests" : "receives none",
+    "last probe": ({ last }) => RESULTS[last] ?? "none yet",
+    "consecutive results": ({ inARow }) => String(inARow),
   },
   words: {
-    start: "Nothing is known of the server.",
+    start: "The server has not been probed yet.",
     probe: ({ after, args, before }) => {
       const said = `A probe ${RESULTS[args["result"]]}`
       return after.health.healthy === before.health.healthy
@@ -43,43 +45,43 @@ export const envoyHealthCheckPage: ProtocolPage = {
     },
   },
   claims: {
-    obeyed: "a server that says no gets nothing",
-    patient: "one time-out is not enough",
-    prompt: "enough time-outs are enough",
+    obeyed: "a server that returns an error receives no requests",
+    patient: "the state changes only at the threshold",
+    prompt: "the state changes when the threshold is reached",
     firstDecides: "the first probe decides",
   },
   configurations: {
-    counted: { fails: "Any results" },
+    counted: { fails: "Arbitrary probe results" },
     "sabotage-counts-answers": {
       story: {
         id: "says-no",
-        title: "A server says no, and gets requests",
-        why: "Here an answer that says no counts like a time-out, of which two are needed.",
-        end: "The server has said that it wants none, and gets requests.",
-        rule: "Obey an unexpected answer at once.",
+        title: "A server returns an error, but still receives requests",
+        why: "The error response is counted like a timeout, and two of those are needed.",
+        end: "The server has declined requests, and still receives them.",
+        rule: "Act on an unexpected response immediately.",
         troubles: ["Requests go to servers that are down"],
       },
     },
     "sabotage-hasty": {
       story: {
         id: "hasty",
-        title: "One probe is slow: the server is out",
-        why: "A time-out may be chance. Here one is enough.",
-        end: "The server may be well, and gets nothing.",
-        rule: "Wait for several time-outs in a row.",
+        title: "One slow probe removes a server",
+        why: "A timeout can be transient, but here a single one marks the server unhealthy.",
+        end: "The server may be healthy, and receives no requests.",
+        rule: "Wait for several consecutive timeouts.",
         troubles: ["Requests are refused although servers are up"],
       },
     },
     "sabotage-slow-start": {
       story: {
         id: "slow-start",
-        title: "All have just started, and none may serve",
-        why: "A new balancer knows of no server. Here each needs three successes before it gets a request.",
-        end: "The server has answered well, and gets nothing.",
+        title: "After startup, no server is available",
+        why: "A new balancer has probed no server, and here each needs three successes before it receives a request.",
+        end: "The server has passed its probe, and receives no requests.",
         rule: "Let the first probe decide.",
         troubles: ["Requests are refused although servers are up"],
       },
     },
   },
-  next: { "balance/health-check": "counts all failures alike, as HAProxy does" },
+  next: { "balance/health-check": "treats all failures equally, as HAProxy does" },
 }

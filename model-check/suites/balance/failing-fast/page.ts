@@ -1,5 +1,5 @@
 /**
- * What the page of the server that fails fast says first.
+ * The text of the specification page for a server that fails fast.
  *
  * @module
  */
@@ -13,17 +13,18 @@ const brokenOf = ({ load }: any): string => Object.keys(load).at(-1) ?? ""
 export const failingFastPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
+  keywords: ["black hole", "sinkholing", "outlier detection"],
   purpose:
-    "One of several servers is broken, and answers each request at once, with an error. Which server gets the requests?",
+    "A broken server that returns errors immediately becomes a black hole for a least-connections load balancer.",
   idea:
-    "A balancer that looks for the server with least to do takes the broken one for the best: it never has anything to do.",
-  surprise: "A broken server answers at once, looks idle, and so gets every request.",
-  promises: "If a server is taken out after two failures in a row, no more than two requests in a row fail.",
-  assumes: "The sender of a request sees whether it fails.",
-  doesNotPromise: "Anything to a balancer that only counts what servers have to do: all its requests may fail.",
+    "The broken server never has active requests, so the balancer considers it the least loaded. Outlier ejection removes it.",
+  surprise: "A broken server responds immediately, looks idle, and so receives every request.",
+  promises: "If a server is ejected after two consecutive failures, at most two consecutive requests fail.",
+  assumes: "The balancer can see whether a request failed.",
+  doesNotPromise: "A balancer that only counts active requests has no protection: all its requests can fail.",
   good: {
     configuration: "ejected",
-    title: "b3 fails twice, and gets nothing more",
+    title: "b3 fails twice, and is ejected",
     reaches: (s) => s.ejections.ejected.length === 1 && s.load.b1 === 1,
   },
   parties: {
@@ -34,50 +35,49 @@ export const failingFastPage: ProtocolPage = {
         : [happening.args["backend"] ?? chosenIn(happening) ?? brokenOf(happening.after)],
   },
   look: (s, backend) => s.ejections.ejected.includes(backend) ? "undone" : s.load[backend] > 0 ? "waits" : "free",
-  looks: { waits: "at work", undone: "taken out" },
+  looks: { waits: "busy", undone: "ejected" },
   state: {
-    "has to do": ({ load }, backend) => String(load[backend]),
-    "failed in a row": (s, backend) => backend === brokenOf(s) ? String(s.failed) : "–",
+    "active requests": ({ load }, backend) => String(load[backend]),
+    "consecutive failures": (s, backend) => backend === brokenOf(s) ? String(s.failed) : "–",
   },
   words: {
-    start: ({ after }) => `${brokenOf(after)} is broken, and answers at once.`,
+    start: ({ after }) => `${brokenOf(after)} is broken, and responds immediately.`,
     request: (happening) => {
       const [chosen, broken] = [chosenIn(happening), brokenOf(happening.after)]
       return chosen === undefined
-        ? `${broken} gets a request, and fails at once.`
-        : `${chosen} gets a request, and works.`
+        ? `${broken} receives a request, and fails it immediately.`
+        : `${chosen} receives a request, and starts work.`
     },
     release: balancerLook.words.release,
   },
-  claims: { fewFail: "only few requests in a row fail" },
+  claims: { fewFail: "consecutive failures are bounded" },
   configurations: {
-    "round-robin": { fails: "The servers take turns" },
-    ejected: { fails: "A server that fails twice in a row is taken out" },
+    "round-robin": { fails: "Round robin" },
+    ejected: { fails: "Ejection after two consecutive failures" },
     "black-hole": {
-      fails: "The server with least to do is chosen",
+      fails: "Least connections",
       story: {
         id: "black-hole",
-        title: "The broken server gets every request",
-        why: "It fails at once, and so it never has anything to do. The balancer takes that for speed.",
-        end: "Six requests have failed, and two good servers have nothing to do.",
-        helps:
-          "Take out a server that fails several times in a row, or let the servers take [turns](balance/round-robin).",
+        title: "The broken server receives every request",
+        why: "It fails immediately, so it never has active requests. The balancer mistakes that for speed.",
+        end: "Six requests have failed, while two healthy servers are idle.",
+        helps: "Eject a server after several consecutive failures, or use [round robin](balance/round-robin).",
         troubles: ["One server gets all the requests", "Requests go to servers that are down"],
       },
     },
     "ejected-late": {
-      fails: "A server that fails three times in a row is taken out",
+      fails: "Ejection after three consecutive failures",
       story: {
         id: "taken-out-late",
-        title: "It is taken out, but three have failed",
-        why: "The balancer waits for three failures in a row. Until then the broken server gets everything.",
-        end: "b3 is out, and three requests have failed.",
-        helps: "Fewer failures may be enough. But then chance takes good servers out, too.",
+        title: "Three requests fail before the server is ejected",
+        why: "The balancer waits for three consecutive failures. Until then, the broken server receives every request.",
+        end: "b3 is ejected, and three requests have failed.",
+        helps: "Lower the threshold, at the risk of ejecting healthy servers after transient errors.",
       },
     },
   },
   next: {
-    "balance/health-check": "finds out which servers are sick",
-    "balance/least-connections": "the balancer that is deceived here",
+    "balance/health-check": "detects unhealthy servers",
+    "balance/least-connections": "the algorithm that is misled here",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of health checks says first.
+ * The text of the specification page for health checks.
  *
  * @module
  */
@@ -12,26 +12,29 @@ const isAble = (s: any, backend: string): boolean => s.health[backend].healthy &
 export const healthCheckPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
-  purpose: "A balancer finds out which servers are sick, and sends them no requests.",
+  keywords: ["outlier ejection", "panic threshold", "rise", "fall"],
+  usedIn: "HAProxy (`rise` and `fall`), and Envoy (outlier detection and the panic threshold).",
+  purpose:
+    "Health checks and outlier ejection let a load balancer detect unhealthy servers and stop sending them requests.",
   idea:
-    "It probes each server again and again. After several failures in a row, probes or requests, a server gets nothing for a while.",
-  surprise: "If too many servers are sick, the sick get requests again, on purpose.",
+    "The balancer probes each server periodically, and watches real responses. After several consecutive failures of either kind, it excludes the server for a while.",
+  surprise: "If too many servers are unhealthy, panic mode deliberately sends them requests again.",
   promises:
-    "What is believed of a server changes after so many results in a row, and not before. With panic, no request is ever refused.",
-  assumes: "Nothing. A probe may fail by chance, and succeed by chance.",
+    "A server's state changes exactly when consecutive results reach the threshold. With panic mode, no request is ever rejected.",
+  assumes: "There are no assumptions: a probe can fail or succeed by chance.",
   doesNotPromise:
-    "That a dead server gets nothing: it does until enough probes have failed. Nor that only healthy servers are chosen in a panic.",
-  costs: "A request to each server, again and again, from each balancer.",
+    "A dead server keeps receiving requests until enough probes have failed. In panic mode, unhealthy servers are selected too.",
+  costs: "Each balancer probes each server periodically.",
   good: {
     configuration: "two",
-    title: "A server gets sick, and the other one serves",
+    title: "One server becomes unhealthy, and the other takes over",
     reaches: (s) => !isAble(s, "b1") && s.load.b2 === 1,
   },
   look: (s, backend) => isAble(s, backend) ? s.load[backend] > 0 ? "waits" : "free" : "undone",
-  looks: { waits: "at work", undone: "believed to be sick" },
+  looks: { waits: "busy", undone: "considered unhealthy" },
   state: {
-    "is believed": (s, backend) => isAble(s, backend) ? "well" : "sick",
-    "has to do": ({ load }, backend) => String(load[backend]),
+    available: (s, backend) => isAble(s, backend) ? "yes" : "no",
+    "active requests": ({ load }, backend) => String(load[backend]),
   },
   words: {
     ...balancerLook.words,
@@ -39,60 +42,61 @@ export const healthCheckPage: ProtocolPage = {
       isAble(before, backend) === isAble(after, backend)
         ? `The probe of ${backend} ${succeeded ? "succeeds" : "fails"}.`
         : isAble(after, backend)
-        ? `${backend} passes its probe, and counts as well.`
-        : `${backend} fails its probe, and counts as sick.`,
-    answer: ({ args: { backend, succeeded } }) => `${backend} ${succeeded ? "has answered" : "answers with an error"}.`,
-    readmit: ({ args }) => `${args["backend"]} may try again.`,
+        ? `${backend} passes its probe, and is marked healthy.`
+        : `${backend} fails its probe, and is marked unhealthy.`,
+    answer: ({ args: { backend, succeeded } }) =>
+      `${backend} ${succeeded ? "responds successfully" : "responds with an error"}.`,
+    readmit: ({ args }) => `${args["backend"]} is readmitted.`,
   },
   claims: {
-    patient: "one result is not enough",
-    prompt: "enough results are enough",
-    floor: "not too many are taken out",
-    forCause: "no server is taken out without a reason",
-    ejectedAtOnce: "a server that fails often enough is taken out",
-    onlyAble: "the sick get nothing",
-    neverRefused: "no request is refused",
+    patient: "the state changes only at the threshold",
+    prompt: "the state changes when the threshold is reached",
+    floor: "ejections stay within the cap",
+    forCause: "a server is ejected only at the threshold",
+    ejectedAtOnce: "a server that reaches the threshold is ejected",
+    onlyAble: "unhealthy servers receive no requests",
+    neverRefused: "no request is rejected",
   },
   configurations: {
-    two: { fails: "Any results, two servers" },
-    three: { fails: "Any results, three servers" },
-    calm: { fails: "Any results, and the balancer never panics" },
+    two: { fails: "Arbitrary results, with two servers" },
+    three: { fails: "Arbitrary results, with three servers" },
+    calm: { fails: "Arbitrary results, without panic mode" },
     "sick-chosen": {
-      fails: "Two of three are sick, and the balancer panics",
+      fails: "Two of three servers are unhealthy, and the balancer panics",
       story: {
         id: "panic",
-        title: "Two of three are sick, and get requests",
-        why: "The last one alone would break down too. And if most seem sick, the probes may be wrong.",
-        end: "b1 counts as sick, and gets a request.",
-        helps: "This is meant so. If you do not want it, set the panic threshold to 0.",
+        title: "In panic mode, unhealthy servers receive requests",
+        why: "The last server alone would be overloaded. And if most servers look unhealthy, the probes may be wrong.",
+        end: "b1 is marked unhealthy, and receives a request.",
+        helps: "This is intended. To disable it, set the panic threshold to 0.",
         troubles: ["Requests go to servers that are down"],
       },
     },
     "nobody-left": {
-      fails: "All are sick, and the balancer never panics",
+      fails: "All servers are unhealthy, without panic mode",
       story: {
         id: "nobody-left",
-        title: "All count as sick: every request is refused",
+        title: "All servers look unhealthy, so every request is rejected",
         why:
-          "Perhaps only the network between balancer and servers was slow. But without panic, no server may be chosen.",
-        end: "The request is refused, and perhaps all servers were well.",
-        helps: "Let the balancer panic: below a threshold it sends requests to all.",
+          "The cause may be only a slow network between the balancer and the servers. Without panic mode, no server can be selected.",
+        end: "The request is rejected, although all servers may be healthy.",
+        helps: "Enable panic mode, which sends requests to all servers below a threshold.",
         troubles: ["Requests are refused although servers are up"],
       },
     },
     "sabotage-hasty": {
       story: {
         id: "hasty",
-        title: "One probe fails, and a server is out",
-        why: "A probe may fail by chance. If one is enough, servers come and go all the time.",
-        end: "b1 counts as sick after one failure.",
-        rule: "Wait for several failures in a row.",
+        title: "One failed probe removes a server",
+        why: "A probe can fail by chance. If one failure is enough, servers flap.",
+        end: "b1 is marked unhealthy after one failure.",
+        rule: "Wait for several consecutive failures.",
         troubles: ["Requests are refused although servers are up"],
       },
     },
   },
   next: {
-    "balance/envoy-health-check": "takes some answers at their word",
+    "balance/envoy-health-check": "acts immediately on some responses",
     "balance/failing-fast": "what a broken server does to a balancer",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the herd effect says first.
+ * The text of the specification page for the herd effect.
  *
  * @module
  */
@@ -10,22 +10,24 @@ import { balancerLook } from "../balancer-look.ts"
 export const herdPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
-  purpose: "Several balancers send requests to the same servers. How does each know which server has least to do?",
+  keywords: ["stale load information", "herd behaviour"],
+  purpose:
+    "The herd effect occurs when several load balancers select the least loaded server from the same stale load information.",
   idea:
-    "Reports say from time to time what each server has to do. In between, all balancers believe the same old numbers.",
-  surprise: "All balancers see the same idle server, and all send there.",
+    "The servers' load is reported only periodically. Between reports, all balancers act on the same outdated numbers.",
+  surprise: "All balancers see the same idle server, and all send to it.",
   promises:
-    "With fresh numbers, no server has more than one request more than another. If each balancer counts its own, no more than one for each balancer.",
-  assumes: "Each balancer chooses the server that has least to do, as far as it knows.",
-  doesNotPromise: "Any limit with reports that are old: until the next one, a server may get everything.",
+    "With fresh information, loads differ by at most one request. If each balancer counts its own requests, they differ by at most one per balancer.",
+  assumes: "Each balancer selects the server that is least loaded in its own view.",
+  doesNotPromise: "With stale reports there is no bound: one server can receive every request until the next report.",
   good: {
     configuration: "fresh",
-    title: "With fresh numbers",
+    title: "With fresh load information",
     reaches: (s) => s.load.b1 === 2 && s.load.b2 === 2,
   },
-  looks: { waits: "at work" },
+  looks: { waits: "busy" },
   state: {
-    "has to do": ({ load }, backend) => String(load[backend]),
+    "active requests": ({ load }, backend) => String(load[backend]),
     "p1 believes": ({ view }, backend) => String(view.p1[backend]),
     "p2 believes": ({ view }, backend) => String(view.p2[backend]),
   },
@@ -35,39 +37,39 @@ export const herdPage: ProtocolPage = {
       const chosen = Object.keys(after.load).find((backend) => after.load[backend] > before.load[backend])
       return `${args["balancer"]} sends a request to ${chosen}.`
     },
-    report: "All balancers get a new report.",
+    report: "All balancers receive a new report.",
   },
-  claims: { noHerd: "no server has much more than another" },
+  claims: { noHerd: "the servers' loads stay close" },
   configurations: {
-    fresh: { fails: "All numbers are fresh" },
+    fresh: { fails: "Fresh load information" },
     "own-counts": { fails: "Each balancer counts its own requests" },
     "own-counts-of-three": { fails: "Each balancer counts its own requests" },
     stampede: {
-      fails: "Reports come from time to time",
+      fails: "Periodic load reports",
       story: {
         id: "stampede",
-        title: "All run to the server that was idle",
-        why: "In the last report b1 had nothing to do. Until the next one, every request goes there.",
+        title: "All balancers stampede to the server that was idle",
+        why: "b1 was idle in the last report, so every request goes to it until the next report.",
         end: "b1 has six requests, and b2 none.",
         helps:
-          "Let each balancer count its own requests, or look at [two servers by chance](balance/power-of-two-choices).",
+          "Let each balancer count its own requests, or [compare two random servers](balance/power-of-two-choices).",
         troubles: ["One server gets all the requests", "Everybody comes at the same moment"],
       },
     },
     "own-counts-differ": {
-      fails: "Each balancer counts its own, and they begin alike",
+      fails: "Each balancer counts its own requests, from the same initial state",
       story: {
         id: "own-counts-differ",
-        title: "Each counts its own, and both choose alike",
-        why: "Neither knows of the request of the other. So the same server is the best for both.",
+        title: "With local counts, two balancers make the same choice",
+        why: "Neither knows of the other's request, so the same server looks best to both.",
         end: "b1 has two requests, and b2 none.",
-        helps: "It does not get worse: the difference is never more than one for each balancer.",
+        helps: "The imbalance is bounded: the difference never exceeds one request per balancer.",
         troubles: ["One server gets all the requests"],
       },
     },
   },
   next: {
-    "balance/power-of-two-choices": "chance keeps them apart",
-    "balance/least-connections": "one balancer alone",
+    "balance/power-of-two-choices": "randomness keeps balancers from herding",
+    "balance/least-connections": "a single balancer",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of jump hash says first.
+ * The text of the specification page for jump hash.
  *
  * @module
  */
@@ -13,44 +13,48 @@ const look = hashingLook(jumpHashing)
 export const jumpHashPage: ProtocolPage = {
   ...look,
   group: "balance",
-  purpose: "The same key always goes to the same shard, without a table. Shards are only added at the end.",
+  keywords: ["jump consistent hash", "sharding"],
+  usedIn: "Guava's `Hashing.consistentHash`, and ClickHouse's `jumpConsistentHash`.",
+  purpose:
+    "Jump consistent hash maps each key to a numbered shard without a table, provided that shards are added and removed only at the end.",
   idea:
-    "Imagine that the shards were added one by one. With each, a key stays or jumps to the new one. A few steps compute the last jump.",
-  surprise: "Only the last server may leave without a mess.",
+    "Suppose that shards are added one at a time, and each time a key stays or jumps to the new shard. A few arithmetic steps compute its last jump.",
+  surprise: "Only the last server can be removed without moving unrelated keys.",
   promises:
-    "All have equally many keys. When a server is added at the end, keys move to it alone, and when the last one leaves, only its keys move.",
+    "Keys are distributed evenly. Appending a server moves keys only to it, and removing the last server moves only its keys.",
   assumes:
-    "Servers are numbered, and only the last one comes and goes. It was made for shards of data, of which none vanishes.",
+    "Servers are numbered, and only the last is added or removed. The algorithm was designed for data shards, which never disappear.",
   doesNotPromise:
-    "Anything when a server leaves from the middle. One that is sick may stay in the list: then only its keys move.",
-  costs: "No memory but the order of the servers, and about ln n steps for n of them.",
+    "Removing a server from the middle moves many keys. An unhealthy server can stay in the list, and then only its keys move.",
+  costs: "No state except the order of the servers, and about ln n steps for n servers.",
   good: {
     configuration: "anything-3",
     title: "The last server leaves",
     reaches: (s) => s.status.b3 === "absent" && s.load.b1 === 1,
   },
   configurations: {
-    "sick-4": { fails: "Servers get sick and die" },
-    "anything-3": { fails: "The last one leaves and comes back; any gets sick and dies" },
-    "all-keys-asked": { fails: "Nothing" },
+    "sick-4": { fails: "Servers become unhealthy and crash" },
+    "anything-3": { fails: "The last server leaves and rejoins; any becomes unhealthy or crashes" },
+    "all-keys-asked": { fails: "No faults" },
     "from-the-middle": {
       fails: "The first server leaves",
       story: {
         id: "from-the-middle",
-        title: "The first server leaves, and most keys move",
-        why: "All behind it get a new number. But the hash gives keys to numbers, and not to servers.",
-        end: "Keys have moved that b1 never had.",
-        helps: "Leave its place in the list, and treat it as sick. Or use [rendezvous hashing](balance/rendezvous).",
+        title: "Removing the first server moves most keys",
+        why: "All later servers are renumbered, and the hash maps keys to numbers, not to servers.",
+        end: "Keys have moved that never belonged to b1.",
+        helps:
+          "Keep its position in the list and treat it as unhealthy, or use [rendezvous hashing](balance/rendezvous).",
         troubles: [CACHES_ARE_EMPTY],
       },
     },
     "sabotage-healthy-only": {
       story: {
         id: "sick-left-out",
-        title: "One gets sick, and the others are renumbered",
-        why: "Here the list has only servers that are well. So one that is sick leaves from the middle.",
-        end: "Keys have moved that b1 never had.",
-        rule: "Keep the sick in the list, and hash their keys once more.",
+        title: "An unhealthy server causes the others to be renumbered",
+        why: "The list contains only healthy servers, so an unhealthy one leaves from the middle.",
+        end: "Keys have moved that never belonged to b1.",
+        rule: "Keep unhealthy servers in the list, and rehash their keys.",
         troubles: [CACHES_ARE_EMPTY],
         telling: hashingLook({
           choose: (state, request, choice) => {
@@ -67,5 +71,5 @@ export const jumpHashPage: ProtocolPage = {
       },
     },
   },
-  next: { "balance/rendezvous": "any server may leave", "balance/maglev": "any server may leave, and it is fast" },
+  next: { "balance/rendezvous": "lets any server leave", "balance/maglev": "lets any server leave, with fast lookups" },
 }

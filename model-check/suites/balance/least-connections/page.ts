@@ -1,5 +1,5 @@
 /**
- * What the page of least connections says first.
+ * The text of the specification page for least connections.
  *
  * @module
  */
@@ -10,57 +10,60 @@ import { balancerLook } from "../balancer-look.ts"
 export const leastConnectionsPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
-  purpose: "Requests go to whichever server has least to do, so that a slow one gets fewer.",
+  keywords: ["least_conn", "leastconn", "join the shortest queue", "least outstanding requests"],
+  usedIn: "nginx (`least_conn`) and HAProxy (`leastconn`).",
+  purpose:
+    "Least-connections load balancing sends each request to the least loaded server, so a slow server receives fewer.",
   idea:
-    "The balancer counts the requests that each server has not answered yet. The next one goes to the server with the fewest.",
-  surprise: "A server that died with requests on it looks busy for ever.",
-  promises: "No server has fewer requests for its weight than the one that is chosen.",
+    "The balancer counts each server's active requests, and selects the server with the fewest relative to its weight.",
+  surprise: "A server that crashed with active requests can look busy forever.",
+  promises: "No server has fewer requests per unit of weight than the selected one.",
   assumes:
-    "The balancer hears of the end of each request, also when a server dies. And few requests mean a fast server.",
+    "The balancer is notified when each request ends, even if the server crashes. Few active requests indicate a fast server.",
   doesNotPromise:
-    "Anything where few requests mean something else: a broken server that fails at once [gets them all](balance/failing-fast).",
-  costs: "One number for each server, and a look at all of them for each request.",
+    "A low count can also mean failure: a broken server that fails immediately [receives all requests](balance/failing-fast).",
+  costs: "One counter per server, and a scan of all servers per request.",
   good: {
     configuration: "stable-2-1",
-    title: "b1 is twice as strong, and gets twice as many",
+    title: "b1 has twice the weight, and receives twice as many",
     reaches: (s) => s.load.b1 === 2 && s.load.b2 === 1,
   },
   state: {
     ...balancerLook.state,
-    "balancer counts": ({ balancer }, backend) => String(balancer.connections[backend] ?? 0),
+    "balancer's count": ({ balancer }, backend) => String(balancer.connections[backend] ?? 0),
   },
   configurations: {
-    "stable-1-1-1": { fails: "Nothing" },
-    "stable-2-1": { fails: "Nothing" },
-    "anything-1-1-1": { fails: "Servers leave, come back, get sick and die" },
-    "anything-2-1-0": { fails: "The same, and one server is to get nothing" },
-    "fair-dice-1-1-1": { fails: "Nothing, and fair dice choose among equals" },
+    "stable-1-1-1": { fails: "No faults" },
+    "stable-2-1": { fails: "No faults" },
+    "anything-1-1-1": { fails: "Servers leave, rejoin, become unhealthy and crash" },
+    "anything-2-1-0": { fails: "Servers leave, rejoin, become unhealthy and crash; one has weight 0" },
+    "fair-dice-1-1-1": { fails: "No faults; ties are broken by a fair random choice" },
     "silent-death": {
-      fails: "A server dies, and the balancer does not count off what it had",
+      fails: "A server crashes, and its requests are not subtracted",
       story: {
         id: "busy-for-ever",
-        title: "A server dies, and looks busy for ever",
+        title: "A crashed server looks busy forever",
         why:
-          "Its request is gone, and the balancer does not know. It still counts the request when the server is back.",
-        end: "b1 has nothing to do, and is believed to have a request.",
-        rule: "When a connection breaks, count its requests off.",
+          "Its request is lost without the balancer noticing, so the request is still counted after the server recovers.",
+        end: "b1 is idle, but the balancer counts one request.",
+        rule: "Subtract a connection's requests when it breaks.",
         troubles: ["A server gets no requests any more"],
       },
     },
     "sabotage-uncounted": {
       story: {
         id: "old-numbers",
-        title: "The numbers are old, and one gets both",
-        why: "The balancer looks at reports from time to time, and does not count what it has just sent.",
+        title: "Stale counts send both requests to one server",
+        why: "The balancer reads periodic reports, and does not count the requests that it has just sent.",
         end: "b1 has two requests, and b2 none.",
-        rule: "Count a request when you send it.",
+        rule: "Count a request when it is sent.",
         troubles: ["One server gets all the requests"],
       },
     },
-    "same-for-ever": { fails: "Among equals, the dice always show the same" },
+    "same-for-ever": { fails: "Ties are always broken in the same way" },
   },
   next: {
-    "balance/failing-fast": "a broken server gets every request",
+    "balance/failing-fast": "a broken server receives every request",
     "balance/herd": "what happens with several balancers",
   },
 }

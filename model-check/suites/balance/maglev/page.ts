@@ -1,5 +1,5 @@
 /**
- * What the page of Maglev hashing says first.
+ * The text of the specification page for Maglev hashing.
  *
  * @module
  */
@@ -13,52 +13,53 @@ const look = hashingLook(maglev(31))
 export const maglevPage: ProtocolPage = {
   ...look,
   group: "balance",
-  purpose: "The same key always goes to the same server, and all servers have equally many keys.",
-  idea:
-    "A table says for each hash which server serves it. The servers fill it in turn, each with the places that it likes best.",
-  surprise: "When a server leaves, a few keys of the others move as well.",
-  promises:
-    "All servers have equally many places in the table, or one more. All balancers that know the same servers have the same table.",
-  assumes: "The table is much larger than the number of servers: at least a hundred places for each.",
-  doesNotPromise: "That only the keys of a server that leaves move. A few others do: the larger the table, the fewer.",
-  costs: "A table, which is filled again with each change. For each request one hash and one look.",
+  usedIn: "Google's Maglev load balancer, Envoy, Cilium and Katran.",
+  purpose:
+    "Maglev hashing is consistent hashing with a lookup table: each key goes to the same server, and all servers own equally many keys.",
+  idea: "A table maps each hash to a server. The servers fill it in turn, each claiming its most preferred free slot.",
+  surprise: "When a server leaves, a few keys of other servers move too.",
+  promises: "The servers' slot counts differ by at most one. Balancers with the same servers build the same table.",
+  assumes: "The table is much larger than the number of servers, with at least a hundred slots for each.",
+  doesNotPromise:
+    "Disruption is not minimal: a few unrelated keys move when a server leaves. A larger table moves fewer.",
+  costs: "A table that is rebuilt on each change, and one hash and one lookup per request.",
   good: {
     configuration: "anything-3",
-    title: "A server gets sick, and here only its keys move",
+    title: "A server becomes unhealthy, and here only its keys move",
     reaches: (s) => s.status.b1 === "unhealthy" && s.load.b2 === 1,
   },
   claims: {
     ...look.claims,
-    evenTable: "all have equally many places",
-    fewPlacesMove: "few places change hands",
-    takenInTurn: "the servers take places in turn",
+    evenTable: "all servers own equally many slots",
+    fewPlacesMove: "few slots change owner",
+    takenInTurn: "the servers claim slots in turn",
   },
   configurations: {
-    "anything-3": { fails: "Servers leave, come back and get sick: beside theirs, 1 of 31 places moves" },
-    "sick-4": { fails: "Servers get sick: beside theirs, 4 of 53 places move" },
-    "all-keys-asked": { fails: "Nothing" },
+    "anything-3": { fails: "Servers leave, rejoin and become unhealthy; 1 unrelated slot of 31 moves" },
+    "sick-4": { fails: "Servers become unhealthy; 4 unrelated slots of 53 move" },
+    "all-keys-asked": { fails: "No faults" },
     "others-move": {
-      fails: "A server gets sick",
+      fails: "A server becomes unhealthy",
       story: {
         id: "others-move",
-        title: "One gets sick, and another's key moves",
-        why: "The others fill the table without it. So some of them get places earlier, and take them from each other.",
-        end: "Three keys have moved that b3 never had.",
-        helps: "A larger table. And remember open connections, as Maglev does: they stay where they are.",
+        title: "One server's failure moves unrelated keys",
+        why: "The remaining servers rebuild the table. Some now reach slots earlier, and take them from each other.",
+        end: "Three keys have moved that never belonged to b3.",
+        helps: "Use a larger table, and track open connections as Maglev does, so that they stay on their server.",
         troubles: [CACHES_ARE_EMPTY],
       },
     },
     "sabotage-refusing": {
       story: {
         ...refusedStory,
-        why: "The table is not filled again, and still names the server that is sick.",
-        rule: "Fill the table again when a server gets sick.",
+        why: "The table is not rebuilt, and still points to the unhealthy server.",
+        rule: "Rebuild the table when a server becomes unhealthy.",
       },
     },
-    "fewer-moves": { fails: "The claim that fewer places move" },
+    "fewer-moves": { fails: "The claim that fewer slots move" },
   },
   next: {
-    "balance/rendezvous": "only the keys of that server move",
+    "balance/rendezvous": "moves only the removed server's keys",
     "balance/consistent-hashing": "with a bound on the load",
   },
 }

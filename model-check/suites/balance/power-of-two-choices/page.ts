@@ -1,5 +1,5 @@
 /**
- * What the page of the power of two choices says first.
+ * The text of the specification page for the power of two choices.
  *
  * @module
  */
@@ -11,42 +11,44 @@ import { sameForEver } from "../same-for-ever.ts"
 export const powerOfTwoChoicesPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
-  purpose: "Requests are spread over very many servers, without a look at each of them.",
-  idea: "Two throws of the dice show two servers. The request goes to the one that has less to do.",
-  surprise: "Looking at two servers instead of one helps more than looking at all instead of two.",
+  keywords: ["P2C", "two random choices", "least request"],
+  usedIn: "Envoy (least request), nginx (`random two`), HAProxy (`balance random`) and Finagle.",
+  purpose: "The power of two random choices (P2C) balances load over many servers without inspecting all of them.",
+  idea: "Pick two servers at random, and send the request to the less loaded one.",
+  surprise: "Sampling two servers instead of one helps more than sampling all instead of two.",
   promises:
-    "The fullest servers are unlikely: both throws must show one of them. If a tenth is full, that happens once in a hundred times.",
-  assumes: "The dice are fair, and the balancer hears of the end of each request.",
-  doesNotPromise: "That the server with least to do is chosen. Nor any limit, whatever the dice show.",
-  costs: "Two throws of the dice, and a look at two servers.",
+    "The most loaded servers are rarely selected, because both samples must hit them. If a tenth of the servers is full, that happens once in a hundred requests.",
+  assumes: "The random choices are uniform, and the balancer is notified when each request ends.",
+  doesNotPromise: "The least loaded server is not always selected, and there is no worst-case bound on the load.",
+  costs: "Two random samples and one comparison per request.",
   good: {
     configuration: "anything-3",
-    title: "When the dice show two servers, and one is free",
+    title: "Two servers are sampled, and one is idle",
     reaches: (s) => s.load.b1 === 1 && s.load.b2 === 1,
   },
   claims: {
     ...balancerLook.claims,
-    fullestAvoided: "the fullest are as unlikely as promised",
+    fullestAvoided: "the most loaded servers are selected with probability p²",
   },
   configurations: {
-    "anything-2": { fails: "Servers leave, come back, get sick and die" },
-    "anything-3": { fails: "Servers leave, come back, get sick and die" },
-    "fair-dice-3": { fails: "Nothing, and the dice are fair" },
+    "anything-2": { fails: "Servers leave, rejoin, become unhealthy and crash" },
+    "anything-3": { fails: "Servers leave, rejoin, become unhealthy and crash" },
+    "fair-dice-3": { fails: "No faults; the random choice is fair" },
     "not-the-least": {
-      fails: "Both throws show the same server",
+      fails: "Both samples are the same server",
       story: {
         id: "not-the-least",
-        title: "Two are free, the busy one is chosen",
-        why: "Both throws show b1. With three servers, that happens once in nine times.",
+        title: "The busy server is selected while two are idle",
+        why: "Both samples are b1. With three servers, that happens once in nine requests.",
         end: "b1 has two requests, and the others none.",
-        helps: "Where there are few servers, look at all: [least connections](balance/least-connections).",
+        helps: "With few servers, compare all of them: use [least connections](balance/least-connections).",
         troubles: ["One server gets all the requests"],
       },
     },
     "same-for-ever": sameForEver,
   },
   next: {
-    "balance/least-connections": "looks at all servers",
-    "balance/herd": "why it is better not always to take the best",
+    "balance/least-connections": "compares all servers",
+    "balance/herd": "why always selecting the best server can be worse",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of rendezvous hashing says first.
+ * The text of the specification page for rendezvous hashing.
  *
  * @module
  */
@@ -13,37 +13,40 @@ const look = hashingLook(rendezvous)
 export const rendezvousPage: ProtocolPage = {
   ...look,
   group: "balance",
-  purpose: "The same key always goes to the same server, even if many balancers choose and never talk to each other.",
-  idea: "Each server has a score for each key: the hash of both. The highest score wins.",
+  keywords: ["HRW", "highest random weight"],
+  usedIn: "GitHub's load balancer GLB, and Apache Ignite.",
+  purpose:
+    "Rendezvous (highest random weight) hashing sends each key to the same server, even from many balancers that never coordinate.",
+  idea: "Each server has a score for each key, the hash of both. The server with the highest score wins.",
   surprise: "When a server leaves, only its own keys move.",
   promises:
-    "All balancers that know the same servers choose alike. Only the keys of a server that comes or goes move, spread over all others.",
-  assumes: "The hash function is as good as random.",
-  doesNotPromise: "Anything about the load. If everybody asks for one key, one server has all the work.",
-  costs: "No memory, and one hash for each server with each request.",
+    "Balancers with the same servers make the same choice. Only the keys of an added or removed server move, and they spread over all the others.",
+  assumes: "The hash function behaves like a random one.",
+  doesNotPromise: "Load is not balanced: one server handles all requests for a hot key.",
+  costs: "No state, and one hash per server and request.",
   good: {
     configuration: "anything-3",
-    title: "A server gets sick, and the others share its keys",
+    title: "A server becomes unhealthy, and the others share its keys",
     reaches: (s) => s.status.b1 === "unhealthy" && s.load.b2 === 1,
   },
   claims: { ...look.claims, highestScore: "the highest score wins" },
   configurations: {
-    "anything-3": { fails: "Servers leave, come back, get sick and die" },
-    "anything-4": { fails: "Servers leave, come back, get sick and die" },
-    "all-keys-asked": { fails: "Nothing" },
+    "anything-3": { fails: "Servers leave, rejoin, become unhealthy and crash" },
+    "anything-4": { fails: "Servers leave, rejoin, become unhealthy and crash" },
+    "all-keys-asked": { fails: "No faults" },
     "sabotage-remainder": {
-      story: { ...remainderStory, rule: "Compare scores: those of the other servers stay the same." },
+      story: { ...remainderStory, rule: "Select by score, since the scores of the other servers do not change." },
     },
     "sabotage-refusing": {
       story: {
         ...refusedStory,
-        why: "The balancer looks only at the highest score, and that server is sick.",
-        rule: "Compare only the scores of servers that are well.",
+        why: "The balancer considers only the highest score, and that server is unhealthy.",
+        rule: "Compare only the scores of healthy servers.",
       },
     },
   },
   next: {
-    "balance/maglev": "faster where there are many servers",
+    "balance/maglev": "faster with many servers",
     "balance/consistent-hashing": "with a bound on the load",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of retries says first.
+ * The text of the specification page for retries.
  *
  * @module
  */
@@ -10,67 +10,69 @@ const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, n
 /** The page of retries. */
 export const retryingPage: ProtocolPage = {
   group: "balance",
-  purpose: "Clients wait for a slow server, lose patience, and ask again. What does that do to the server?",
+  keywords: ["load amplification", "cascading failure"],
+  usedIn: "Envoy's retry budgets.",
+  purpose: "Retries amplify the load on a slow server. A retry budget bounds that amplification.",
   idea:
-    "What they asked first is still at work there. So a slow server gets more to do, and becomes slower. A budget lets only few ask again.",
-  surprise: "Clients that lose patience double the work of a server that is slow already.",
+    "A timed-out request keeps running, so each retry adds work and slows the server further. A budget allows only a fraction of the active requests to be retries.",
+  surprise: "Clients that time out and retry double the load of a server that is already slow.",
   promises:
-    "With a budget of 20 %: whenever a retry begins, it is the only one, or at most a fifth of the requests at work are retries.",
-  assumes: "All clients share the budget, and hear of each answer.",
-  doesNotPromise: "That a request is tried again. Where many are slow, most clients must wait.",
-  costs: "Two numbers: how many requests are at work, and how many of them are retries.",
+    "With a budget of 20 %, a new retry is either the only one, or at most a fifth of the active requests are retries.",
+  assumes: "All clients share the budget, and every completion is reported.",
+  doesNotPromise: "A request is not always retried. If many are slow, most clients must wait.",
+  costs: "Two counters: active requests, and active retries.",
   good: {
     configuration: "budget",
-    title: "With a budget, only one of four may ask again",
+    title: "With a budget, only one client of four may retry",
     reaches: ({ atWork }) => sum(Object.values(atWork)) === 5,
   },
   parties: { names: ({ atWork }) => Object.keys(atWork), concerned: ({ args }) => [args["client"]] },
   look: ({ atWork }, client) => atWork[client] > 0 ? "waits" : "free",
   looks: { waits: "waits for the server" },
   state: {
-    "the server works": ({ atWork }, client) =>
-      atWork[client] === 1 ? "once" : atWork[client] === 0 ? "–" : `${atWork[client]} times`,
+    "active attempts": ({ atWork }, client) => atWork[client] === 0 ? "–" : String(atWork[client]),
   },
   words: {
     start: "The server is slow.",
-    ask: ({ args }) => `${args["client"]} asks.`,
-    retry: ({ after, args }) => `${args["client"]} asks again. Now there are ${sum(Object.values(after.atWork))}.`,
-    answer: ({ args }) => `The server has done something for ${args["client"]}.`,
+    ask: ({ args }) => `${args["client"]} sends a request.`,
+    retry: ({ after, args }) =>
+      `${args["client"]} retries. There are now ${sum(Object.values(after.atWork))} active requests.`,
+    answer: ({ args }) => `The server completes a request of ${args["client"]}.`,
   },
   claims: {
-    noStorm: "the server has little more to do than there are clients",
-    loadAtRetry: "retries add no more to the work than that",
+    noStorm: "the load barely exceeds the number of clients",
+    loadAtRetry: "retries stay within the claimed load",
   },
   configurations: {
-    cancelled: { fails: "A retry cancels what was asked first" },
-    budget: { fails: "Only every fifth request may be a retry" },
-    "budget-half": { fails: "Every second request may be a retry: the work doubles at most" },
+    cancelled: { fails: "A retry cancels the previous attempt" },
+    budget: { fails: "A retry budget of 20 %" },
+    "budget-half": { fails: "A retry budget of 50 %; the load at most doubles" },
     doubled: {
-      fails: "Everybody asks twice",
+      fails: "Every client retries once",
       story: {
         id: "doubled",
-        title: "All ask again, and the work doubles",
-        why: "The clients do not cancel their first requests. So the server works on both.",
+        title: "Retries double the load",
+        why: "The clients do not cancel their first attempts, so the server works on both.",
         end: "Three clients wait, and the server works on six requests.",
-        helps: "Cancel what you asked first, or give all retries together a budget.",
+        helps: "Cancel the previous attempt, or share a retry budget among all clients.",
         troubles: ["Everybody comes at the same moment"],
       },
     },
     "budget-is-no-sum": {
-      fails: "The claim that half as many retries add half to the work",
+      fails: "The claim that a 50 % budget adds 50 % to the load",
       story: {
         id: "budget-is-no-sum",
-        title: "A budget of half adds more than half",
-        why: "Retries count as requests, too. So each one that is let through lets others through.",
+        title: "A budget of 50 % adds more than 50 %",
+        why: "Retries count as requests too, so each admitted retry makes room for more.",
         end: "Three clients wait, and the server works on five requests.",
-        helps: "At 50 % the work may double. At 20 %, it grows by a quarter at most.",
+        helps: "Size the budget accordingly: at 50 % the load can double, and at 20 % it grows by at most a quarter.",
       },
     },
-    "budget-is-used": { fails: "The claim that a budget lets no client ask again" },
-    "budget-of-all": { fails: "All requests may be retries" },
+    "budget-is-used": { fails: "The claim that a budget allows no retries" },
+    "budget-of-all": { fails: "A retry budget of 100 %" },
   },
   next: {
     "balance/herd": "another way to overload a server",
-    "balance/health-check": "when a slow server counts as sick",
+    "balance/health-check": "when a slow server is marked unhealthy",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of round robin says first.
+ * The text of the specification page for round robin.
  *
  * @module
  */
@@ -10,54 +10,58 @@ import { balancerLook } from "../balancer-look.ts"
 export const roundRobinPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
-  purpose: "Requests are spread over several servers, so that each has its share.",
-  idea: "Each server gets a request in turn. Those that are sick are passed over.",
-  surprise: "Start again after each change of servers, and the first one does all the work.",
-  promises: "As long as the servers stay the same, no one gets more than one request more than another.",
+  usedIn: "nginx, Envoy, and gRPC's `round_robin` policy.",
+  purpose: "Round-robin load balancing distributes requests evenly over several servers.",
+  idea: "Each server receives a request in turn, and unhealthy servers are skipped.",
+  surprise: "If the rotation restarts after every membership change, the first server does all the work.",
+  promises: "While the servers are stable, their request counts differ by at most one.",
   assumes: "Requests cost about the same, and the servers are equally fast.",
-  doesNotPromise: "Anything about the load. A slow server gets as many requests as a fast one, and they pile up there.",
-  costs: "One number to remember.",
+  doesNotPromise:
+    "Load is not balanced: a slow server receives as many requests as a fast one, and they queue up there.",
+  costs: "One index as state.",
   good: {
     configuration: "stable",
-    title: "When nothing changes",
+    title: "A run with stable servers",
     reaches: (s) => s.balancer.next === 0 && s.load.b3 === 1,
   },
   state: {
     "is next": ({ balancer: { members, next } }, backend) => members[next % members.length] === backend ? "yes" : "–",
-    "has to do": ({ load }, backend) => String(load[backend]),
+    "active requests": ({ load }, backend) => String(load[backend]),
   },
   configurations: {
-    stable: { fails: "Nothing" },
-    sick: { fails: "Servers get sick" },
-    dying: { fails: "Servers die" },
-    changing: { fails: "Servers leave and come back" },
+    stable: { fails: "No faults" },
+    sick: { fails: "Servers become unhealthy" },
+    dying: { fails: "Servers crash" },
+    changing: { fails: "Servers leave and rejoin" },
     joining: { fails: "Servers join" },
-    anything: { fails: "All of it" },
+    anything: { fails: "Servers leave, rejoin, become unhealthy and crash" },
     restarts: {
-      fails: "The list begins anew after each change",
+      fails: "The rotation restarts after each change",
       story: {
         id: "begins-anew",
-        title: "A server leaves, and another works twice",
-        why: "The balancer begins at the front again. With many changes, the first server gets nearly everything.",
-        end: "b1 has had two requests, and b3 none.",
-        rule: "After a change of the list, go on with the server that was next.",
+        title: "A membership change gives one server two turns",
+        why:
+          "The balancer restarts at the first server. With frequent changes, that server receives nearly every request.",
+        end: "b1 has received two requests, and b3 none.",
+        rule: "After a membership change, continue with the server that was next.",
         troubles: ["One server gets all the requests"],
       },
     },
     "others-rejoin": {
-      fails: "Two servers leave and come back again and again",
+      fails: "Two servers leave and rejoin repeatedly",
       story: {
         id: "passed-over",
-        title: "Two come and go, a third gets nothing",
-        why: "Servers that come back stand at the end, so before the first one. The first never has its turn.",
-        end: "It begins again: b1 gets nothing any more.",
-        helps: "Add servers where they were before, or look at which server has the least to do.",
+        title: "Two flapping servers starve a third",
+        why:
+          "A rejoining server is appended, which puts it just before the first. The first server never gets its turn.",
+        end: "The cycle repeats, and b1 receives no more requests.",
+        helps: "Reinsert servers at their old position, or select the least loaded server.",
         troubles: ["A server gets no requests any more"],
       },
     },
   },
   next: {
-    "balance/smooth-weighted-round-robin": "for servers that are not equally fast",
-    "balance/least-connections": "looks at which server has the least to do",
+    "balance/smooth-weighted-round-robin": "for servers of different capacity",
+    "balance/least-connections": "selects the least loaded server",
   },
 }

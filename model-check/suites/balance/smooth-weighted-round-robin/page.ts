@@ -1,5 +1,5 @@
 /**
- * What the page of smooth weighted round robin says first.
+ * The text of the specification page for smooth weighted round robin.
  *
  * @module
  */
@@ -10,60 +10,61 @@ import { balancerLook, hasHad } from "../balancer-look.ts"
 export const smoothWeightedRoundRobinPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
+  keywords: ["SWRR", "WRR", "nginx"],
+  usedIn: "nginx, as its default algorithm.",
   purpose:
-    "Requests are spread over servers of different strength, so that each has its share. nginx does it this way.",
+    "nginx's smooth weighted round robin distributes requests in proportion to the servers' weights, without bursts.",
   idea:
-    "With each request, every server is owed its weight more. The server that is owed most gets the request, and is then owed less by the sum of all weights.",
-  surprise: "The strongest server never gets all its requests in a row.",
+    "On each request, every server's credit grows by its weight. The server with the most credit is selected, and its credit is reduced by the total weight.",
+  surprise: "The heaviest server never receives its whole share in one burst.",
   promises:
-    "As long as the servers stay the same, each has exactly its share in every round, and is near it in between.",
-  assumes: "The weights say how strong the servers are, and requests cost about the same.",
-  doesNotPromise: "The shares right after a server has come back: then it gets what it was owed before.",
-  costs: "One number for each server, and a look at all of them for each request.",
+    "While the servers are stable, each receives exactly its share in every round, and stays close to it in between.",
+  assumes: "The weights reflect the servers' capacity, and requests cost about the same.",
+  doesNotPromise: "The shares do not hold immediately after a server returns, because it collects its earlier credit.",
+  costs: "One number per server, and a scan of all servers per request.",
   good: {
     configuration: "stable-5-1-1",
-    title: "Weights 5, 1 and 1: b1 gets most, and not in a row",
+    title: "Weights 5, 1 and 1: b1 receives most requests, without a burst",
     reaches: (s) => s.served.b1 === 4 && s.served.b2 === 1 && s.served.b3 === 1 && s.load.b1 === 1,
   },
   state: {
-    "has had": hasHad,
-    "is owed": ({ balancer }, backend) => String(balancer.current?.[backend] ?? "–"),
+    "requests received": hasHad,
+    credit: ({ balancer }, backend) => String(balancer.current?.[backend] ?? "–"),
   },
   configurations: {
-    "stable-5-1-1": { fails: "Nothing" },
-    "stable-3-2": { fails: "Nothing" },
-    "stable-7-5-3-1": { fails: "Nothing" },
-    "drained-2-1-0": { fails: "One server is to get nothing" },
-    "equal-1-1-1": { fails: "Servers get sick, all equally strong: the shares hold at once" },
-    "sick-2-1-1": { fails: "Servers get sick, and die" },
-    "joining-2-1-1": { fails: "Servers leave and come back" },
-    "others-rejoin-1-1-1": { fails: "Servers leave and come back: no server goes without requests" },
+    "stable-5-1-1": { fails: "No faults" },
+    "stable-3-2": { fails: "No faults" },
+    "stable-7-5-3-1": { fails: "No faults" },
+    "drained-2-1-0": { fails: "One server has weight 0" },
+    "equal-1-1-1": { fails: "Servers with equal weights become unhealthy; the shares hold immediately" },
+    "sick-2-1-1": { fails: "Servers become unhealthy and crash" },
+    "joining-2-1-1": { fails: "Servers leave and rejoin" },
+    "others-rejoin-1-1-1": { fails: "Servers leave and rejoin; none starves" },
     "sabotage-bursts": {
       story: {
         id: "bursts",
-        title: "One gets all its requests in a row",
-        why:
-          "Plain weighted round robin serves one server's whole share first. Meanwhile the others have nothing to do.",
-        end: "b1 has had three requests, and the others none.",
-        rule: "Take the server that is owed most, and not one after the other.",
+        title: "One server receives its whole share in a burst",
+        why: "Classic weighted round robin serves one server's whole share first, while the others are idle.",
+        end: "b1 has received three requests, and the others none.",
+        rule: "Select the server with the most credit, instead of serving them sequentially.",
         troubles: ["One server gets all the requests"],
-        telling: { state: { "has had": hasHad } },
+        telling: { state: { "requests received": hasHad } },
       },
     },
     "after-recovery-2-1-1": {
-      fails: "Servers get sick: the shares do not hold at once",
+      fails: "Servers become unhealthy; the shares do not hold immediately after recovery",
       story: {
         id: "after-recovery",
-        title: "Servers come back, and one gets too much",
-        why: "Others were served while servers were sick, and b2 had no turn for long. Now it gets all at once.",
-        end: "b2 has had three requests in a row, and b3 none.",
-        helps: "Begin with nothing owed when the servers change, as nginx does with a new configuration.",
+        title: "After a recovery, one server receives a burst",
+        why: "b2 accumulated credit while servers were unhealthy, and now collects it in one burst.",
+        end: "b2 has received three consecutive requests, and b3 none.",
+        helps: "Reset all credit when the servers change, as nginx does on a new configuration.",
         troubles: ["One server gets all the requests"],
       },
     },
   },
   next: {
-    "balance/round-robin": "the same for servers that are equally strong",
-    "balance/least-connections": "looks at which server has the least to do",
+    "balance/round-robin": "for servers of equal capacity",
+    "balance/least-connections": "selects the least loaded server",
   },
 }

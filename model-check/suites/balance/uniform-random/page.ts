@@ -1,5 +1,5 @@
 /**
- * What the page of uniform random says first.
+ * The text of the specification page for uniform random selection.
  *
  * @module
  */
@@ -11,37 +11,39 @@ import { sameForEver } from "../same-for-ever.ts"
 export const uniformRandomPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
-  purpose: "Requests are spread over several servers, and no balancer has to remember anything.",
-  idea: "The dice say where each request goes. All servers are equally likely.",
-  surprise: "It is fair in the long run, and soon one server has much more than another.",
-  promises: "For each request all servers are equally likely, whatever happened before.",
-  assumes: "The dice are fair. The remainder of a random byte is not: of three servers, it favours the first.",
-  doesNotPromise: "Any limit. A server may get ten requests in a row, and sometimes one does.",
-  costs: "One throw of the dice, and no memory. Many balancers do together what one would do.",
+  keywords: ["random load balancing"],
+  usedIn: "Envoy (random) and nginx (`random`).",
+  purpose: "Random load balancing distributes requests over several servers without any state in the balancer.",
+  idea: "Each request goes to a server that is picked uniformly at random.",
+  surprise: "It is fair in the long run, but one server soon has far more requests than another.",
+  promises: "For each request all servers are equally likely, independently of earlier requests.",
+  assumes: "The random choice is uniform. A random byte modulo three is not: it favours the first server.",
+  doesNotPromise: "There is no bound: a server can receive ten consecutive requests, and occasionally does.",
+  costs: "One random choice per request, and no state. Many balancers together behave like one.",
   good: {
     configuration: "anything",
-    title: "When the dice are kind",
+    title: "A run in which the choices are spread evenly",
     reaches: (s) => s.load.b1 === 1 && s.load.b3 === 1,
   },
   configurations: {
-    anything: { fails: "Servers leave, come back, get sick and die" },
-    "fair-dice": { fails: "Nothing, and the dice are fair" },
+    anything: { fails: "Servers leave, rejoin, become unhealthy and crash" },
+    "fair-dice": { fails: "No faults; the random choice is fair" },
     uneven: {
-      fails: "The dice show the same twice",
+      fails: "The same server is picked twice",
       story: {
         id: "uneven",
-        title: "One gets two requests, the other none",
-        why: "The dice do not remember the first request. With two servers, it happens every second time.",
+        title: "One server receives two requests, and the other none",
+        why: "The second choice is independent of the first. With two servers, this happens half of the time.",
         end: "b1 has two requests, and b2 none.",
-        helps: "Throw twice, and take [the server that has less to do](balance/power-of-two-choices).",
+        helps: "Sample two servers, and select [the less loaded one](balance/power-of-two-choices).",
         troubles: ["One server gets all the requests"],
-        telling: { state: { "has had": hasHad } },
+        telling: { state: { "requests received": hasHad } },
       },
     },
     "same-for-ever": sameForEver,
   },
   next: {
-    "balance/power-of-two-choices": "two throws, and nearly as good as looking at all",
-    "balance/weighted-random": "for servers that are not equally strong",
+    "balance/power-of-two-choices": "two samples, and nearly as good as comparing all",
+    "balance/weighted-random": "for servers of different capacity",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of weighted random says first.
+ * The text of the specification page for weighted random selection.
  *
  * @module
  */
@@ -11,36 +11,38 @@ import { sameForEver } from "../same-for-ever.ts"
 export const weightedRandomPage: ProtocolPage = {
   ...balancerLook,
   group: "balance",
-  purpose: "Requests are spread over servers of different strength, and no balancer has to remember anything.",
-  idea: "The dice say where each request goes. A server with twice the weight is twice as likely.",
-  surprise: "The shares are right on average, and wrong in every short time.",
-  promises: "For each request, each server is as likely as its weight says, whatever happened before.",
-  assumes: "The dice are fair, and the weights say how strong the servers are.",
-  doesNotPromise: "Any limit. The more requests there are, the further a server may be from its share.",
-  costs: "One throw of the dice, and no memory.",
+  purpose:
+    "Weighted random load balancing distributes requests over servers of different capacity without any state in the balancer.",
+  idea: "Each request goes to a random server. A server with twice the weight is twice as likely to be picked.",
+  surprise: "The shares are right on average, but wrong in short windows.",
+  promises:
+    "For each request, a server's probability is proportional to its weight, independently of earlier requests.",
+  assumes: "The random source is uniform, and the weights reflect the servers' capacity.",
+  doesNotPromise: "There is no bound: a server's deviation from its share can grow with the number of requests.",
+  costs: "One random choice per request, and no state.",
   good: {
     configuration: "anything-2-1-1",
-    title: "When the dice are kind: b1 is twice as strong",
+    title: "A typical run, in which b1 has twice the weight",
     reaches: (s) => s.load.b1 === 1 && s.load.b3 === 1,
   },
   configurations: {
-    "anything-2-1-1": { fails: "Servers leave, come back, get sick and die" },
-    "drained-2-1-0": { fails: "The same, and one server is to get nothing" },
-    "fair-dice-2-1-0": { fails: "Nothing, and the dice are fair" },
+    "anything-2-1-1": { fails: "Servers leave, rejoin, become unhealthy and crash" },
+    "drained-2-1-0": { fails: "Servers leave, rejoin, become unhealthy and crash; one has weight 0" },
+    "fair-dice-2-1-0": { fails: "No faults; the random choice is fair" },
     "far-off": {
-      fails: "The dice show the weaker server three times",
+      fails: "The lighter server is picked three times",
       story: {
         id: "far-off",
-        title: "The weaker server gets three in a row",
-        why: "Its share is one third. The dice do not look at what it has: this happens once in 27 times.",
-        end: "b2 has had three requests, and b1 none.",
+        title: "The lighter server receives three consecutive requests",
+        why: "Its share is one third, and the choice ignores its load. This happens once in 27 times.",
+        end: "b2 has received three requests, and b1 none.",
         helps:
-          "[Smooth weighted round robin](balance/smooth-weighted-round-robin) remembers how much each server has had.",
+          "Use [smooth weighted round robin](balance/smooth-weighted-round-robin), which tracks each server's credit.",
         troubles: ["One server gets all the requests"],
-        telling: { state: { "has had": hasHad } },
+        telling: { state: { "requests received": hasHad } },
       },
     },
     "same-for-ever": sameForEver,
   },
-  next: { "balance/smooth-weighted-round-robin": "the same shares, without chance" },
+  next: { "balance/smooth-weighted-round-robin": "the same shares, deterministically" },
 }
