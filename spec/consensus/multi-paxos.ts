@@ -10,6 +10,7 @@ import type { Schema } from "effect"
 import type { multiPaxos, multiPaxosClient, multiPaxosServer } from "../../src/consensus/index.ts"
 import {
   type CommonVariables,
+  type DeadlockFree,
   encode,
   type Language,
   type Liveness,
@@ -166,6 +167,50 @@ export const whileLed = (
       servers.every((name) => s.status[name] !== "up" || encode(s.log[name]) === encode(s.log[leader]))
   }),
 })
+
+/**
+ * A leader is elected. A run may end without one only because the model bounds elections: every live follower has used
+ * all its candidacies, and the candidate with the highest ballot has crashed.
+ *
+ * It holds only if a phase 1 quorum is eventually up.
+ *
+ * @param language - the property constructors of the service.
+ * @param definition - the definition of the service.
+ *
+ * @example
+ * ```ts
+ * import { check, unordered } from "touchstone"
+ * import { majority, multiPaxos } from "touchstone/consensus"
+ * import { askedAndReplied, counter, electsLeader } from "touchstone/spec/consensus"
+ * import { Effect } from "effect"
+ *
+ * const definition = { quorums: majority(["s1", "s2"]), rounds: [1, 0] }
+ * const service = multiPaxos({
+ *   ...definition,
+ *   object: counter,
+ *   operations: ["increment"],
+ *   requests: [0],
+ *   network: unordered({ duplication: "unbounded" }),
+ *   recording: askedAndReplied,
+ * })
+ * const model = service.model({ electsLeader: electsLeader(service, definition) })
+ * Effect.runSync(check(model)).verdict // => "holds"
+ * ```
+ */
+export const electsLeader = (
+  { deadlockFree }: Pick<Language<LedVariables>, "deadlockFree">,
+  { quorums: { members: servers }, rounds }: Pick<Parameters<typeof multiPaxos>[0], "quorums" | "rounds">,
+): DeadlockFree =>
+  deadlockFree((s) => {
+    if (leaderOf(s, servers) !== undefined) return true
+    const up = servers.filter((name) => s.status[name] === "up")
+    return up.every((name) => {
+      const { begun, role } = s.state[name] as Server
+      return role._tag === "Follower"
+        ? begun === rounds[servers.indexOf(name)]
+        : up.some((other) => s.promised[other]! > role.ballot)
+    })
+  })
 
 /** The clients' history and their replies. */
 export type ToldVariables = Pick<LogVariables, "history"> & {

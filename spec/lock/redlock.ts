@@ -42,7 +42,8 @@ export const failuresGiveBack = (
     const fails = before.phase[client] === "waiting" && after.phase[client] === "idle" && after.status[client] === "up"
     const { asked, requests } = requestOf(before.state[client])
     return !fails || Node.slice(0, asked).every((node) =>
-      after.network.some({
+      // The network discards messages to a node that has crashed permanently.
+      after.status[node] === "stopped" || after.network.some({
         _tag: "Envelope",
         from: client,
         to: node,

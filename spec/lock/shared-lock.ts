@@ -90,12 +90,17 @@ export const mayReadTogether = (system: ReaderWriterLock): Reachable => {
  * predecessors.
  *
  * In each step, the requests that stay queued are a suffix of the old queue and a prefix of the new one. While any
- * request stays queued, no request from outside the queue is served.
+ * request stays queued, no request from outside the queue is served. A client that restarts and sends a new request
+ * withdraws its old one, wherever that is in the queue.
  */
 export const notOvertaken = ({ step }: Pick<Language<QueueVariables>, "step">): Step =>
   step((before, after) => {
     const namesOf = (requests: ReadonlyArray<Request>) => requests.map(({ client, request }) => `${client}.${request}`)
-    const [was, is] = [namesOf(before.state.server.queue), namesOf(after.state.server.queue)]
+    const current = [...after.state.server.queue, ...after.state.server.held]
+    const isReplaced = (old: Request) =>
+      current.some(({ client, request }) => client === old.client && request > old.request)
+    const was = namesOf(before.state.server.queue.filter((request) => !isReplaced(request)))
+    const is = namesOf(after.state.server.queue)
     const [held, holds] = [namesOf(before.state.server.held), namesOf(after.state.server.held)]
     const stays = was.filter((one) => is.includes(one))
     const isEnd = encode(was.slice(was.length - stays.length)) === encode(stays)

@@ -115,8 +115,9 @@ export const leastDuration = (
 ): number => {
   const least = leastLeaseGranted(retryPeriod + renewDeadline, clock, delay)
   if (judgedBy === "change") return least
-  const { horizon = 0, rate } = clockOf(clock)
-  return least + rate.max * delay.max + (rate.max - rate.min) * horizon
+  const { horizon = Infinity, rate } = clockOf(clock)
+  const drift = rate.max === rate.min ? 0 : (rate.max - rate.min) * horizon
+  return least + rate.max * delay.max + drift
 }
 
 /**

@@ -6,6 +6,8 @@
 import { type BalancedSystem, type LoadBalancing, loadBalancing } from "../../../spec/balance/load-balancing.ts"
 import { type Backend, backends, type Balancer, type Membership } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
+import type { AnyState } from "../../../src/model/action.ts"
+import type { Pairwise } from "../../suite-definition/witness.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 
 /** Overrides of a suite's default environment. */
@@ -42,3 +44,18 @@ export const balancing = <K, S extends Membership, C>(
     all,
     {},
   )
+
+const someBackendIs = (status: string) => (s: AnyState): boolean => Object.values(s.status).includes(status)
+
+/** Whether a request is routed to a backend in a step. */
+export const routes = (before: AnyState, after: AnyState): boolean =>
+  Object.keys(after.load).some((backend) => after.load[backend] > before.load[backend])
+
+/** The pairwise features of every balancer: requests are routed while one backend is unhealthy and another has left. */
+export const backendEvents: Pairwise = {
+  features: {
+    unhealthy: someBackendIs("unhealthy"),
+    removed: someBackendIs("absent"),
+  },
+  progress: routes,
+}

@@ -15,9 +15,9 @@ import {
 import { backends, consistentHashing, hashOf } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { consistentHashingPage } from "./consistent-hashing/page.ts"
 
 const constants = {
@@ -69,6 +69,7 @@ export const consistentHashingSuite: Suite = suite({
   description: "Consistent hashing with bounded loads, while backends join, leave, become unhealthy and crash",
   source: "Mirrokni, Thorup and Zadimoghaddam, Consistent hashing with bounded loads (2016)",
   constants,
+  pairwise: backendEvents,
   configurations: [
     holds("unbounded-3", { ...base, keys: 12, inFlight: 1, percent: 100 }, unbounded, 332, 3733, 9),
     holds(
@@ -80,7 +81,7 @@ export const consistentHashingSuite: Suite = suite({
       2,
     ),
     holds("bounded-2", { ...base, backends: 2, inFlight: 5 }, bounded, 348, 3057, 11),
-    holds("bounded-3", { ...base, inFlight: 3 }, bounded, 1740, 18475, 12),
+    covering(holds("bounded-3", { ...base, inFlight: 3 }, bounded, 1740, 18475, 12), "unhealthy + removed"),
     holds("tight-3", { ...base, inFlight: 3, percent: 100 }, bounded, 1740, 18475, 12),
     // The paper's claim that no backend is ever above the bound. It relies on moving items when others are removed.
     violating("above-after-release", base, "alwaysWithinBound", 4, {}),

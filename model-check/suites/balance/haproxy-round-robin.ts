@@ -8,9 +8,9 @@ import { Schema } from "effect"
 import { chosenWell, nobodyStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { backends, type Balancer, haproxyRounds, roundRobin } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { haproxyRoundRobinPage } from "./haproxy-round-robin/page.ts"
 
 const constants = {
@@ -48,6 +48,7 @@ export const haproxyRoundRobinSuite: Suite = suite({
   description: "HAProxy's weighted round robin, while backends join, leave, become unhealthy and crash",
   source: "Tarreau, Fast Weighted Round Robin (HAProxy, 2009)",
   constants,
+  pairwise: backendEvents,
   configurations: [
     holds("stable-5-1-1", { weights: [5, 1, 1], scale: 16 }, stable, 1569, 3139, 236),
     holds("stable-3-2", { weights: [3, 2], scale: 16 }, stable, 801, 1603, 168),
@@ -55,6 +56,13 @@ export const haproxyRoundRobinSuite: Suite = suite({
     holds("sick-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["fail", "die"] }, chosenWell), 216, 1151, 14),
     holds("joining-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["join"] }, chosenWell), 468, 1873, 16),
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1], scale: 1 }, othersRejoin, 1530, 6121, 19),
+    fuzzed(
+      "anything-5",
+      { weights: [5, 3, 2, 1, 1], scale: 16 },
+      claiming({ events: ["fail", "die", "join"] }, chosenWell),
+      { walks: 30, depth: 100 },
+      "unhealthy + removed",
+    ),
     violated("short-3-3-2", { weights: [3, 3, 2], scale: 1 }, sharesAlone(), "proportionally", 31),
     violated("after-recovery-2-1", { weights: [2, 1], scale: 16 }, sharesAlone("fail"), "proportionally", 40),
     // Rounding errors are not carried over, so a backend that is due every 5/3 requests receives all of them.

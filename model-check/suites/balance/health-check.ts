@@ -6,6 +6,7 @@
 import { type HealthCheckedSystem, healthy, withHealthChecks } from "../../../spec/balance/unhealthy.ts"
 import {
   backends,
+  type Health,
   type HealthCheck,
   healthCheck,
   type OutlierEjection,
@@ -14,9 +15,10 @@ import {
 } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { showing } from "../sabotage.ts"
+import { routes } from "./balancing.ts"
 import { healthCheckPage } from "./health-check/page.ts"
 
 const constants = {
@@ -136,10 +138,20 @@ export const healthCheckSuite: Suite = suite({
   description: "Active and passive health checks, with capped ejection and panic mode",
   source: "The documentation of Envoy: health checking, outlier detection, panic threshold",
   constants,
+  pairwise: {
+    features: {
+      failedProbes: (s) => Object.values<Health>(s.health).some(({ healthy }) => !healthy),
+      ejection: (s) => s.ejections.ejected.length > 0,
+      panic: (s, { backends, panic }) =>
+        100 * names("b", backends).filter((b) => s.health[b].healthy && !s.ejections.ejected.includes(b)).length <
+          panic * backends,
+    },
+    progress: routes,
+  },
   configurations: [
     holds("two", { ...three, backends: 2, rise: 2 }, anything, 10052, 61125, 26),
     holds("calm", { ...three, backends: 2, panic: 0, percent: 100 }, anything, 2412, 13941, 17),
-    holds("three", { ...three, failures: 1 }, anything, 40680, 328201, 24),
+    covering(holds("three", { ...three, failures: 1 }, anything, 40680, 328201, 24), "failedProbes + ejection + panic"),
     violated("nobody-left", { ...three, panic: 0 }, nobodyLeft, "neverRefused", 7),
     violated("sick-chosen", three, sickChosen, "onlyAble", 5),
     violated("sabotage-hasty", three, hasty, "patient", 1),

@@ -11,9 +11,9 @@ import { type LoadBalancingVariables } from "../../../spec/balance/load-balancin
 import { hashOf, jumpHash, jumpHashing } from "../../../src/balance/index.ts"
 import { type Model, names, type State, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Row, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Row, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { jumpHashPage } from "./jump-hash/page.ts"
 
 const constants = {
@@ -65,6 +65,7 @@ export const jumpHashSuite: Suite = suite({
   description: "Jump hash, while backends join and leave at the end, become unhealthy and crash",
   source: "Lamping and Veach, A fast, minimal memory, consistent hash algorithm (2014)",
   constants,
+  pairwise: backendEvents,
   configurations: [
     holds(
       "sick-4",
@@ -77,7 +78,10 @@ export const jumpHashSuite: Suite = suite({
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
     holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 20, 2),
     lastLeaves(
-      holds("anything-3", base, claiming({}, chosenWell, { onlyItsKeysMove, everybodyHasKeys }), 332, 3615, 11),
+      covering(
+        holds("anything-3", base, claiming({}, chosenWell, { onlyItsKeysMove, everybodyHasKeys }), 332, 3615, 11),
+        "unhealthy + removed",
+      ),
     ),
     // A backend leaves from the middle, so the later ones are renumbered and unrelated keys move.
     violating("from-the-middle", { ...base, leave: "any" }, "onlyItsKeysMove", 1, { events: ["join"] }),

@@ -11,9 +11,9 @@ import { type LoadBalancingVariables } from "../../../spec/balance/load-balancin
 import { backends, leastConnections } from "../../../src/balance/index.ts"
 import { type Language, type Model, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { leastConnectionsPage } from "./least-connections/page.ts"
 
 const constants = {
@@ -60,10 +60,14 @@ export const leastConnectionsSuite: Suite = suite({
   description: "Least connections, while backends join, leave, become unhealthy and crash with active requests",
   source: "Haight, Two queues in parallel (1958); the directives least_conn of nginx and leastconn of HAProxy",
   constants,
+  pairwise: backendEvents,
   configurations: [
     holds("stable-1-1-1", { weights: [1, 1, 1], inFlight: 5 }, stable, 26, 88, 7),
     holds("stable-2-1", { weights: [2, 1], inFlight: 6 }, stable, 15, 39, 9),
-    holds("anything-1-1-1", { ...base, weights: [1, 1, 1] }, anything, 1740, 16719, 12),
+    covering(
+      holds("anything-1-1-1", { ...base, weights: [1, 1, 1] }, anything, 1740, 16719, 12),
+      "unhealthy + removed",
+    ),
     holds("anything-2-1-0", { ...base, weights: [2, 1, 0] }, anything, 952, 8727, 12),
     holds(
       "fair-dice-1-1-1",

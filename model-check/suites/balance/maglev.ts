@@ -15,9 +15,9 @@ import type { BalancedSystem } from "../../../spec/balance/load-balancing.ts"
 import { backends, hashOf, maglev } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { maglevPage } from "./maglev/page.ts"
 
 const constants = {
@@ -58,8 +58,12 @@ export const maglevSuite: Suite = suite({
   description: "Maglev hashing, while backends join, leave and become unhealthy",
   source: "Eisenbud et al., Maglev: A fast and reliable software network load balancer (2016), section 3.4",
   constants,
+  pairwise: backendEvents,
   configurations: [
-    holds("anything-3", { ...base, moved: 1 }, claiming({ events: ["fail", "join"] }, whole), 1613, 20421, 11),
+    covering(
+      holds("anything-3", { ...base, moved: 1 }, claiming({ events: ["fail", "join"] }, whole), 1613, 20421, 11),
+      "unhealthy + removed",
+    ),
     holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, claiming({}, whole), 767, 7661, 10),
     holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 20, 2),
     // The claim that only the keys of an added or removed backend move.

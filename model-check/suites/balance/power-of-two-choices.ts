@@ -10,9 +10,9 @@ import { chosenWell, nobodyStarves } from "../../../spec/balance/fairness.ts"
 import type { BalancedSystem } from "../../../spec/balance/load-balancing.ts"
 import { backends, type CountingState, powerOfTwoChoices } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { powerOfTwoChoicesPage } from "./power-of-two-choices/page.ts"
 
 const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "maximum active requests") }
@@ -43,9 +43,20 @@ export const powerOfTwoChoicesSuite: Suite = suite({
     "The power of two random choices, while backends join, leave, become unhealthy and crash with active requests",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
+  pairwise: backendEvents,
   configurations: [
     holds("anything-2", { ...base, inFlight: 4 }, claiming({ events: ["fail", "die", "join"] }, whole), 245, 1781, 9),
-    holds("anything-3", { ...base, backends: 3 }, claiming({ events: ["fail", "die", "join"] }, whole), 854, 8121, 10),
+    covering(
+      holds(
+        "anything-3",
+        { ...base, backends: 3 },
+        claiming({ events: ["fail", "die", "join"] }, whole),
+        854,
+        8121,
+        10,
+      ),
+      "unhealthy + removed",
+    ),
     holds("fair-dice-3", { backends: 3, inFlight: 1 }, claiming({ fairDice: true }, { nobodyStarves }), 4, 13, 2),
     // The guarantee of least connections: no backend is less loaded than the selected one.
     violating("not-the-least", { backends: 3, inFlight: 3 }, "leastLoaded", 2, {}),

@@ -8,9 +8,9 @@ import { everybodyHasKeys, highestScore, onlyItsKeysMove } from "../../../spec/b
 import { backends, hashOf, mixed, rendezvous } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { rendezvousPage } from "./rendezvous/page.ts"
 
 const constants = { backends: atLeast(1, "backends"), keys: atLeast(1, "distinct keys") }
@@ -40,8 +40,9 @@ export const rendezvousSuite: Suite = suite({
   description: "Rendezvous hashing, while backends join, leave, become unhealthy and crash",
   source: "Thaler and Ravishankar, Using name-based mappings to increase hit rates (1998)",
   constants,
+  pairwise: backendEvents,
   configurations: [
-    holds("anything-3", base, anything, 332, 3733, 9),
+    covering(holds("anything-3", base, anything, 332, 3733, 9), "unhealthy + removed"),
     holds("anything-4", { backends: 4, keys: 16 }, anything, 3230, 44861, 12),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
     holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 16, 2),

@@ -6,9 +6,9 @@
 import { chosenWell, evenly, nobodyStarves } from "../../../spec/balance/fairness.ts"
 import { backends, roundRobin, type RoundRobinState } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { roundRobinPage } from "./round-robin/page.ts"
 
 type State = typeof RoundRobinState.Type
@@ -43,13 +43,17 @@ export const roundRobinSuite: Suite = suite({
   description: "Round robin, while backends join, leave, become unhealthy and crash with active requests",
   source: "Kleinrock, Analysis of a time-shared processor (1964)",
   constants,
+  pairwise: backendEvents,
   configurations: [
     holds("stable", { ...base, inFlight: 2 }, fair(), 63, 172, 12),
     holds("sick", base, fair("fail"), 273, 1366, 13),
     holds("dying", { ...base, inFlight: 2 }, fair("die"), 648, 3652, 16),
     holds("changing", base, joining([], "join"), 725, 3626, 16),
     holds("joining", base, joining(["b1"], "join"), 725, 3626, 17),
-    holds("anything", { ...base, inFlight: 2 }, joining([], "fail", "die", "join"), 9356, 100859, 17),
+    covering(
+      holds("anything", { ...base, inFlight: 2 }, joining([], "fail", "die", "join"), 9356, 100859, 17),
+      "unhealthy + removed",
+    ),
     // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin
     // repeatedly thus starve a third. Requests are not counted here, since the counts would be unbounded.
     violating("others-rejoin", base, "nobodyStarves", 8, { events: ["join"], window: undefined }),

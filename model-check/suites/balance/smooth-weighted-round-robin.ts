@@ -14,8 +14,8 @@ import {
 } from "../../../src/balance/index.ts"
 import { range } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { smoothWeightedRoundRobinPage } from "./smooth-weighted-round-robin/page.ts"
 
 type State = typeof SmoothWeightedState.Type
@@ -62,6 +62,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
   description: "Smooth weighted round robin, while backends join, leave, become unhealthy and crash",
   source: "Dounin, Upstream: smooth weighted round-robin balancing (nginx, 2012)",
   constants,
+  pairwise: backendEvents,
   configurations: [
     holds("stable-5-1-1", { weights: [5, 1, 1] }, stable, 98, 197, 26),
     holds("stable-3-2", { weights: [3, 2] }, stable, 50, 101, 18),
@@ -71,6 +72,10 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
     holds("sick-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["fail", "die"] }, chosenWell), 1563, 10932, 22),
     holds("joining-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["join"] }, chosenWell), 12530, 62651, 48),
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1] }, othersRejoin, 1197, 4789, 23),
+    fuzzed("anything-5", { weights: [5, 3, 2, 1, 1] }, claiming({ events: ["fail", "die", "join"] }, chosenWell), {
+      walks: 30,
+      depth: 100,
+    }, "unhealthy + removed"),
     violated("after-recovery-2-1-1", { weights: [2, 1, 1] }, sharesAfterRecovery, "proportionally", 17),
     // The selected backend's credit is reset to zero, instead of being reduced by the total weight.
     violating("sabotage-forgiving", { weights: [3, 2] }, "proportionally", 24, {

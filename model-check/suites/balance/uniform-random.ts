@@ -7,9 +7,9 @@ import { asLikelyAsWeighted, thrownAsLikely } from "../../../spec/balance/distri
 import { chosenWell, evenly, nobodyStarves } from "../../../spec/balance/fairness.ts"
 import { backends, uniformRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { uniformRandomPage } from "./uniform-random/page.ts"
 
 const constants = { backends: atLeast(1, "backends") }
@@ -40,8 +40,9 @@ export const uniformRandomSuite: Suite = suite({
   description: "Uniform random selection, while backends join, leave, become unhealthy and crash",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
+  pairwise: backendEvents,
   configurations: [
-    holds("anything", { backends: 3 }, anything, 854, 7785, 10),
+    covering(holds("anything", { backends: 3 }, anything, 854, 7785, 10), "unhealthy + removed"),
     holds("fair-dice", { backends: 3 }, claiming({ ...inTheEnd, fairDice: true }, { nobodyStarves }), 4, 7, 2),
     // The guarantee of round robin: request counts differ by at most one.
     violating("uneven", { backends: 2 }, "evenly", 2, { events: [], window: "itself" }),

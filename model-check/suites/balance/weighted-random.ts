@@ -8,8 +8,8 @@ import { asLikelyAsWeighted, thrownAsLikely } from "../../../spec/balance/distri
 import { chosenWell, nobodyStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { uniformRandom, weightedRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { balancing, weighted } from "./balancing.ts"
+import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { weightedRandomPage } from "./weighted-random/page.ts"
 
 const constants = { weights: Schema.Array(Schema.Int).annotate({ description: "the weight of each backend" }) }
@@ -40,8 +40,9 @@ export const weightedRandomSuite: Suite = suite({
   description: "Weighted random selection, while backends join, leave, become unhealthy and crash",
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
+  pairwise: backendEvents,
   configurations: [
-    holds("anything-2-1-1", { weights: [2, 1, 1] }, anything, 854, 7785, 10),
+    covering(holds("anything-2-1-1", { weights: [2, 1, 1] }, anything, 854, 7785, 10), "unhealthy + removed"),
     holds("drained-2-1-0", { weights: [2, 1, 0] }, anything, 555, 4879, 10),
     holds(
       "fair-dice-2-1-0",

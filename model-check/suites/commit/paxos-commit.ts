@@ -23,10 +23,11 @@ import {
   unordered,
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
+import { becomes, somewhere } from "../progress.ts"
 import { next } from "../sabotage.ts"
 import { paxosCommitPage } from "./paxos-commit/page.ts"
 
@@ -190,6 +191,18 @@ const endless = (of: ReadonlyArray<string>): Circumstances => ({
 /** More than a million states take longer than one wants to wait. */
 const long = <R>(row: R) => ({ ...row, long: true })
 
+/** Every kind of fault, with timers that can fire at any time. */
+const allFaults = claiming(
+  ({ F }) => ({
+    ballots: F + 2,
+    asks: F,
+    network: unordered({ loss: 1, duplication: 1 }),
+    faults: { crashStop: 1, crashRecovery: 1 },
+  }),
+  safety,
+)
+const EVERYTHING = "newBallot + loss + duplication + crashStop + crashRecovery"
+
 /** The suite `paxos-commit-processes`. */
 export const paxosCommitProcessesSuite: Suite = suite({
   name: "commit/paxos-commit",
@@ -198,6 +211,15 @@ export const paxosCommitProcessesSuite: Suite = suite({
   description: "Paxos Commit with crashing leaders, acceptors and participants, under message loss and duplication",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), sections 4 and 5",
   constants,
+  pairwise: {
+    features: {
+      commit: somewhere(({ decision }) => decision === "committed"),
+      abort: somewhere(({ decision }) => decision === "aborted"),
+      newBallot: somewhere(({ ballot }) => ballot > 0),
+    },
+    progress: becomes(({ decision, vote }) => vote === "yes" && decision !== "none"),
+    excluded: { "commit + abort": "Agreement rules out a run with both outcomes." },
+  },
   configurations: [
     holds("nothing-fails-2-F0", { participants: 2, F: 0 }, failing([], { ballots: 1 }), 60, 92, 10),
     holds("nothing-fails-2-F1", { participants: 2, F: 1 }, failing([]), 2004, 5845, 16),
@@ -260,6 +282,18 @@ export const paxosCommitProcessesSuite: Suite = suite({
     // A request that arrives too early gets no response, so its sender can block.
     holds("ballot-given-up-by-other-fifo-1-F1", { participants: 1, F: 1 }, givingUpSafely, 359549, 1675859, 34),
     holds("ballot-given-up-fifo-1-F1", { participants: 1, F: 1 }, givingUp("p1", 5, fifo()), 92422, 492048, 29),
+    covering(
+      holds("all-faults-1-F0", { participants: 1, F: 0 }, allFaults),
+      `commit + ${EVERYTHING}`,
+      `abort + ${EVERYTHING}`,
+    ),
+    fuzzed(
+      "all-faults-2-F2",
+      { participants: 2, F: 2 },
+      allFaults,
+      { walks: 100, depth: 120 },
+      "crashStop + crashRecovery",
+    ),
     violated("leader-stops-2-F0", { participants: 2, F: 0 }, failing(["l1"]), "nonBlocking", 7),
     violated("acceptor-stops-2-F0", { participants: 2, F: 0 }, failing(["a1"]), "nonBlocking", 5),
     violated(

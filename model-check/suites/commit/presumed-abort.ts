@@ -44,9 +44,10 @@ import {
 } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { presumedAbortPage } from "./presumed-abort/page.ts"
@@ -219,6 +220,13 @@ const erased = claims(
   patient(0),
 )
 
+/** Every kind of fault, for processes that erase their records. */
+const allFaults = erased.claiming(
+  { network: unordered({ loss: 1, duplication: 1 }), faults: { crashStop: 1, crashRecovery: 1 } },
+  atomicCommitment,
+)
+const FAULTS = "loss + duplication + crashStop + crashRecovery"
+
 /** The suite `presumed-abort`. */
 export const presumedAbortSuite: Suite = suite({
   name: "commit/presumed-abort",
@@ -228,6 +236,17 @@ export const presumedAbortSuite: Suite = suite({
   source:
     "Mohan, Lindsay and Obermarck, Transaction Management in the R* Distributed Database Management System (1986)",
   constants,
+  pairwise: {
+    features: {
+      commit: (s) => Object.values(s.decision).includes("committed"),
+      abort: (s) => Object.values(s.decision).includes("aborted"),
+      readOnly: (s) => Object.values(s.vote).includes("readOnly"),
+      erasure: somewhere(({ life }) => life === "forgotten"),
+    },
+    progress: (before, after) =>
+      Object.keys(after.decision).some((p) => after.vote[p] === "yes" && before.decision[p] !== after.decision[p]),
+    excluded: { "commit + abort": "Agreement rules out a run with both outcomes." },
+  },
   configurations: [
     holds("nothing-fails-2", two, nothingFails, 96, 155, 11),
     holds("nothing-fails-3", three, nothingFails, 1318, 3226, 16),
@@ -262,9 +281,9 @@ export const presumedAbortSuite: Suite = suite({
     holds("announces-2", two, claiming(losesTwo(0, 2), atomicCommitment, { commitsAreForgotten }), 435, 739, 15),
     holds("ends-2", two, ends({ crashRecovery: { total: 1, of: ["coordinator"] } }), 15383, 87838, 23),
     holds("ends-lossy-1", one, ends({ crashRecovery: 1 }, "unbounded"), 4720, 27374, 17),
-    holds("fifo-2", two, fifoFails, 108943, 569871, 25),
+    covering(holds("fifo-2", two, fifoFails, 108943, 569871, 25), "commit + readOnly + loss + crashRecovery"),
     holds("participant-stops-2", two, claiming(stopping("p1"), safety, { abortsForCause, nonBlocking }), 296, 550, 14),
-    holds("coordinator-stops-2", two, coordinatorStops, 366, 659, 14),
+    covering(holds("coordinator-stops-2", two, coordinatorStops, 366, 659, 14), "readOnly + crashStop"),
     holds("erases-2", two, erased.claiming(patient(1), atomicCommitment, erasing), 200577, 1258769, 28),
     holds(
       "erases-lossy-1",
@@ -273,6 +292,16 @@ export const presumedAbortSuite: Suite = suite({
       36378,
       265427,
       21,
+    ),
+    covering(holds("all-faults-1", one, allFaults), `commit + erasure + ${FAULTS}`, `abort + erasure + ${FAULTS}`),
+    fuzzed(
+      "all-faults-4",
+      { participants: 4 },
+      allFaults,
+      { walks: 200, depth: 80 },
+      "readOnly + erasure",
+      "readOnly + duplication",
+      "abort + readOnly",
     ),
     // The coordinator crashes permanently, which blocks the participants.
     violated("blocked-2", two, claiming(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),

@@ -24,10 +24,11 @@ import { asksSoOften, lineWaits } from "../../../spec/commit/timer-discipline.ts
 import { threePhaseCommit, threePhaseParticipant } from "../../../src/commit/index.ts"
 import { andThen, type Budget, fifo, ignore, names, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
+import { becomes, somewhere } from "../progress.ts"
 import { type Instead, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
 import { threePhaseCommitPage } from "./three-phase-commit/page.ts"
 
@@ -145,6 +146,17 @@ const unnoticed = claiming({ ...fails(1), detector: { kind: "failStop", recovere
 
 const mute: Instead = (usual) => without(usual(), () => true)
 
+/** Every kind of fault that the protocol tolerates. */
+const allFaults = claiming(
+  {
+    ...fails(1),
+    network: unordered({ duplication: 1 }),
+    faults: { crashStop: 1, crashRecovery: { total: 1, each: 1 } },
+  },
+  safety,
+)
+const EVERYTHING = "termination + duplication + crashStop + crashRecovery"
+
 /** The suite `three-phase-commit`. */
 export const threePhaseCommitSuite: Suite = suite({
   name: "commit/three-phase-commit",
@@ -159,6 +171,19 @@ export const threePhaseCommitSuite: Suite = suite({
   },
   source: "Skeen, Nonblocking Commit Protocols (1981); Bernstein, Hadzilacos and Goodman (1987), section 7.5",
   constants,
+  pairwise: {
+    features: {
+      commit: somewhere(({ decision }) => decision === "committed"),
+      abort: somewhere(({ decision }) => decision === "aborted"),
+      termination: somewhere(({ leader }) => leader > 0),
+    },
+    progress: becomes(({ decision, vote }) => vote === "yes" && decision !== "none"),
+    excluded: {
+      "commit + abort": "Agreement rules out a run with both outcomes.",
+      loss: { violated: "message-lost-2" },
+      partitions: { violated: "partition-2" },
+    },
+  },
   configurations: [
     holds("nothing-fails-2", two, stopping(0), 84, 145, 13),
     holds("nothing-fails-3", three, stopping(0), 1024, 2821, 19),
@@ -183,6 +208,14 @@ export const threePhaseCommitSuite: Suite = suite({
     // Termination depends on which processes fail, and on the guarantees of the network and the failure detector.
     holds("ends-2", two, claiming(stops(2), { terminates }), 1784, 4236, 20),
     holds("ends-after-recovery-2", two, claiming(fails(1), { terminates }), 3087, 6008, 20),
+    covering(holds("all-faults-1", one, allFaults), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
+    fuzzed(
+      "all-faults-4",
+      { participants: 4 },
+      allFaults,
+      { walks: 200, depth: 70 },
+      "abort + crashStop + crashRecovery",
+    ),
     // The detector reports only which processes are down, so a process that waits for a quickly recovered one blocks.
     violated("recovered-unnoticed-2", two, unnoticed, "blocksOnlyAfterTotalFailure", 4),
     violated("message-lost-2", two, claiming(stops(0, unordered({ loss: 1 })), { terminates }), "terminates", 4),

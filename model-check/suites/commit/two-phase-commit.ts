@@ -11,9 +11,10 @@ import { blocksOnlyIfUncertain, everybodyIsTold, mayBlock } from "../../../spec/
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { andThen, type Budget, type Faults, fifo, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { becomes, somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { twoPhaseCommitPage } from "./two-phase-commit/page.ts"
 
@@ -131,6 +132,13 @@ const askingOn = (faults: Faults, loss: Budget = 0): Circumstances => ({
 /** The coordinator crashes again and again, and always comes back. */
 const coordinatorReturns: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
 
+/** Every kind of fault, with timers that can fire at any time. */
+const allFaults = claiming(
+  { network: unordered({ loss: 1, duplication: 1 }), faults: { crashStop: 1, crashRecovery: 1 } },
+  safety,
+)
+const EVERYTHING = "decisionRequest + loss + duplication + crashStop + crashRecovery"
+
 /** The suite `two-phase-commit`. */
 export const twoPhaseCommitSuite: Suite = suite({
   name: "commit/two-phase-commit",
@@ -139,6 +147,15 @@ export const twoPhaseCommitSuite: Suite = suite({
   source: "Gray, Notes on Data Base Operating Systems (1978); Bernstein, Hadzilacos and Goodman (1987), chapter 7",
   page: twoPhaseCommitPage,
   constants,
+  pairwise: {
+    features: {
+      commit: somewhere(({ decision }) => decision === "committed"),
+      abort: somewhere(({ decision }) => decision === "aborted"),
+      decisionRequest: somewhere(({ decisionRequests }) => decisionRequests > 0),
+    },
+    progress: becomes(({ decision, vote }) => vote === "yes" && decision !== "none"),
+    excluded: { "commit + abort": "Agreement rules out a run with both outcomes." },
+  },
   configurations: [
     holds("nothing-fails-2", two, nothingFails, 76, 133, 9),
     holds("nothing-fails-3", three, nothingFails, 998, 2767, 13),
@@ -169,6 +186,14 @@ export const twoPhaseCommitSuite: Suite = suite({
     holds("uncertain-3", three, uncertain, 5821, 14932, 22),
     holds("ends-2", two, claiming(askingOn(coordinatorReturns), { terminates }), 2767, 13834, 16),
     holds("ends-lossy-1", one, claiming(askingOn(coordinatorReturns, "unbounded"), { terminates }), 374, 1619, 10),
+    covering(holds("all-faults-1", one, allFaults), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
+    fuzzed(
+      "all-faults-4",
+      { participants: 4 },
+      allFaults,
+      { walks: 200, depth: 70 },
+      "abort + crashStop + crashRecovery",
+    ),
     // The coordinator crashes permanently, which blocks the participants.
     violated("blocked-2", two, coordinatorStopsForEver, "nonBlocking", 9),
     violated("blocked-3", three, coordinatorStopsForEver, "nonBlocking", 16),

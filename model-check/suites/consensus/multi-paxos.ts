@@ -18,10 +18,14 @@
 import { slotVotes } from "../../../spec/consensus/slot-votes.ts"
 import { majority } from "../../../src/consensus/index.ts"
 import { ignore } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import type { AnyState } from "../../../src/model/action.ts"
+import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { omitting } from "../claims.ts"
+import { becomes } from "../progress.ts"
 import { multiPaxosPage } from "./multi-paxos/page.ts"
 import { sabotages } from "./multi-paxos/sabotage.ts"
 import {
+  allFaults,
   answering,
   anyoneLeads,
   asked,
@@ -29,6 +33,7 @@ import {
   changing,
   clientCrashing,
   constants,
+  duplicatingOnce,
   fiveServers,
   inTurn,
   leadingAgain,
@@ -56,6 +61,10 @@ const learnt = serve(majority, slotVotes, led)
 const answeredAndLearnt = serve(majority, slotVotes, answering, led)
 const refused = serve(majority, slotVotes, asked)
 
+/** Every kind of fault. A gap in the log is too rare for a few walks; the configuration `gaps` has one. */
+const underAllFaults = omitting(duplicatingOnce, "mayFillGap")
+const FAULTS = "loss + duplication + crashStop + crashRecovery"
+
 /** The suite `multi-paxos`. */
 export const multiPaxosSuite: Suite = suite({
   name: "consensus/multi-paxos",
@@ -71,6 +80,13 @@ export const multiPaxosSuite: Suite = suite({
       ...["election", "heartbeat"].map((timer) => `${server}: timer ${timer}`),
     ]).map((name) => [name, "of five servers only the first leads"]),
   ),
+  pairwise: {
+    features: {
+      leaderChange: (s) => Object.values<AnyState>(s.state).filter(({ begun }) => begun > 0).length > 1,
+      clientRestart: (s, { crashes, crashing }) => crashing === 0 && s.left.crashRecovery < crashes,
+    },
+    progress: becomes(({ log }) => log?.length > 0),
+  },
   configurations: [
     holds("one-leader", stable, answered, 6872, 83941, 21),
     holds("leader-change", changing, answered, 775892, 8308191, 29),
@@ -118,6 +134,11 @@ export const multiPaxosSuite: Suite = suite({
     holds("outbid-loss", { ...outbidding, losses: 2 }, refused, 7805, 67348, 16),
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy(), 3735, 31122, 18),
+    fuzzed("all-faults-5", allFaults, underAllFaults, { walks: 60, depth: 150 }, `leaderChange + ${FAULTS}`),
+    fuzzed("all-faults-client-crashes", { ...allFaults, servers: 3, crashing: 0 }, underAllFaults, {
+      walks: 80,
+      depth: 100,
+    }, `leaderChange + clientRestart + ${FAULTS}`),
     violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, outbidForEver, "everybodyIsAnswered", 12),
     // A client never retries.
     violated(

@@ -41,8 +41,10 @@ import {
   view,
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { omitting } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { type Instead, next, type Sabotage, sabotage, without } from "../sabotage.ts"
 import { singleDecreePaxosPage } from "./single-decree-paxos/page.ts"
@@ -262,6 +264,31 @@ const again = decide(majority, replying, retrying)
 const gridDecides = patiently(twoColumns, replying, terminating)
 const outbidAgain = decide(majority, replying, retrying, answering, goingOn)
 
+const allFaults = {
+  ...dropping,
+  acceptors: 5,
+  retries: 2,
+  retrying: "all",
+  crashes: 2,
+  stops: 1,
+  losses: 1,
+  negativeAnswers: true,
+} as const
+
+/** The faults of the constants, and one duplicated message. Unbounded duplication would leave no trace for a witness. */
+const duplicatingOnce = (constants: Constants): Model<any> => {
+  const { acceptors, crashes, losses, proposers, stops } = constants
+  const definition = {
+    ...definitionOf(constants, majority, {
+      crashRecovery: crashes,
+      crashStop: { total: stops, of: names("a", acceptors) },
+    }),
+    network: unordered({ loss: losses, duplication: 1 }),
+  }
+  const system = withVotes(singleDecreePaxos(definition), definition)
+  return system.model({ ...singleDecree(system, definition), ...replying(system, names("p", proposers), []) })
+}
+
 /** The suite `single-decree-paxos`. */
 export const singleDecreePaxosSuite: Suite = suite({
   name: "consensus/single-decree-paxos",
@@ -270,6 +297,13 @@ export const singleDecreePaxosSuite: Suite = suite({
   description: "Paxos proposers and acceptors that decide on one value, under message loss and crashes",
   source: "Lamport, Paxos made simple (2001), section 2; Howard, Malkhi and Spiegelman, Flexible Paxos (2016)",
   constants,
+  pairwise: {
+    features: {
+      retry: somewhere(({ begun }) => begun > 1),
+      nack: (s) => Object.values<number>(s.told ?? {}).some((ballot) => ballot >= 0),
+    },
+    progress: becomes(({ decided }) => typeof decided === "string"),
+  },
   configurations: [
     holds("majority", crashing, decide(majority, replying), 151866, 1069152, 22),
     holds("retries", { ...reliable, retries: 1 }, again, 596048, 3969789, 30),
@@ -298,6 +332,13 @@ export const singleDecreePaxosSuite: Suite = suite({
     holds("outbid-loss", { ...outbidding, losses: 1 }, decide(majority, answering), 16799, 134829, 21),
     // Timeouts are eventually long enough, so each proposer in turn runs without preemption.
     holds("undisturbed", duel, endless(eventuallySynchronous), 65, 107, 12),
+    fuzzed(
+      "all-faults-5",
+      allFaults,
+      omitting(duplicatingOnce, "votes"),
+      { walks: 80, depth: 120 },
+      "retry + nack + loss + duplication + crashStop + crashRecovery",
+    ),
     violated("outbid-forever", duel, endless(faultsEnd), "decides", 11),
     // A preempted proposer starts no further ballot.
     violated(

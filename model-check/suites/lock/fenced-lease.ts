@@ -23,8 +23,8 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { type Faults, names, type Properties, type Ticks, unordered } from "../../../src/index.ts"
 import { fencedLease, type Fencing, leastLease } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
 import { fencedLeasePage } from "./fenced-lease/page.ts"
@@ -141,6 +141,9 @@ const recovers = (process: string): Circumstances => ({
 
 const base = { clients: 2, term: 1, requests: 1 }
 
+/** Every kind of fault. Two clients can believe that they hold the lease, but the resource accepts only one. */
+const allFaults = claiming({ fencing: "all", loss: 1, faults: { crashRecovery: 1, pause: 1 } }, atTheResource)
+
 /** The suite `lock/fenced-lease`. */
 export const fencedLeaseSuite: Suite = suite({
   name: "lock/fenced-lease",
@@ -154,6 +157,7 @@ export const fencedLeaseSuite: Suite = suite({
     "c1 receives Released": "a client ignores the response to its release",
     "c2 receives Released": "a client ignores the response to its release",
   },
+  pairwise: { progress: (before, after) => after.value.resource > before.value.resource },
   configurations: [
     holds("asks-again-1", { ...base, clients: 1, requests: 2 }, slow, 1045, 2705, 23),
     holds("slow-2", base, slow, 2100, 5520, 23),
@@ -169,6 +173,10 @@ export const fencedLeaseSuite: Suite = suite({
     holds("paused-prompt-2", base, claiming(pausedAlone("all"), atTheResource), 7820, 21386, 26),
     // The lease is far too short. Safety does not depend on knowing when it ends.
     holds("too-short-2", { ...base, term: 2 }, claiming({ fencing: "all", lease: 1 }, atTheResource), 3883, 11375, 21),
+    fuzzed("all-faults-5", { ...base, clients: 5, term: 2 }, omitting(allFaults, "mayBeWrittenByAll", "mayGrantAll"), {
+      walks: 100,
+      depth: 120,
+    }, "loss + crashRecovery + pause"),
     // A paused client still believes that it holds the lock, so there are two holders, with or without fencing.
     violating("two-holders-2", base, "exclusive", 10, pause),
     // The resource checks no tokens, so a client writes stale data after a pause.

@@ -9,9 +9,10 @@ import { type Clock, type Faults, type Model, names, unordered } from "../../../
 import { leaderElection, type LeaderLease, leastDuration } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { somewhere } from "../progress.ts"
 import { next, sabotaged } from "../sabotage.ts"
 import { leaderElectionPage } from "./leader-election/page.ts"
 
@@ -121,6 +122,16 @@ const neverOver = electedAgain(({ timers }) => ({ timers: { ...timers, over: (st
 
 const base = { candidates: 2, updates: 1 }
 
+/** Every kind of fault that the protocol tolerates. */
+const allFaults = claiming(
+  ({ candidates }) => ({
+    renewDeadline: 5,
+    faults: { crashStop: { total: 1, of: names("c", candidates) }, crashRecovery: 1 },
+  }),
+  mutualExclusion,
+  leaderElectionWaits,
+)
+
 /** The suite `lock/leader-election`. */
 export const leaderElectionSuite: Suite = suite({
   name: "lock/leader-election",
@@ -129,6 +140,11 @@ export const leaderElectionSuite: Suite = suite({
   description: "Leader election with a renewable lease in a shared record",
   source: "the package leaderelection of client-go, and Gray and Cheriton, Leases (1989)",
   constants,
+  pairwise: {
+    features: { renewal: somewhere(({ phase, updates }) => phase === "holding" && updates > 1) },
+    progress: (before, after) => after.state.store.version > before.state.store.version,
+    excluded: { pause: { violated: "paused-2" } },
+  },
   configurations: [
     // The lease of `stamp-without-skew`, with a clock skew of one tick. A candidate that trusts the timestamp sees the
     // lease as expired while the leader still holds it.
@@ -150,6 +166,13 @@ export const leaderElectionSuite: Suite = suite({
     holds("stamp-without-skew-2", base, stampWithoutSkew, 25068, 55195, 37),
     // The deadline leaves time for the four messages of a renewal.
     holds("healthy-1", { candidates: 1, updates: 3 }, claiming({ renewDeadline: 5 }, whole(), leading), 140, 208, 38),
+    fuzzed(
+      "all-faults-5",
+      { candidates: 5, updates: 3 },
+      allFaults,
+      { walks: 40, depth: 200 },
+      "renewal + crashStop + crashRecovery",
+    ),
     // The lease is longer than the `renewDeadline`, but does not cover the leader's wait before it starts renewing.
     violating("wait-forgotten-2", base, "exclusive", 22, { renewDeadline: 3, retryPeriod: 2, missing: 2 }),
     // There is no margin: the lease expires for other candidates in the same tick in which the leader steps down.

@@ -11,15 +11,16 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Faults, fifo, names } from "../../../src/index.ts"
 import { lines, maekawa } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
+import { acquires, somewhere } from "../progress.ts"
 import { type Change, neverReleasing, next, send, without } from "../sabotage.ts"
 import { maekawaPage } from "./maekawa/page.ts"
 
 const constants = {
-  requestSets: Schema.Literals(["line", "the first 2"]).annotate({
+  requestSets: Schema.Literals(["line", "the first 2", "plane of 7"]).annotate({
     description:
-      "the request set of each of 3 nodes: a line of the projective plane (itself and the next node), or the first 2 nodes",
+      "the request set of each of 3 nodes: a line of the projective plane (itself and the next node), or the first 2 nodes; or the lines of the plane with 7 nodes",
   }),
   entries: Schema.Array(Schema.Int).annotate({ description: "requests of each node, starting from the first" }),
 }
@@ -29,6 +30,7 @@ type Constants = ConstantsOf<typeof constants>
 const SETS = {
   line: lines(names("p", 3), [0, 1]),
   "the first 2": [["p1", "p2"], ["p1", "p2"], ["p1", "p2"]],
+  "plane of 7": lines(names("p", 7), [0, 1, 3]),
 } as const
 
 /** What goes wrong: nothing, unless given. */
@@ -47,7 +49,7 @@ const whole = (system: ReturnType<typeof nodes>, { requestSets }: Constants) => 
     p2MayHold: p2MayHold!,
     ...requestSetLeave(system, SETS[requestSets]),
     noDeadlock: noDeadlock(system),
-    nodesEnd: endsIn(system, names("p", 3), {
+    nodesEnd: endsIn(system, names("p", SETS[requestSets].length), {
       phase: "idle",
       entries: 0,
       locked: [],
@@ -84,10 +86,19 @@ export const maekawaSuite: Suite = suite({
   description: "Mutual exclusion in which each node needs the permission of its request set",
   source: "Maekawa, A √N algorithm for mutual exclusion in decentralized systems (1985)",
   constants,
+  pairwise: {
+    features: { inquiry: somewhere(({ inquires }) => inquires) },
+    progress: acquires,
+    excluded: { crashStop: { violated: "one-stops-all" }, crashRecovery: { violated: "leave-forgotten" } },
+  },
   configurations: [
     holds("all-compete-3", all, givenBack, 17066, 59744, 25),
     holds("two-compete-twice-3", { ...all, entries: [2, 2] }, claiming({}, whole, { starvationFree }), 3685, 10640, 33),
     holds("all-ask-two-3", allAskTwo, givenBack, 19608, 65185, 27),
+    fuzzed("all-compete-7", { requestSets: "plane of 7", entries: [1, 1, 1, 1, 1, 1, 1] }, givenBack, {
+      walks: 40,
+      depth: 250,
+    }, "inquiry"),
     // A member grants its permission to the first requester, and queues all others.
     broken(
       "plain-form-deadlocks",

@@ -10,9 +10,10 @@ import { andThen, type Faults, fifo, type Model, type Network, unordered } from 
 import { type OptimisticComparison, optimisticLock } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, saying, send, without } from "../sabotage.ts"
 import { optimisticLockPage } from "./optimistic-lock/page.ts"
 
@@ -91,17 +92,28 @@ export const optimisticLockSuite: Suite = suite({
   description: "Clients that update a record with compare-and-set instead of a lock",
   source: "Kung and Robinson, On Optimistic Methods for Concurrency Control (1981)",
   constants,
+  pairwise: {
+    features: { retry: somewhere(({ refusals }) => refusals > 0) },
+    progress: (before, after) => after.state.store.version > before.state.store.version,
+    excluded: {
+      "loss + duplication": { violated: "acknowledgement-lost" },
+      "duplication + crashRecovery": { violated: "crash-before-acknowledgement" },
+    },
+  },
   configurations: [
     // All messages arrive. Every client gets a response, and one may starve.
     holds("conflict-3", { ...twice, updates: [1, 2, 4] }, claiming({}, safety, conflicting, ending), 893, 1897, 17),
     holds("loses-and-crashes-2", twice, failing, 2069, 7515, 15),
-    holds(
-      "message-repeated-3",
-      { ...twice, updates: [1, -1, 4] },
-      claiming({ network: repeating }, safety, ending),
-      11180,
-      30166,
-      18,
+    covering(
+      holds(
+        "message-repeated-3",
+        { ...twice, updates: [1, -1, 4] },
+        claiming({ network: repeating }, safety, ending),
+        11180,
+        30166,
+        18,
+      ),
+      "retry + duplication",
     ),
     holds("undisturbed-in-the-end-2", { ...twice, updates: [1, 1] }, competing(false), 45, 71, 10),
     // The store compares values and no message is duplicated, so a restored value is harmless.
@@ -113,6 +125,13 @@ export const optimisticLockSuite: Suite = suite({
       2009,
       19,
     ),
+    fuzzed(
+      "loses-and-crashes-5",
+      { updates: [1, 2, 4, 8, 16], maxAttempts: 3 },
+      failing,
+      { walks: 60, depth: 80 },
+      "retry + loss + crashRecovery",
+    ),
     violated("starves", { ...twice, updates: [1, 1] }, competing(true), "updated", 19),
     // Clients read, compute and write, and the store compares nothing.
     violating("lost-update", two, "noLostUpdate", 7, { compares: "nothing" }),
@@ -122,6 +141,13 @@ export const optimisticLockSuite: Suite = suite({
     // A write is duplicated, and the rejection of the copy overtakes the acknowledgement of the original, so the client
     // writes again.
     violating("refusal-overtakes", twice, "noLostUpdate", 6, { network: unordered({ duplication: 1 }) }),
+    // A write is duplicated and its acknowledgement is lost. The client sees only the rejection of the copy, and retries.
+    violating("acknowledgement-lost", twice, "noLostUpdate", 8, { network: fifo({ loss: 1, duplication: 1 }) }),
+    // The same happens if the store crashes between the write and its acknowledgement.
+    violating("crash-before-acknowledgement", twice, "noLostUpdate", 7, {
+      network: repeating,
+      faults: { crashRecovery: 1 },
+    }),
     // After a rejection, a client resends its stale result with the new version.
     broken("sabotage-stale-retry", twice, "noLostUpdate", 9, "c", {
       receive: {

@@ -21,10 +21,12 @@ import {
 import { endsIn } from "../../../spec/quiescence.ts"
 import { type Clock, type Faults, fifo, type Model, names, type Properties, unordered } from "../../../src/index.ts"
 import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
+import type { AnyState } from "../../../src/model/action.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { acquires, becomes, somewhere } from "../progress.ts"
 import { afterEachStep, due, next, sabotaged, without } from "../sabotage.ts"
 import { pessimisticLockPage } from "./pessimistic-lock/page.ts"
 import {
@@ -126,6 +128,16 @@ const starves = (constants: Constants): Model<any> => {
 const base = { clients: 2, term: 1, requests: 1, extensions: 0 }
 const extending = { ...base, extensions: 1 }
 
+/** Every kind of fault that the lock tolerates, with drifting clocks. */
+const allFaults = claiming(({ clients }) => ({
+  ...clocksRunApart,
+  loss: 1,
+  duplication: 1,
+  faults: { crashStop: { total: 1, of: names("c", clients) }, crashRecovery: 2 },
+}), whole)
+
+const isExtending = ({ extension }: AnyState): boolean => extension > 0
+
 /** The suite `lock/pessimistic-lock`. */
 export const pessimisticLockSuite: Suite = suite({
   name: "lock/pessimistic-lock",
@@ -137,6 +149,12 @@ export const pessimisticLockSuite: Suite = suite({
   unreachable: {
     "c1 receives Released": "a client ignores the response to its release",
     "c2 receives Released": "a client ignores the response to its release",
+  },
+  pairwise: {
+    features: { extension: somewhere(isExtending) },
+    // A client acquires the lock, or extends its lease.
+    progress: (before, after) => acquires(before, after) || becomes(isExtending)(before, after),
+    excluded: { pause: { violated: "paused-2" } },
   },
   configurations: [
     holds("asks-again-1", { ...base, clients: 1, requests: 3, extensions: 1 }, slow, 26004, 127984, 31),
@@ -152,6 +170,13 @@ export const pessimisticLockSuite: Suite = suite({
     holds("server-crashes-2", extending, claiming(serverCrashes, whole), 6622, 30830, 23),
     holds("clocks-run-apart-2", extending, claiming(clocksRunApart, whole), 5619, 46675, 23),
     pausedBeforeHolding(holds("paused-before-check-2", extending, claiming(clientPauses, whole), 6340, 25152, 23)),
+    fuzzed(
+      "all-faults-5",
+      { clients: 5, term: 2, requests: 2, extensions: 1 },
+      allFaults,
+      { walks: 120, depth: 120 },
+      "extension + loss + duplication + crashStop + crashRecovery",
+    ),
     // A client is paused, and does not notice that its lease has expired.
     violating("paused-2", base, "exclusive", 10, clientPauses),
     violated("starves-2", { ...base, term: 3 }, starves, "starvationFree", 13),

@@ -9,9 +9,10 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, names, unordered } from "../../../src/index.ts"
 import { AdvisoryLock, pooledLock, Pooling, type PoolReuse } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { acquires } from "../progress.ts"
 import { next, saying } from "../sabotage.ts"
 import { pooledLockPage } from "./pooled-lock/page.ts"
 
@@ -72,6 +73,13 @@ export const pooledLockSuite: Suite = suite({
   description: "PostgreSQL advisory locks behind a connection pool",
   source: "the documentation of PostgreSQL and of PgBouncer",
   constants,
+  pairwise: {
+    features: {
+      lockWait: (s) => s.state.database.queue.length > 0,
+      exhaustedPool: (s) => s.state.database.free.length === 0,
+    },
+    progress: acquires,
+  },
   configurations: [
     holds("pinned-3", { ...session, clients: 3, sessions: 3 }, kept, 298, 649, 19),
     holds("pinned-twice-2", { ...session, entries: 2 }, kept, 157, 265, 25),
@@ -79,6 +87,13 @@ export const pooledLockSuite: Suite = suite({
     holds("lone-tester", { ...transaction, clients: 1, sessions: 3, entries: 2 }, loneTester, 13, 13, 13),
     holds("taken-twice", { ...transaction, sessions: 1 }, takenTwice, 49, 85, 13),
     holds("transaction-pinned-2", { ...session, lock: "transaction", entries: 2 }, kept, 157, 265, 25),
+    fuzzed(
+      "pinned-5",
+      { ...session, clients: 5, sessions: 3, entries: 2 },
+      kept,
+      { walks: 50, depth: 120 },
+      "lockWait + exhaustedPool",
+    ),
     // A client unlocks in a different session from the one in which it locked, so the lock is never released.
     violating("unlocked-in-another-session", { ...session, pooling: "statement", clients: 1 }, "poolIsFree", 6, {}),
     violating("unlocked-in-another-transaction", { ...transaction, clients: 1 }, "poolIsFree", 6, {}),

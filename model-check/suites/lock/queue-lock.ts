@@ -12,9 +12,10 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, connections, type Faults, names } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { acquires, somewhere } from "../progress.ts"
 import { neverReleasing, next, saying, without } from "../sabotage.ts"
 import { queueLockPage } from "./queue-lock/page.ts"
 
@@ -81,6 +82,12 @@ const expiring = claiming(expires, (system, constants) => {
 const base = { clients: 2, entries: 1, disconnects: 0, stops: 0, identifies: true }
 const alone = { ...base, clients: 1, disconnects: 1 }
 
+/** Every kind of fault. A session can expire while its client is alive, so `exclusive` is not checked. */
+const allFaults = omitting(
+  claiming({ ...expires, faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, whole),
+  "exclusive",
+)
+
 /** The suite `queue-lock`. */
 export const queueLockSuite: Suite = suite({
   name: "lock/queue-lock",
@@ -90,6 +97,10 @@ export const queueLockSuite: Suite = suite({
   source:
     "Hunt, Konar, Junqueira and Reed, ZooKeeper: wait-free coordination for internet-scale systems (2010), and ZooKeeper's recipe",
   constants,
+  pairwise: {
+    features: { watch: somewhere(({ watches }) => watches === true) },
+    progress: acquires,
+  },
   configurations: [
     holds("ask-twice-2", { ...base, entries: 2 }, queued, 741, 1353, 33),
     holds("served-2", { ...base, entries: 2 }, served, 741, 1353, 33),
@@ -100,6 +111,10 @@ export const queueLockSuite: Suite = suite({
     holds("disconnected-2", { ...base, disconnects: 2 }, queued, 7819, 27642, 23),
     holds("disconnected-and-stops-2", { ...base, disconnects: 1, stops: 1 }, queued, 11557, 36046, 25),
     holds("ensemble-restarts-2", { ...base, stops: 1 }, restarting, 8940, 27553, 22),
+    fuzzed("all-faults-5", { ...base, clients: 5, entries: 2, disconnects: 1, stops: 1 }, allFaults, {
+      walks: 50,
+      depth: 160,
+    }, "watch + disconnects + crashStop + crashRecovery + wrongSuspicions"),
     // A create succeeds but its response is lost, so the client creates a second node and waits for its first.
     violating("answer-lost-no-identifier", { ...alone, identifies: false }, "noDeadlock", 11, {}),
     // A live client's session expires, and the client holds the lock until it is notified.

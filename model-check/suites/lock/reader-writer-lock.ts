@@ -12,9 +12,10 @@ import { andThen, type Clock, type Faults, fifo, type Model } from "../../../src
 import { type Admission, leastLeaseGranted, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { acquires } from "../progress.ts"
 import { afterEachStep, type Change, changed, next, sabotaged } from "../sabotage.ts"
 import { readerWriterLockPage } from "./reader-writer-lock/page.ts"
 
@@ -66,8 +67,8 @@ const whole = (system: ReturnType<typeof locks>, { requests }: Constants) => ({
 
 const { broken, claiming, violating } = claims(locks, [whole], {})
 
-/** Clients and the server crash and recover. What they have not sent is lost, so somebody may wait forever. */
-const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits)
+/** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
+const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
 
 /** A server that admits others. */
 const admitting = (admits: Admission) => ({ timers }: AnyProcess) =>
@@ -99,6 +100,14 @@ const forEver = (server: Change) => (constants: Constants): Model<any> => {
 const base = { readers: 1, writers: 1, requests: 1 }
 const twoWriters = { ...base, readers: 0, writers: 2 }
 
+/** Every kind of fault that the lock tolerates, with drifting clocks. */
+const allFaults = claiming(
+  { clock: UNEVEN, faults: { crashStop: { total: 1, of: ["r1", "w1"] }, crashRecovery: 2 } },
+  safety,
+  sharedLockWaits,
+  { noDeadlock },
+)
+
 /** The suite `reader-writer-lock`. */
 export const readerWriterLockSuite: Suite = suite({
   name: "lock/reader-writer-lock",
@@ -108,6 +117,14 @@ export const readerWriterLockSuite: Suite = suite({
   source:
     "Courtois, Heymans and Parnas, Concurrent control with “readers” and “writers” (1971), and Gray and Cheriton, Leases (1989)",
   constants,
+  pairwise: {
+    features: {
+      queue: (s) => s.state.server.queue.length > 0,
+      sharing: (s) => s.state.server.held.length > 1,
+    },
+    progress: acquires,
+    excluded: { pause: { violated: "paused" } },
+  },
   configurations: [
     holds("two-readers", { ...base, readers: 2 }, claiming({}, whole, { mayReadTogether }), 2811, 7886, 19),
     holds("two-writers", { ...base, writers: 2 }, claiming({}, whole), 1372, 3532, 19),
@@ -116,6 +133,13 @@ export const readerWriterLockSuite: Suite = suite({
     holds("nobody-starves", base, forEver({}), 283, 723, 15),
     // The leases of crashed clients expire.
     holds("stops", base, claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, whole), 652, 1708, 17),
+    fuzzed(
+      "all-faults-5",
+      { readers: 3, writers: 2, requests: 2 },
+      allFaults,
+      { walks: 50, depth: 120 },
+      "queue + sharing + crashStop + crashRecovery",
+    ),
     // A client is paused, and still believes that it holds the lock when it resumes.
     violating("paused", base, "noReaderWithWriter", 11, { faults: { pause: 1 } }),
     violating("lease-too-short", twoWriters, "oneWriter", 10, { clock: UNEVEN, missing: 1 }),

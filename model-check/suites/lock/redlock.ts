@@ -29,9 +29,10 @@ import {
 import { leastLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { acquires, somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, setTimer, without } from "../sabotage.ts"
 import { redlockPage } from "./redlock/page.ts"
 
@@ -177,6 +178,12 @@ const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> 
 const base = { nodes: 3, clients: 2, requests: 1 }
 const oneNode = { ...base, nodes: 1 }
 
+/** Every kind of fault that Redlock tolerates, with delayed restarts and drifting clocks. */
+const allFaults = claiming(
+  { clock: RATE, persistence: "delayedRestart", faults: { crashStop: 1, crashRecovery: 2 } },
+  whole,
+)
+
 /** The suite `lock/redlock`. */
 export const redlockSuite: Suite = suite({
   name: "lock/redlock",
@@ -186,6 +193,11 @@ export const redlockSuite: Suite = suite({
   source:
     "the documentation of Redis, Distributed Locks with Redis; Kleppmann, How to do distributed locking (2016); Antirez, Is Redlock safe? (2016)",
   constants,
+  pairwise: {
+    features: { delayedRestart: somewhere(({ silent }) => silent === true) },
+    progress: acquires,
+    excluded: { pause: { violated: "paused-3" }, jumps: { violated: "clock-jumps-3" } },
+  },
   configurations: [
     {
       ...pausedBeforeHolding(holds("paused-before-check-3", base, claiming(pause, whole), 516775, 3039164, 33)),
@@ -213,6 +225,13 @@ export const redlockSuite: Suite = suite({
     holds("one-down-for-two-3", base, oneDown, 1059538, 8907669, 28),
     holds("tried-again-at-different-times-3", base, tryingAgain([1, 2]), 1986, 4052, 198),
     pausedBeforeHolding(holds("one-node-paused-before-check-2", oneNode, claiming(pause, whole), 2109, 7679, 15)),
+    fuzzed(
+      "all-faults-5",
+      { nodes: 5, clients: 2, requests: 2 },
+      allFaults,
+      { walks: 80, depth: 120 },
+      "delayedRestart + crashStop + crashRecovery",
+    ),
     // A node crashes, loses its key, and serves again immediately.
     violating("restarts-at-once-3", base, "exclusive", 14, nodeCrashes("memory")),
     // A client is paused after its clock check, while it holds the lock.

@@ -17,9 +17,10 @@ import {
 } from "../../../src/index.ts"
 import { replicatedLock, type ReplicatedLockAnswers } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { acquires } from "../progress.ts"
 import { next, without } from "../sabotage.ts"
 import { replicatedLockPage } from "./replicated-lock/page.ts"
 
@@ -74,6 +75,12 @@ const restarting = claiming(({ clients }) => ({
 
 const base = { clients: 2, requests: 1 }
 
+/** Every kind of fault, with a failure detector that can be wrong. */
+const allFaults = claiming({
+  detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
+  faults: { crashStop: 1, crashRecovery: 2 },
+}, mutualExclusion)
+
 /** The suite `lock/replicated-lock`. */
 export const replicatedLockSuite: Suite = suite({
   name: "lock/replicated-lock",
@@ -82,11 +89,22 @@ export const replicatedLockSuite: Suite = suite({
   description: "A lock server that fails over to its replica, with asynchronous and synchronous replication",
   source: "the documentation of Redis, Distributed Locks with Redis",
   constants,
+  pairwise: {
+    features: { failover: (s) => s.state.replica.serves },
+    progress: acquires,
+  },
   configurations: [
     // The primary grants the lock only after the replica knows the owner.
     holds("fails-over-2", { ...base, requests: 2 }, claiming({}, whole), 8358, 32806, 31),
     holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected, 15703, 55100, 31),
     holds("restarts-2", base, restarting, 36138, 151673, 25),
+    fuzzed(
+      "all-faults-5",
+      { clients: 5, requests: 2 },
+      allFaults,
+      { walks: 150, depth: 100 },
+      "failover + crashStop + crashRecovery + wrongSuspicions",
+    ),
     // The primary responds immediately, and crashes before replicating the grant.
     violating("lost-in-failover-2", base, "exclusive", 9, { answers: "atOnce" }),
     // The primary responds immediately, and is wrongly suspected.

@@ -10,9 +10,10 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Faults, names, type Network, unordered } from "../../../src/index.ts"
 import { ricartAgrawala } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { acquires, somewhere } from "../progress.ts"
 import { type Instead, neverReleasing, next, without } from "../sabotage.ts"
 import { ricartAgrawalaPage } from "./ricart-agrawala/page.ts"
 
@@ -56,18 +57,31 @@ export const ricartAgrawalaSuite: Suite = suite({
   description: "Mutual exclusion in which each node needs the permission of all others",
   source: "Ricart and Agrawala, An optimal algorithm for mutual exclusion in computer networks (1981)",
   constants,
+  pairwise: {
+    features: { deferral: somewhere(({ deferred }) => deferred.length > 0) },
+    progress: acquires,
+    excluded: {
+      loss: { violated: "message-lost" },
+      duplication: { violated: "reply-repeated" },
+      crashRecovery: { violated: "crash-forgets" },
+    },
+  },
   configurations: [
     holds("enter-twice-2", { ...base, entries: 2 }, nothingFails, 179, 259, 17),
     holds("enter-once-3", { ...base, nodes: 3 }, nothingFails, 2879, 9071, 19),
     // Safety holds, but a node that needs the crashed node's reply never enters.
-    holds(
-      "one-stops-3",
-      { ...base, nodes: 3 },
-      claiming({ faults: { crashStop: 1 } }, mutualExclusion, requestOrder),
-      18065,
-      62374,
-      20,
+    covering(
+      holds(
+        "one-stops-3",
+        { ...base, nodes: 3 },
+        claiming({ faults: { crashStop: 1 } }, mutualExclusion, requestOrder),
+        18065,
+        62374,
+        20,
+      ),
+      "deferral + crashStop",
     ),
+    fuzzed("enter-twice-5", { nodes: 5, entries: 2 }, nothingFails, { walks: 25, depth: 250 }, "deferral"),
     violating("one-stops-all", base, "noDeadlock", 2, { faults: { crashStop: 1 } }),
     // A node waits forever for the lost message.
     violating("message-lost", base, "noDeadlock", 4, { network: unordered({ loss: 1 }) }),

@@ -11,10 +11,11 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { type Clock, type Faults, fifo, type Model, names } from "../../../src/index.ts"
 import { leastLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
-import { afterEachStep, next, sabotaged } from "../sabotage.ts"
+import { acquires } from "../progress.ts"
+import { afterEachStep, next, sabotaged, without } from "../sabotage.ts"
 import { semaphorePage } from "./semaphore/page.ts"
 
 const constants = {
@@ -65,8 +66,8 @@ const { broken, claiming, violating } = claims(semaphores, [whole], {})
 
 const leased = claiming({}, whole)
 
-/** Clients and the server crash and recover. What they have not sent is lost, so somebody may wait forever. */
-const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits)
+/** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
+const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
 
 const recovers = (process: string): Circumstances => ({ faults: { crashRecovery: { total: 1, of: [process] } } })
 
@@ -84,6 +85,14 @@ const forEver = (constants: Constants): Model<any> => {
 
 const base = { permits: 1, clients: 2, requests: 1 }
 
+/** Every kind of fault that the lock tolerates, with drifting clocks. */
+const allFaults = claiming(
+  { clock: UNEVEN, faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 } },
+  safety,
+  sharedLockWaits,
+  { noDeadlock },
+)
+
 /** The suite `semaphore`. */
 export const semaphoreSuite: Suite = suite({
   name: "lock/semaphore",
@@ -92,6 +101,14 @@ export const semaphoreSuite: Suite = suite({
   description: "Clients that acquire permits of a semaphore, with leases",
   source: "Dijkstra, Cooperating sequential processes (1965), and Gray and Cheriton, Leases (1989)",
   constants,
+  pairwise: {
+    features: {
+      queue: (s) => s.state.server.queue.length > 0,
+      sharing: (s) => s.state.server.held.length > 1,
+    },
+    progress: acquires,
+    excluded: { pause: { violated: "paused" } },
+  },
   configurations: [
     holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased, 5833, 17110, 19),
     holds("uneven-clocks-2", base, claiming({ clock: UNEVEN }, whole), 420, 2215, 15),
@@ -100,6 +117,13 @@ export const semaphoreSuite: Suite = suite({
     holds("nobody-starves-2", base, forEver, 283, 723, 15),
     // The permits of crashed clients are returned.
     holds("stops-2", base, claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, whole), 652, 1708, 17),
+    fuzzed(
+      "all-faults-5",
+      { permits: 2, clients: 5, requests: 2 },
+      allFaults,
+      { walks: 50, depth: 120 },
+      "queue + sharing + crashStop + crashRecovery",
+    ),
     // A client is paused, and still believes that it has a permit when it resumes.
     violating("paused", base, "atMost", 11, { faults: { pause: { total: 1, of: ["c1"] } } }),
     violating("lease-too-short", base, "atMost", 10, { clock: UNEVEN, missing: 1 }),
@@ -129,6 +153,10 @@ export const semaphoreSuite: Suite = suite({
       { forgets: ["held", "queue"] },
       recovers("server"),
     ),
+    // The server persists a grant, crashes before sending it, and does not resend it after the restart.
+    broken("sabotage-grant-not-repeated", base, "noDeadlock", 9, "server", {
+      restart: (usual) => without(usual(), ({ _tag }) => _tag === "Send"),
+    }, recovers("server")),
     // The server never expires a lease.
     broken("sabotage-endless-lease", base, "noDeadlock", 9, "server", {
       timers: (_, state) => next(state),

@@ -87,6 +87,12 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
     timers: Object.fromEntries(clients.map((name) => [name, (state: State) => grant(ended(state, name))])),
     // The elapsed time of each lease is lost, so it restarts. The crash may also have lost its grant, and a waiting
     // client does not retry, so the grant is resent.
-    restart: (state) => next(state, state.held.map(({ client }) => setTimer(client, lease))),
+    restart: (state) =>
+      next(
+        state,
+        state.held.flatMap((
+          { client, request },
+        ) => [send(client, { _tag: "Granted", request }), setTimer(client, lease)]),
+      ),
   })
 }

@@ -34,6 +34,7 @@ export const haproxyRoundRobinPage: ProtocolPage = {
     },
   },
   configurations: {
+    "anything-5": { fails: "Five backends fail, recover, leave and join" },
     "stable-5-1-1": { fails: "No faults" },
     "stable-3-2": { fails: "No faults" },
     "drained-2-1-0": { fails: "One server has weight 0" },

@@ -32,6 +32,7 @@ export const smoothWeightedRoundRobinPage: ProtocolPage = {
     credit: ({ balancer }, backend) => String(balancer.current?.[backend] ?? "–"),
   },
   configurations: {
+    "anything-5": { fails: "Five backends fail, recover, leave and join" },
     "stable-5-1-1": { fails: "No faults" },
     "stable-3-2": { fails: "No faults" },
     "stable-7-5-3-1": { fails: "No faults" },

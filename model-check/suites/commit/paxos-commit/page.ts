@@ -69,6 +69,8 @@ export const paxosCommitPage: ProtocolPage = {
     votedWhenAsked: "vote only when asked",
   },
   configurations: {
+    "all-faults-1-F0": { fails: "One acceptor under every kind of fault" },
+    "all-faults-2-F2": { fails: "Five acceptors under every kind of fault" },
     "nothing-fails-2-F0": { fails: "No faults" },
     "nothing-fails-2-F1": { fails: "No faults" },
     "nothing-fails-3-F1": { fails: "No faults" },

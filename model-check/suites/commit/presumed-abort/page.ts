@@ -119,6 +119,8 @@ export const presumedAbortPage: ProtocolPage = {
     onlyUpdatesCommit: "a read-only participant skips the second phase",
   },
   configurations: {
+    "all-faults-1": { fails: "One participant under every kind of fault" },
+    "all-faults-4": { fails: "Four participants under every kind of fault" },
     "nothing-fails-2": { fails: "No faults" },
     "nothing-fails-3": { fails: "No faults" },
     "impatient-2": { fails: "Premature timeouts" },

@@ -88,6 +88,8 @@ export const threePhaseCommitPage: ProtocolPage = {
     terminates: "every participant eventually decides",
   },
   configurations: {
+    "all-faults-1": { fails: "One participant; crashes, recoveries and duplicated messages" },
+    "all-faults-4": { fails: "Four participants; crashes, recoveries and duplicated messages" },
     "failed-once-asking-again-3": { fails: "One process crashes, recovers and requests the decision twice" },
     "failed-never-asking-1": { fails: "One process crashes, recovers and sends no request" },
     "failed-once-fifo-2": { fails: "One process crashes and recovers; FIFO channels" },

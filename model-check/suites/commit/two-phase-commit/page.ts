@@ -97,6 +97,8 @@ export const twoPhaseCommitPage: ProtocolPage = {
     everybodyIsTold: "the client and all participants receive the decision",
   },
   configurations: {
+    "all-faults-1": { fails: "One participant under every kind of fault" },
+    "all-faults-4": { fails: "Four participants under every kind of fault" },
     "nothing-fails-2": { fails: "No faults" },
     "nothing-fails-3": { fails: "No faults" },
     "impatient-2": { fails: "Premature timeouts" },

@@ -99,6 +99,7 @@ export const multiPaxosPage: ProtocolPage = {
     prefixAgreement: "logs never conflict",
     everybodyIsAnswered: "every request is eventually answered",
     answers: "every request is answered",
+    electsLeader: "a leader is elected",
     answersWhileLed: "a leader answers every request",
     learnsWhileLed: "followers catch up with the leader",
     allIsAnswered: "every Prepare and Accept gets a response",
@@ -114,6 +115,8 @@ export const multiPaxosPage: ProtocolPage = {
     keptAhead: "a chosen entry is buffered only until it joins the log",
   },
   configurations: {
+    "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },
+    "all-faults-5": { fails: "Five servers under every kind of fault" },
     "one-leader": { fails: "One leader; delayed and duplicated messages" },
     "leader-change": { fails: "Another server takes over" },
     "three-leaders": { fails: "All three servers compete to lead" },

@@ -182,6 +182,8 @@ export const sabotages = [
   broken("sabotage-all-awaited", fiveServers, "answers", 8, {}, {
     believes: ({ quorums, ...definition }) => ({ ...definition, quorums: unanimous(quorums.members) }),
   }),
+  // A candidate ignores promises, so no server ever leads.
+  broken("sabotage-promises-ignored", base, "electsLeader", 4, { receive: { Promise: () => ignore } }),
   // A follower ignores chosen entries.
   broken("sabotage-deaf-follower", base, "learnsWhileLed", 9, { receive: { Chosen: () => ignore } }),
   // A candidate never retransmits `Prepare`.

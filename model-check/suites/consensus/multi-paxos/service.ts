@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import {
   counter,
+  electsLeader,
   everybodyIsAnswered,
   keptOnce,
   multiDecree,
@@ -130,7 +131,10 @@ export const answering: Claims = (service, { requests }) => ({
 /**
  * For configurations with permanent failures: a leader is elected, it answers all requests, and all servers catch up.
  */
-export const led: Claims = (service, { quorums }) => whileLed(service, quorums.members)
+export const led: Claims = (service, definition) => ({
+  ...whileLed(service, definition.quorums.members),
+  electsLeader: electsLeader(service, definition),
+})
 
 /** For configurations in which clients crash: a retry returns the same result. */
 export const told: Claims = (service, { requests }) => ({ toldAlike: toldAlike(service, names("c", requests.length)) })
@@ -347,3 +351,27 @@ export const pair = { ...rivals, servers: 2 } as const
 export const oneCrash = { crashes: 1, crashing: 1 } as const
 /** Servers send nacks. */
 export const outbidding = { ...base, negativeAnswers: true } as const
+
+/** Five servers, three of which may lead, with nacks, client crashes and every kind of fault. */
+export const allFaults = {
+  ...outbidding,
+  servers: 5,
+  leaders: 3,
+  clients: 2,
+  crashes: 2,
+  crashing: 5,
+  clientsCrash: true,
+  stops: 1,
+  stopping: "all",
+  losses: 1,
+} as const
+
+/** The faults of the constants, and one duplicated message. Unbounded duplication would leave no trace for a witness. */
+export const duplicatingOnce = (constants: Constants): Model<any> => {
+  const definition = {
+    ...definitionOf(constants, majority),
+    network: unordered({ loss: constants.losses, duplication: 1 }),
+  }
+  const service = withSlotVotes(multiPaxos(definition), definition)
+  return service.model(Object.assign({}, ...[always, told].map((claim) => claim(service, definition))))
+}

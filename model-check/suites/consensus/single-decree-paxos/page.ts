@@ -87,6 +87,7 @@ export const singleDecreePaxosPage: ProtocolPage = {
     votes: "votes are safe",
   },
   configurations: {
+    "all-faults-5": { fails: "Five acceptors under every kind of fault" },
     "grid-stop": { fails: "Grid quorums; one of four acceptors crashes permanently" },
     flexible: { fails: "One vote chooses, and all acceptors must promise" },
     grid: { fails: "Grid quorums of four acceptors" },

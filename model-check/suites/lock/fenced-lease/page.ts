@@ -78,6 +78,7 @@ export const fencedLeasePage: ProtocolPage = {
     noDeadlock: "no client waits forever",
   },
   configurations: {
+    "all-faults-5": { fails: "Five clients under every kind of fault" },
     "asks-again-1": { fails: "One client makes two requests" },
     "slow-2": { fails: "Delayed messages" },
     "loses-2": { fails: "A message is lost" },

@@ -65,6 +65,7 @@ export const leaderElectionPage: ProtocolPage = {
     electsAgain: "another candidate takes over when the leader fails",
   },
   configurations: {
+    "all-faults-5": { fails: "Five candidates; crashes and recoveries" },
     "in-time-2": { fails: "No faults" },
     "leader-stops-2": { fails: "The leader crashes permanently" },
     "elected-again-2": { fails: "The leader crashes permanently, and another eventually takes over" },

@@ -72,6 +72,7 @@ export const maekawaPage: ProtocolPage = {
     starvationFree: "every requesting node eventually gets the lock",
   },
   configurations: {
+    "all-compete-7": { fails: "Seven nodes compete; no faults" },
     "all-compete-3": { fails: "All three nodes compete" },
     "two-compete-twice-3": { fails: "Two nodes make two requests each" },
     "all-ask-two-3": { fails: "All three nodes have the same request set" },

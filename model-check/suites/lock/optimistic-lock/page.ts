@@ -54,6 +54,9 @@ export const optimisticLockPage: ProtocolPage = {
     updatesEnd: "every client gets a response",
   },
   configurations: {
+    "loses-and-crashes-5": { fails: "Five clients; lost messages, crashes and recoveries" },
+    "acknowledgement-lost": { fails: "A write is duplicated, and its acknowledgement is lost" },
+    "crash-before-acknowledgement": { fails: "A write is duplicated, and the store crashes before acknowledging it" },
     "conflict-3": { fails: "Three clients write concurrently" },
     "loses-and-crashes-2": { fails: "A message is lost, and any process crashes" },
     "message-repeated-3": { fails: "Duplicated messages" },

@@ -64,6 +64,7 @@ export const pessimisticLockPage: ProtocolPage = {
     starvationFree: "every waiting client eventually gets the lock",
   },
   configurations: {
+    "all-faults-5": { fails: "Five clients under every kind of fault except pauses" },
     "asks-again-1": { fails: "Delayed messages, with one client" },
     "slow-2": { fails: "Delayed messages" },
     "extended-2": { fails: "Delayed messages, with lease extensions" },

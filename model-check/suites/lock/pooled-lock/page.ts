@@ -62,6 +62,7 @@ export const pooledLockPage: ProtocolPage = {
     starvationFree: "every waiting client eventually gets the lock",
   },
   configurations: {
+    "pinned-5": { fails: "Five clients share three sessions" },
     "pinned-3": { fails: "Session pooling, with a session-level lock" },
     "pinned-twice-2": { fails: "Session pooling, with a session-level lock" },
     "transaction-3": { fails: "Transaction pooling, with a transaction-level lock" },

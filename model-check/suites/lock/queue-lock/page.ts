@@ -88,6 +88,7 @@ export const queueLockPage: ProtocolPage = {
     starvationFree: "every waiting client eventually gets the lock",
   },
   configurations: {
+    "all-faults-5": { fails: "Five clients under every kind of fault" },
     "ask-twice-2": { fails: "No faults" },
     "served-2": { fails: "No faults" },
     "served-although-one-stops-2": { fails: "A client crashes permanently" },

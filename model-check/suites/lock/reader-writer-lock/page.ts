@@ -37,6 +37,7 @@ export const readerWriterLockPage: ProtocolPage = {
     noReaderWithWriter: "no client reads while another one writes",
   },
   configurations: {
+    "all-faults-5": { fails: "Five clients; crashes, recoveries and drifting clocks" },
     "two-readers": { fails: "No faults; two readers and one writer" },
     "two-writers": { fails: "No faults; one reader and two writers" },
     "nobody-starves": { fails: "No faults; both clients request repeatedly" },

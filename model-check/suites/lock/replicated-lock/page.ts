@@ -58,6 +58,7 @@ export const replicatedLockPage: ProtocolPage = {
     serversEnd: "no server is left with an owner",
   },
   configurations: {
+    "all-faults-5": { fails: "Five clients under every kind of fault" },
     "fails-over-2": { fails: "The primary crashes permanently" },
     "wrongly-suspected-2": { fails: "The primary is slow, and wrongly suspected" },
     "restarts-2": { fails: "Any process crashes and recovers" },

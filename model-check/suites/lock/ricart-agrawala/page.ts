@@ -61,6 +61,7 @@ export const ricartAgrawalaPage: ProtocolPage = {
     starvationFree: "every requesting node eventually gets the lock",
   },
   configurations: {
+    "enter-twice-5": { fails: "Five nodes enter twice; no faults" },
     "enter-twice-2": { fails: "No faults" },
     "enter-once-3": { fails: "No faults" },
     "one-stops-3": { fails: "A node crashes permanently; others may block, but exclusion holds" },
