@@ -24,7 +24,7 @@ export const waits = <S>(
   timersOf: (local: S, name: string, state: State<TimerVariables>) => ReadonlyArray<string>,
 ): Always =>
   always({ name: names }, (s, { name }) => {
-    // Who is paused keeps its timers; who is down has none.
+    // A paused process keeps its timers; a crashed one has none.
     const isAlive = s.status[name] === "up" || s.status[name] === "paused"
     const expected = isAlive ? timersOf(s.state[name] as S, name, s) : []
     const set = s.timers.where({ _tag: "Timer", process: name }).map(({ timer }) => timer)

@@ -1,5 +1,6 @@
 /**
- * Constants: what a suite's models depend on. A Schema says which values there are, and reads one from a command line.
+ * The constants on which a suite's models depend. A Schema defines the valid values of each, and parses them from the
+ * command line.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import { refuseForeign } from "../../src/model/foreign-schema.ts"
 const Single = Schema.Union([Schema.Finite, Schema.Boolean, Schema.String])
 
 /**
- * What the value of a constant may be, alone or in a list: it stands on one line, and is JSON.
+ * The value of a constant: a scalar or a list of scalars, so that it is JSON and fits on one line.
  *
  * @category Suites
  */
@@ -25,7 +26,7 @@ export const ConstantValue = Schema.Union([Single, Schema.Array(Single)])
 export type ConstantValue = typeof ConstantValue.Type
 
 /**
- * The values that a constant may have.
+ * The Schema of a constant's valid values.
  *
  * @category Suites
  */
@@ -41,13 +42,13 @@ export interface ConstantSchemas {
 }
 
 /**
- * A value for each of the constants: how many resource managers, whether they may fail.
+ * A value for each constant, such as the number of resource managers and whether they may fail.
  *
  * @category Suites
  */
 export type ConstantsOf<C extends ConstantSchemas = ConstantSchemas> = { readonly [name in keyof C]: C[name]["Type"] }
 
-/** What a text says that the value of a constant is, or why it cannot be that. */
+/** The result of parsing a constant: its value, or the reason why the text is rejected. */
 export type ConstantRead = { readonly value: ConstantValue } | { readonly refused: string }
 
 /**
@@ -56,22 +57,22 @@ export type ConstantRead = { readonly value: ConstantValue } | { readonly refuse
  * @category Suites
  */
 export interface Constant {
-  /** What it stands for, as its Schema is annotated. */
+  /** The `description` annotation of its Schema. */
   readonly description: string
-  /** Reads a value. Whoever loads a suite need not have the copy of `effect` that its Schemas come from. */
+  /** Parses a value, so that the caller does not need the copy of `effect` that the Schemas come from. */
   readonly read: (text: string) => ConstantRead
 }
 
 const alternatives = (texts: ReadonlyArray<string>): string => texts.join(", ").replace(/, ([^,]*)$/, " or $1")
 
-/** What a value is, of which no check says more. */
+/** The noun for a value whose Schema has no more specific check. */
 const NOUNS: { readonly [tag: string]: string } = {
   Number: "a finite number",
   Boolean: "true or false",
   String: "a string",
 }
 
-/** What a list is a list of. */
+/** Describes the items of a list. */
 const listOf = ({ elements, rest }: SchemaAST.Arrays): string => {
   const items = [...elements.map(expectation), ...rest.map((item) => `any number of ${expectation(item)}`)]
   return `a comma-separated list ${
@@ -82,8 +83,8 @@ const listOf = ({ elements, rest }: SchemaAST.Arrays): string => {
 }
 
 /**
- * What is expected of a value, in the words of Effect's checks. Some say what it is, `an integer`; others say which, `a value
- * greater than 0`, and are put behind.
+ * Describes the expected value in the words of Effect's checks. Some give a noun (`an integer`); others
+ * (`a value greater than 0`) qualify it, and follow it.
  */
 const expectation = (ast: SchemaAST.AST): string => {
   if (ast._tag === "Literal") return String(ast.literal)
@@ -99,7 +100,7 @@ const expectation = (ast: SchemaAST.AST): string => {
     .join(" ").replace("greater than or equal to", "from")
 }
 
-/** All values of a choice, written down; nothing where there are others besides. */
+/** The literals of a choice, or `undefined` if the Schema also accepts other values. */
 const choices = (ast: SchemaAST.AST): ReadonlyArray<string> | undefined => {
   if (ast._tag === "Literal") return [String(ast.literal)]
   if (ast._tag === "Enum") return ast.enums.map(([, value]) => String(value))
@@ -107,20 +108,20 @@ const choices = (ast: SchemaAST.AST): ReadonlyArray<string> | undefined => {
   return members.some((member) => member === undefined) ? undefined : members.flatMap((member) => member ?? [])
 }
 
-/** What is expected where a value is none of a Schema, and which choice it may be a slip for. */
+/** Describes the expected value, and suggests the closest choice for a typo. */
 const wanted = (ast: SchemaAST.AST, value: unknown): string => {
   const text = typeof value === "string" ? value : ""
   const nearest = closestMatch(text, choices(ast) ?? [], { maxDistance: Math.floor(text.length / 2) })
   return `${expectation(ast)} is expected${nearest === undefined ? "" : `; did you mean ${nearest}?`}`
 }
 
-/** What is wrong, in one line. Where a Schema has a message of its own, this is it. */
+/** Describes the error in one line. A Schema's own message takes precedence. */
 const reasonOf = (ast: SchemaAST.AST, value: unknown, { message }: Schema.SchemaError): string =>
   /^Expected |^Missing key/.test(message) ? wanted(ast, value) : message.replaceAll(/\s*\n\s*/g, "; ")
 
 type Decode = (value: unknown) => Exit.Exit<ConstantValue, Schema.SchemaError>
 
-/** What came of decoding. What the checks of a Schema throw is thrown on: they are the user's functions. */
+/** The result of decoding. Exceptions from a Schema's checks are rethrown, because those are the user's functions. */
 const decoded = (ast: SchemaAST.AST, decode: Decode, value: unknown): ConstantRead => {
   const exit = decode(value)
   if (Exit.isSuccess(exit)) return { value: exit.value }
@@ -129,7 +130,7 @@ const decoded = (ast: SchemaAST.AST, decode: Decode, value: unknown): ConstantRe
   return { refused: reasonOf(SchemaAST.toType(ast), value, error) }
 }
 
-/** Why a constant cannot have this value; nothing if it can. */
+/** The reason why a constant cannot have this value, or `undefined` if it can. */
 export const refusal = (schema: ConstantSchema, value: unknown): string | undefined => {
   const decode = Schema.decodeUnknownExit(Schema.toType(schema).pipe(Schema.decodeTo(ConstantValue)))
   const found = decoded(schema.ast, decode, value)
@@ -139,11 +140,13 @@ export const refusal = (schema: ConstantSchema, value: unknown): string | undefi
 const reader = (schema: Schema.Codec<ConstantValue, unknown>): Decode =>
   Schema.decodeUnknownExit(Schema.toCodecStringTree(schema).pipe(Schema.decodeTo(ConstantValue)))
 
-/** The lists among what a Schema describes: it is one, or some of its alternatives are. */
+/** The list types of a Schema: itself, or some members of its union. */
 const lists = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.Arrays> =>
   ast._tag === "Arrays" ? [ast] : ast._tag === "Union" ? ast.types.flatMap(lists) : []
 
-/** The items of a list as text, from `1,1,0` or from JSON; nothing where brackets hold no JSON, or a list in a list. */
+/**
+ * Splits `1,1,0` or a JSON array into items. Returns `undefined` for invalid JSON in brackets, and for nested lists.
+ */
 const itemsOf = (text: string): ReadonlyArray<string> | undefined => {
   if (text.trim() === "") return []
   if (!text.trim().startsWith("[")) return text.split(",").map((item) => item.trim())
@@ -155,7 +158,7 @@ const itemsOf = (text: string): ReadonlyArray<string> | undefined => {
   }
 }
 
-/** What is wrong with the first item that cannot be one of a list; nothing where it is the list that is wrong. */
+/** Describes the first invalid item of a list, or returns `undefined` if the list as a whole is invalid. */
 const wrongItem = ({ elements, rest }: SchemaAST.Arrays, items: ReadonlyArray<string>): ConstantRead | undefined => {
   for (const [index, item] of items.entries()) {
     const of = elements[index] ?? rest[0]
@@ -168,13 +171,13 @@ const wrongItem = ({ elements, rest }: SchemaAST.Arrays, items: ReadonlyArray<st
 }
 
 /**
- * A constant, from its Schema.
+ * Creates a constant from its Schema.
  *
- * A list is written with commas between its items, `1,1,0`, or as JSON, `["a, b","c"]`.
+ * A list is written with commas, `1,1,0`, or as JSON, `["a, b","c"]`.
  *
- * @param of - the name of the constant, for the error.
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when it is no Schema, one of another copy of `effect`, or one
- *   without a description.
+ * @param of - the name of the constant, for error messages.
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} if it is not a Schema, comes from another copy of
+ *   `effect`, or has no description.
  */
 export const constantOf = (schema: ConstantSchema, of: string): Constant => {
   if (!Schema.isSchema(schema)) throw new InvalidDefinition({ reason: `${of} is not a Schema` })
@@ -192,7 +195,7 @@ export const constantOf = (schema: ConstantSchema, of: string): Constant => {
     const single = isList ? undefined : decoded(schema.ast, decode, text)
     if (single !== undefined && (list === undefined || "value" in single)) return single
     const items = itemsOf(text)
-    if (items === undefined) return { refused: "what stands in brackets must be a list as JSON, without lists in it" }
+    if (items === undefined) return { refused: "a value in brackets must be a JSON array without nested arrays" }
     const found = decoded(schema.ast, decode, items)
     return "refused" in found && isList ? wrongItem(list as SchemaAST.Arrays, items) ?? found : found
   }

@@ -38,8 +38,8 @@ export type Expected =
     readonly generated?: number
     readonly depth?: number
     /**
-     * Fuzzes the configuration instead of exploring it. Its report is `incomplete`, never `holds`. It is as expected if no
-     * walk violates a property and every `reachable` property is reached.
+     * Fuzzes the configuration instead of exploring it. Its report is `incomplete`, never `holds`. It is as expected if
+     * no walk violates a property and every `reachable` property is reached.
      */
     readonly fuzz?: Fuzzing
   }
@@ -69,9 +69,9 @@ export interface Configuration<C extends ConstantSchemas = ConstantSchemas> {
   /** Marks a slow configuration, which is checked only if it is named explicitly or `--all` is given. */
   readonly long?: boolean
   /**
-   * Combinations of features and fault kinds that occur together in one run, such as `"reads + loss + crashRecovery"`. Each
-   * becomes a `reachable` property of that name, and covers all its pairs: see {@link Pairwise}. Like pinned counts, these
-   * properties apply only to the configuration's own constants.
+   * Combinations of features and fault kinds that occur together in one run, such as `"reads + loss + crashRecovery"`.
+   * Each becomes a `reachable` property of that name, and covers all its pairs: see {@link Pairwise}. Like pinned
+   * counts, these properties apply only to the configuration's own constants.
    */
   readonly covers?: ReadonlyArray<string>
 }
@@ -86,13 +86,13 @@ export interface Row<K> {
 }
 
 /**
- * A configuration that holds, as a row of its suite. Counts that are not given are not compared. What takes long is
+ * A configuration that holds, as a row of its suite. Counts are compared only if they are given. Mark a slow one with
  * `{ ...holds(…), long: true }`.
  *
- * @param constants - of the types that `model` declares.
- * @param distinct - how many distinct states the model has.
- * @param generated - how many states the search meets on its way, those included that it knows already.
- * @param depth - how many levels there are: the initial states are the first, and the states of each further one are one step further away.
+ * @param constants - values of the types that `model` declares.
+ * @param distinct - the number of distinct states.
+ * @param generated - the number of states that the search generates, including duplicates.
+ * @param depth - the number of breadth-first levels, of which the initial states are the first.
  */
 export const holds = <K = {}>(
   name: string,
@@ -116,8 +116,8 @@ export const holds = <K = {}>(
 /**
  * A configuration that violates a property, as a row of its suite.
  *
- * @param constants - of the types that `model` declares.
- * @param steps - how many steps the shortest counterexample has; not compared, unless given.
+ * @param constants - values of the types that `model` declares.
+ * @param steps - the length of the shortest counterexample. It is compared only if it is given.
  */
 export const violated = <K = {}>(
   name: string,
@@ -154,33 +154,33 @@ export const covering = <R extends Row<any>>(row: R, ...covers: ReadonlyArray<st
 const SuiteTypeId = Symbol.for("touchstone/Suite")
 
 /**
- * A protocol's configurations, sabotaged variants included.
+ * The configurations of a protocol, including its seeded bugs.
  *
  * @category Suites
  */
 export interface Suite {
   readonly [SuiteTypeId]: true
-  /** May have parts, with slashes between them: `tla/two-phase`. */
+  /** A name that can have parts separated by slashes, such as `tla/two-phase`. */
   readonly name: string
-  /** Other names by which it can be asked for. */
+  /** Other names that select the suite. */
   readonly aliases: ReadonlyArray<string>
-  /** One sentence: what is checked. */
+  /** One sentence that says what is checked. */
   readonly description: string
   /** The paper or public specification that it follows. */
   readonly source: string
   readonly constants: { readonly [name: string]: Constant }
   readonly configurations: ReadonlyArray<Configuration>
-  /** What can be shown along a trace, by name: functions of the state, as properties see it. */
+  /** Named functions of the state, whose values can be shown along a trace. */
   readonly show: Expressions
-  /** What no configuration can put to the test, by name, and why: see {@link untested}. */
+  /** The behaviours that no configuration can exercise, each with the reason: see {@link untested}. */
   readonly unreachable: { readonly [name: string]: string }
   /** The protocol's features, for pairwise coverage: see {@link pairwiseMatrix}. */
   readonly pairwise?: Pairwise
-  /** What its page in the generated specification says first; it has one without, too. */
+  /** The hand-written part of its specification page. The page is generated without it, too. */
   readonly page?: ProtocolPage
 }
 
-/** Why a configuration cannot have the constants that it has; nothing if it can. */
+/** Describes the first mistake in the constants of a configuration. */
 const wrongConstants = (
   declared: ConstantSchemas,
   { constants, name }: Configuration,
@@ -243,21 +243,23 @@ const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Confi
 }
 
 /**
- * Makes a suite.
+ * Creates a suite.
  *
- * A constant is a Schema, annotated with a `description`: of numbers, booleans, strings or literals, or of
- * a list of such. A choice between variants of a protocol is a `Schema.Literals`.
+ * A constant is a Schema with a `description` annotation. It describes numbers, booleans, strings or literals, or a
+ * list of these. Use `Schema.Literals` for a choice between variants of a protocol.
  *
- * What is never put to the test in any configuration that holds (a timer that never fires, a message that no process takes, an action that
- * is never enabled, a property that says nothing) is a mistake of the suite: its configurations would not notice a fault there. What cannot
- * be reached by design is in `unreachable`, by the name that the report has for it, with the reason.
+ * A suite fails if a behaviour is never exercised in any configuration that holds, because its configurations would
+ * miss a bug there. Examples are a timer that never fires, a message that is never handled, an action that is never
+ * enabled, and a vacuous property. List the behaviours that are unreachable by design in `unreachable`, under their
+ * names in the report, each with a reason.
  *
- * With `show`, a suite has expressions that are of use along a trace: `touchstone check mine --show committed` shows what the
- * function of that name comes to, beside each step.
+ * `show` defines expressions for traces: `touchstone check mine --show committed` prints the value of the function
+ * `committed` beside each step.
  *
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when two configurations have the same name, or the name of one
- *   contains `/`; when a constant has no description, or a configuration other constants than these; when something is
- *   unreachable for no reason; when its page tells of a configuration that it does not have.
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} if two configurations have the same name, or a name
+ *   contains `/`; if a constant has no description, or a configuration does not set exactly the declared constants; if
+ *   an entry of `unreachable` has no reason; if the page describes a configuration that does not exist; or if
+ *   `pairwise`, `covers` or `fuzz` is invalid.
  *
  * @example
  * ```ts
@@ -297,7 +299,7 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   const refuse = (reason: string): never => {
     throw new InvalidDefinition({ reason: `the suite ${definition.name} ${reason}` })
   }
-  // Whoever makes a model of a suite gives it constants that these Schemas accept, though the compiler no longer knows them.
+  // The compiler loses the type of the constants here, but callers pass only values that the Schemas accept.
   const configurations = definition.configurations as ReadonlyArray<Configuration>
   const names = configurations.map(({ name }) => name)
   const wrong = names.find((name) => name.includes("/")) ??
@@ -315,13 +317,13 @@ export const suite = <const C extends ConstantSchemas>(definition: {
     if (reason !== undefined) refuse(`cannot be used: its configuration ${reason}`)
   }
   const noFunction = Object.entries(definition.show ?? {}).find(([, of]) => typeof of !== "function")
-  if (noFunction !== undefined) refuse(`shows ${noFunction[0]}, which is no function of the state`)
+  if (noFunction !== undefined) refuse(`shows ${noFunction[0]}, which is not a function of the state`)
   const noReason = Object.entries(definition.unreachable ?? {}).find(([, why]) =>
     typeof why !== "string" || why.trim() === ""
   )
-  if (noReason !== undefined) refuse(`says that ${noReason[0]} is unreachable, and not why`)
+  if (noReason !== undefined) refuse(`lists ${noReason[0]} as unreachable without a reason`)
   const untold = Object.keys(definition.page?.configurations ?? {}).find((name) => !names.includes(name))
-  if (untold !== undefined) refuse(`has a page that tells of a configuration that does not exist: ${untold}`)
+  if (untold !== undefined) refuse(`has a page that describes a configuration that does not exist: ${untold}`)
   const mistake = configurations.map(wrongFuzzing).find(Boolean) ?? wrongPairwise(configurations, definition.pairwise)
   if (mistake !== undefined) refuse(mistake)
   return {
@@ -355,7 +357,8 @@ export const isSuite = (value: unknown): value is Suite =>
  * Names the evidence for `standsFor`: properties of a suite's configuration, of which one is the refinement of the
  * specification. They are checked together with the system that relies on them.
  *
- * @throws InvalidDefinition when the suite has no such configuration, it is not expected to hold, or nothing of that name is claimed there.
+ * @throws InvalidDefinition if the suite has no such configuration, if it is fuzzed or not expected to hold, or if it
+ *   lacks one of the properties.
  *
  * @example
  * ```ts
@@ -379,10 +382,10 @@ export const shown = (
   const found = configurations.find((one) => one.name === configuration)
   if (found === undefined) {
     const known = configurations.map((one) => one.name).join(", ")
-    throw refuse(`the suite ${name} has no configuration ${configuration}; there are: ${known}`)
+    throw refuse(`the suite ${name} has no configuration ${configuration}; expected one of: ${known}`)
   }
   if (found.expected.verdict !== "holds") {
-    throw refuse(`the configuration ${configuration} of ${name} shows that something is wrong`)
+    throw refuse(`the configuration ${configuration} of ${name} is expected to be violated; name one that holds`)
   }
   if (found.expected.fuzz !== undefined) {
     throw refuse(`the configuration ${configuration} of ${name} is only fuzzed; name one that is explored exhaustively`)
@@ -391,7 +394,11 @@ export const shown = (
   const claimed = Object.keys(model.properties)
   const unclaimed = properties.find((property) => !claimed.includes(property))
   if (unclaimed !== undefined) {
-    throw refuse(`the configuration ${configuration} of ${name} does not claim ${unclaimed}, but ${claimed.join(", ")}`)
+    throw refuse(
+      `the configuration ${configuration} of ${name} has no property ${unclaimed}; expected one of: ${
+        claimed.join(", ")
+      }`,
+    )
   }
   return new Shown(`${name} (${configuration}: ${properties.join(", ")})`, {
     ...model,

@@ -1,5 +1,5 @@
 /**
- * Claims: what a suite says of a system, under which circumstances, and which of it is violated where somebody breaks a rule.
+ * Row constructors for suites: they combine a system, its circumstances, its properties and optional seeded bugs.
  *
  * @module
  */
@@ -7,12 +7,15 @@ import { InvalidDefinition, type Model, type Properties, type Property, type Sys
 import { type Row, violated } from "../suite-definition/suite.ts"
 import { type Sabotage, sabotage, showing } from "./sabotage.ts"
 
-/** What is claimed of a system `S`, which has the constants `K` and is under the circumstances `C`; or functions that make one property each. */
+/**
+ * The properties of a system `S` with constants `K` under circumstances `C`, or functions that each create one
+ * property.
+ */
 export type Claim<S, K, C> =
   | ((system: S, constants: K, circumstances: C) => Properties)
   | { readonly [property: string]: (system: S) => Property }
 
-/** When timers fire: whenever they like, unless something is made of the model. */
+/** An optional restriction on timers. By default, a timer can fire at any time. */
 export interface Timing {
   readonly timers?: (model: Model<any>) => Model<any>
 }
@@ -21,11 +24,11 @@ export interface Timing {
 type Under<K, C> = C | ((constants: K) => C)
 
 /**
- * What a suite makes its rows with.
+ * Creates the row constructors of a suite.
  *
  * @param systemOf - the system with these constants, under these circumstances.
- * @param all - whatever is claimed of the system: among these is the property that a sabotaged one violates.
- * @param usual - under which circumstances a system is sabotaged, unless others are given.
+ * @param all - all properties of the system, including those that its seeded bugs violate.
+ * @param usual - the default circumstances of a seeded bug.
  */
 export const claims = <K, C extends Timing, S extends { readonly model: (properties: any) => Model<any> }>(
   systemOf: (constants: K, circumstances: C) => S,
@@ -65,15 +68,15 @@ export const claims = <K, C extends Timing, S extends { readonly model: (propert
     return violated<K>(name, constants, model, property, steps)
   }
   return {
-    /** Makes models of the system, of which some of it is claimed. */
+    /** Builds models of the system with some of its properties. */
     claiming: (under: Under<K, C>, ...some: ReadonlyArray<Claim<S, K, C>>) => (constants: K): Model<any> => {
       const circumstances = given(under, constants)
       const system = systemOf(constants, circumstances)
       return timed(system.model(claimed(system, constants, circumstances, some)), circumstances)
     },
-    /** The row of a system, which is one of processes, in which somebody breaks a rule. */
+    /** The row of a seeded bug, in which some processes break a rule. */
     broken,
-    /** The row of a system that violates a property although nobody breaks a rule. */
+    /** The row of a system that violates a property without a seeded bug. */
     violating: (name: string, constants: K, property: string, steps: number, under: Under<K, C>): Row<K> => {
       const model = (constants: K): Model<any> => {
         const circumstances = given(under, constants)

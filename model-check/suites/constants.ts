@@ -1,10 +1,10 @@
 /**
- * Constants that many suites have.
+ * Schemas for constants that many suites share.
  *
  * @module
  */
 import { Schema } from "effect"
 
-/** How many there are of something: an integer from `minimum`. */
+/** A count: an integer of at least `minimum`. */
 export const atLeast = (minimum: number, description: string): Schema.Int =>
   Schema.Int.check(Schema.isGreaterThanOrEqualTo(minimum)).annotate({ description })

@@ -1,5 +1,5 @@
 /**
- * The standard suite: all suites, in the order in which they are run.
+ * The shipped suites, in the order in which they run.
  *
  * @module
  */
@@ -89,7 +89,7 @@ import { tutorialRoundRobinSuite } from "./tutorials/round-robin.ts"
 import { tutorialCommitSuite } from "./tutorials/two-phase-commit.ts"
 
 /**
- * All suites.
+ * All shipped suites.
  *
  * @category Suites
  */

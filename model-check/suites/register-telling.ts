@@ -1,5 +1,5 @@
 /**
- * How the pages of Stateright's registers tell what clients ask and are answered.
+ * Shared sentences and state rows for the pages of Stateright's registers.
  *
  * @module
  */
@@ -8,14 +8,14 @@ import { answerOf } from "./service-telling.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 
-/** What clients are answered. */
+/** The sentences for the responses to clients. */
 export const REGISTER_WORDS: Words = {
-  start: "Each client wants to write.",
-  PutOk: ({ process }) => `${process} hears that it is written, and reads.`,
-  GetOk: ({ message, process }) => `${process} has read ${message.value}.`,
+  start: "Each client starts a write.",
+  PutOk: ({ process }) => `${process} receives the acknowledgement, and starts a read.`,
+  GetOk: ({ message, process }) => `${process} reads ${message.value}.`,
 }
 
-/** A client that waits, and a server of which something is true. */
+/** Highlights a waiting client, and a server that satisfies a predicate. */
 export const registerLook = (isSo: (state: any) => boolean): NonNullable<ToldProtocol["look"]> => (s, process) =>
   isClient(process)
     ? s.state[process].awaiting === null ? "free" : "waits"
@@ -23,7 +23,7 @@ export const registerLook = (isSo: (state: any) => boolean): NonNullable<ToldPro
     ? "done"
     : "free"
 
-/** The value of each server, and what each client was answered last. */
+/** The value of each server, and each client's last result. */
 export const registerState = (valueOf: (state: any) => string): NonNullable<ToldProtocol["state"]> => ({
   value: (s, process) => isClient(process) ? "–" : valueOf(s.state[process]),
   answer: (s, process) => isClient(process) ? answerOf(s, process) : "–",

@@ -1,14 +1,14 @@
 /**
- * Repeats: protocols over a network on which whatever was sent may arrive again and again, which count on that.
+ * Support for protocols that rely on a network that can redeliver any message forever.
  *
  * @module
  */
 import type { Properties } from "../../src/index.ts"
 
 /**
- * Properties of which those that say how it ends are about behaviours that do not rule out anything: who waits for an answer that has come
- * once, or was lost, may still get it when the question arrives once more. That they hold says less than it does where each message arrives
- * once. But states need not tell which messages have yet to arrive, so there are several times fewer.
+ * Lets properties of terminal states count on redelivery: a process that waits for a response that was lost, or already
+ * delivered, can still get one when its request arrives again. This is a weaker claim than with single delivery, but
+ * states need not record which messages are pending, so there are several times fewer.
  */
 export const countingOnRepeats = (properties: Properties): Properties =>
   Object.fromEntries(

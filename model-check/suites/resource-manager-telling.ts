@@ -1,5 +1,5 @@
 /**
- * How the pages of Gray's and Lamport's specifications of commitment tell what resource managers do.
+ * Shared sentences and state rows for the pages of Gray and Lamport's commit specifications.
  *
  * @module
  */
@@ -9,28 +9,28 @@ import type { ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
 export const statesOf = (states: { readonly [rm: string]: string }): string =>
   Object.entries(states).map(([rm, state]) => `${rm}: ${state}`).join(", ")
 
-/** What resource managers do in all of them. */
+/** The sentences for the steps of resource managers. */
 export const RM_WORDS: Words = {
-  start: "All databases are at work.",
+  start: "All resource managers are working.",
   rmPrepare: ({ args }) => `${args["rm"]} is prepared: it will follow the decision.`,
-  rmChooseToAbort: ({ args }) => `${args["rm"]} aborts on its own.`,
-  rmRcvCommit: ({ args }) => `${args["rm"]} hears “commit”, and commits.`,
+  rmChooseToAbort: ({ args }) => `${args["rm"]} aborts unilaterally.`,
+  rmRcvCommit: ({ args }) => `${args["rm"]} receives “commit”, and commits.`,
   rmRcvAbort: ({ after, args }) =>
     after.rmState[args["rm"]] === "committed"
-      ? `${args["rm"]} hears “abort”, and commits.`
-      : `${args["rm"]} hears “abort”, and aborts.`,
+      ? `${args["rm"]} receives “abort”, and commits.`
+      : `${args["rm"]} receives “abort”, and aborts.`,
 }
 
-/** What must hold of them. */
+/** Their properties, in words. */
 export const RM_CLAIMS: NonNullable<{ readonly [property: string]: string }> = {
-  consistent: "no database commits while another aborts",
-  decidesOnce: "no database decides twice",
-  commits: "it does what a commit protocol must do",
+  consistent: "no resource manager commits while another aborts",
+  decidesOnce: "a decision never changes",
+  commits: "it refines the specification of transaction commit",
 }
 
-/** Whether all have committed. */
+/** Whether all resource managers have committed. */
 export const allCommitted = ({ rmState }: any): boolean =>
   Object.values(rmState).every((state) => state === "committed")
 
-/** The state of each. */
+/** The state of each resource manager. */
 export const RM_STATE: NonNullable<ToldProtocol["state"]> = { databases: ({ rmState }) => statesOf(rmState) }

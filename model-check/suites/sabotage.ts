@@ -1,5 +1,5 @@
 /**
- * Sabotage: a system in which some processes break a rule. A property that no sabotage can violate proves nothing.
+ * Seeded bugs: systems in which some processes break a rule. A property that no seeded bug violates proves little.
  *
  * @module
  */
@@ -22,44 +22,49 @@ import {
 import { untyped } from "../../src/system/machine.ts"
 import type { AnyProcess, Fields, Next } from "../../src/system/process.ts"
 
-/** What a process may do, where the compiler does not know its types. */
+/** Untyped command constructors, for processes whose types the compiler does not know. */
 export const { cancelTimer, due, next, reply, send, setTimer } = untyped
 
 type Handler = (...event: ReadonlyArray<any>) => Reaction<any>
 
 /**
- * What a process does instead of what it would do. It is given that as `usual`, and then what the process is given: its state, the message
- * or the arguments if there are any, the context. `usual` may be given others in their places.
+ * A replacement for a handler. It receives the original as `usual`, followed by the handler's arguments: the state, the
+ * message or input arguments if any, and the context. `usual` can be called with other arguments in their place.
  */
 export type Instead = (usual: Handler, ...event: ReadonlyArray<any>) => Reaction<any>
 
-/** How a process breaks a rule. One function may stand for all messages, timers or inputs. */
+/**
+ * The change that seeds a bug in a process. A single function can replace the handlers of all messages, timers or
+ * inputs.
+ */
 export interface Change {
   readonly start?: Instead
-  /** What it is given may be a message with another tag. */
+  /** `usual` can be called with a message that has another tag. */
   readonly receive?: Instead | { readonly [message: string]: Instead }
   readonly timers?: Instead | { readonly [timer: string]: Instead }
   readonly inputs?: Instead | { readonly [input: string]: Instead }
   readonly restart?: Instead
-  /** Where a connection closes. */
+  /** The handler for a closed connection. */
   readonly closed?: Instead
-  /** The durable fields that it keeps in memory only. */
+  /** The durable fields that become volatile. */
   readonly forgets?: ReadonlyArray<string>
 }
 
 const instead = (own: Handler, change: Instead): Handler => (...event) =>
   change((...others) => own(...event.map((given, index) => others[index] ?? given)), ...event)
 
-/** Some of these by their names. Whoever misspells one would change nothing, or look at nothing. */
+/** Looks up entries by name. An unknown name throws, because a typo would otherwise change or check nothing. */
 const known = <A>(
   all: { readonly [name: string]: A },
   names: ReadonlyArray<string>,
-  missing = "a sabotaged process has no",
+  missing = "the process with the seeded bug has no",
 ): ReadonlyArray<[string, A]> =>
   names.map((name) => {
     const { [name]: found } = all
     if (found !== undefined) return [name, found]
-    throw new InvalidDefinition({ reason: `${missing} ${name}; there are: ${Object.keys(all).join(", ") || "none"}` })
+    throw new InvalidDefinition({
+      reason: `${missing} ${name}; expected one of: ${Object.keys(all).join(", ") || "none"}`,
+    })
   })
 
 const handlers = (
@@ -71,7 +76,7 @@ const handlers = (
   return { ...all, ...Object.fromEntries(changed.map(([name, own]) => [name, instead(own, of(name))])) }
 }
 
-/** A process that does something else than it would. */
+/** Applies a change to a process. */
 export const changed = (
   process: AnyProcess,
   { closed, forgets = [], inputs, receive, restart, start, timers }: Change,
@@ -95,36 +100,37 @@ export const changed = (
   }
 }
 
-/** A reaction with other commands. */
+/** Replaces the commands of a reaction. */
 export const saying = (
   reaction: Reaction<any>,
   change: (commands: ReadonlyArray<any>) => ReadonlyArray<any>,
 ): Reaction<any> => reaction._tag === "Next" ? { ...reaction, commands: change(reaction.commands) } : reaction
 
-/** A reaction without those of its commands that are to be left out. */
+/** Removes the commands of a reaction that match a predicate. */
 export const without = (reaction: Reaction<any>, isLeftOut: (command: any) => boolean): Reaction<any> =>
   saying(reaction, (commands) => commands.filter((command) => !isLeftOut(command)))
 
-/** A process that does what its timers tell it, and sets none of them again: it tries once, and not until it succeeds. */
+/** A process that handles its timers but never sets them again, so it tries once instead of until it succeeds. */
 export const tryingOnce = {
   timers: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer"),
 } satisfies Change
 
-/** A system in which some break a rule, and what they violate by that. */
+/** A seeded bug: the processes that break a rule, and the property that this violates. */
 export interface Sabotage {
-  /** The name of a process, or that of several without its number: `s` are `s1`, `s2`, …. Where it is `everybody`, or not given, all. */
+  /** The name of a process, or a prefix: `s` selects `s1`, `s2`, …. Default: `everybody`, which selects all. */
   readonly who?: string
-  /** How they break it. What a {@link Change} cannot say, a function does, of the process, its name, and the names of all. */
+  /** The change. For more than a {@link Change} can express, give a function of the process, its name and all names. */
   readonly change?: Change | ((process: AnyProcess, name: string, all: ReadonlyArray<string>) => Partial<AnyProcess>)
-  /** What they violate most tellingly: the only property that is looked at. */
+  /** The violated property, which is the only one that is checked. */
   readonly property: string
 }
 
 /**
- * The model of a system in which some processes break a rule.
+ * Builds the model of a system with a seeded bug.
  *
- * @param claims - what must hold of the system.
- * @throws {@link InvalidDefinition} when there is no such process, nothing in it of which a change speaks, or no such property.
+ * @param claims - the properties of the system.
+ * @throws {@link InvalidDefinition} if the process, a handler or field that the change names, or the property does not
+ *   exist.
  */
 export const sabotage = <
   L extends Processes,
@@ -140,7 +146,7 @@ export const sabotage = <
   const all = definition.processes.map(({ name }) => name)
   const isMeant = (name: string) => who === "everybody" || name === who || name.replace(/\d+$/, "") === who
   if (!all.some(isMeant)) {
-    throw new InvalidDefinition({ reason: `there is no process ${who} that could be sabotaged` })
+    throw new InvalidDefinition({ reason: `there is no process ${who} to seed a bug in` })
   }
   const broken = sabotaged({ definition }, "sabotaged", (process, name) => {
     if (!isMeant(name)) return process
@@ -150,9 +156,9 @@ export const sabotage = <
 }
 
 /**
- * A system with other processes in the places of its own.
+ * Replaces the processes of a system.
  *
- * @param change - given a process and its name, what stands in its place; itself, where nothing is wrong with it.
+ * @param change - given a process and its name, returns its replacement, or the process itself.
  */
 export const sabotaged = <
   L extends Processes,
@@ -168,30 +174,30 @@ export const sabotaged = <
   const processes: Processes = definition.processes.map(({ name, process }) => named(name, change(process, name)))
   const isChanged = (name: string) =>
     definition.processes.some((one, index) => one.name === name && one.process !== processes[index]?.process)
-  // Where some of them are changed, they are no longer alike.
+  // Processes are no longer symmetric if only some of them are changed.
   const alike = (definition.alike ?? []).filter((list) => list.every(isChanged) || !list.some(isChanged))
   return system({ ...definition, name: `${definition.name}, ${name}`, processes: processes as L, alike })
 }
 
 /**
- * A process that does something more after each step, in the same one. So numbers that only grow can begin anew: a process that goes on for ever has an
- * end to its states then, and nothing else changes where nobody can tell them from those before.
+ * Extends every step of a process with a further update. Use it to reset counters that only grow: a process that runs
+ * forever then has finitely many states, and behaves the same if the old values cannot be observed.
  */
 export const afterEachStep = (then: (state: any) => Reaction<any>) => (process: AnyProcess): AnyProcess => {
   const andAfterIt: Instead = (usual) => andThen(usual(), then)
   return changed(process, { receive: andAfterIt, timers: andAfterIt, inputs: andAfterIt })
 }
 
-/** A process that may keep its lock for ever. */
+/** A process that may hold its lock forever. */
 export const neverReleasing = (process: AnyProcess): AnyProcess => ({
   ...process,
   inputs: { ...process.inputs, release: { ...process.inputs["release"]!, isDue: false } },
 })
 
 /**
- * The model of a system of whose properties only one is looked at: of a broken one, that which it violates most tellingly.
+ * Builds the model of a system with only one of its properties, typically the one that a seeded bug violates.
  *
- * @throws {@link InvalidDefinition} when it has no such property.
+ * @throws {@link InvalidDefinition} if the property does not exist.
  */
 export const showing = <S extends { readonly model: (properties: Properties) => Model<any> }>(
   system: S,

@@ -7,7 +7,7 @@ import type { Happening, ToldProtocol, Words } from "../suite-definition/protoco
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 
-/** The messages on their way that have this tag. */
+/** The number of messages in flight with this tag. */
 const onTheirWay = ({ channels = {}, network = [] }: any, tag: string): number =>
   [...Object.values<any>(channels).flat(), ...network.map(({ message }: any) => message)]
     .filter(({ _tag }) => _tag === tag).length
@@ -24,7 +24,7 @@ export const nameOf = ({ _tag, value }: { readonly _tag: string; readonly value?
 export const saysWhatIsAsked = ({ args: { operation }, process }: Happening): string =>
   `${process} requests ${nameOf(operation)}.`
 
-/** What a client of a register was answered last. */
+/** The last result that a client of a register received. */
 export const answerOf = (s: any, client: string): string => {
   const { completed = [], pending = null } = s.history[client] ?? {}
   const result = completed.at(-1)?.result
@@ -32,9 +32,9 @@ export const answerOf = (s: any, client: string): string => {
 }
 
 /**
- * The words for clients and the view service.
+ * The sentences for clients and the view service.
  *
- * @param first - what the first member of a view is called.
+ * @param first - the name of the role of a view's first member.
  */
 export const serviceWords = (first: string): Words => ({
   start: ({ after }) => `All servers are up. The ${first} is ${after.state.views.view.members[0]}.`,
@@ -71,28 +71,28 @@ export const serviceWords = (first: string): Words => ({
   timeout: ({ timer }) => `The view service suspects ${timer}.`,
 })
 
-/** The value that a server has, also if it has only passed it on. */
+/** A server's value, including one that it has only forwarded. */
 export const valueOf = (s: any, server: string): string => {
   const { sent = [], sessions } = s.state[server]
   const written = sent.findLast(({ operation }: any) => operation._tag === "Write")
   return written?.operation.value ?? sessions?.object ?? "none"
 }
 
-/** What is shown of each process. */
+/** The state rows of each process. */
 export const SERVICE_STATE: NonNullable<ToldProtocol["state"]> = {
   process: (s, process) => s.status[process] ?? "up",
   value: (s, process) => isClient(process) || process === "views" ? "–" : valueOf(s, process),
   answer: (s, process) => isClient(process) ? answerOf(s, process) : "–",
 }
 
-/** The first client and the first server on the left, the others on the right, and between them who says who serves. */
+/** The lane order: the first client and the first server, the view service, and then the others. */
 export const serviceLanes = (all: ReadonlyArray<string>): ReadonlyArray<string> => {
   const [client = "", ...clients] = all.filter(isClient)
   const [server = "", ...servers] = all.filter((process) => !isClient(process) && process !== "views")
   return [client, server, "views", ...servers, ...clients]
 }
 
-/** A client that waits for an answer; or a server of which something is true. */
+/** Highlights a waiting client, and a server that satisfies a predicate. */
 export const serviceLook =
   (isSo: (state: any, server: string) => boolean): NonNullable<ToldProtocol["look"]> => (s, process) => {
     if (process === "views") return "free"

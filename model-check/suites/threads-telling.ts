@@ -1,18 +1,18 @@
 /**
- * How the pages of Stateright's counters tell what threads do.
+ * Shared sentences and state rows for the pages of Stateright's counters.
  *
  * @module
  */
 import type { ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
 
-/** What threads do with a counter. */
+/** The sentences for the steps of threads. */
 export const THREAD_WORDS: Words = {
   start: "The counter is 0.",
   read: ({ after, args: { t } }) => `${t} reads ${after.local[t]}.`,
   write: ({ after, args: { t } }) => `${t} adds one, and writes ${after.counter}.`,
 }
 
-/** The counter, and who is done with it. */
+/** The counter, and the threads that have written it. */
 export const THREAD_STATE: NonNullable<ToldProtocol["state"]> = {
   counter: ({ counter }) => String(counter),
   "have written": ({ pc }) =>

@@ -1,13 +1,13 @@
 /**
- * How the pages of commitment show a process of a transaction.
+ * Shared lane styles for the pages of commit protocols.
  *
  * @module
  */
 
 /**
- * What a process looks like that has come to a decision, or to none.
+ * The lane style of a process, according to its decision.
  *
- * @param isUncertain - whether it has voted yes, and so may no longer decide alone.
+ * @param isUncertain - whether it has voted yes, and so can no longer decide alone.
  */
 export const transactionLook = (decision: string, isUncertain: boolean): "done" | "undone" | "waits" | "free" => {
   if (decision === "committed") return "done"
@@ -15,8 +15,8 @@ export const transactionLook = (decision: string, isUncertain: boolean): "done" 
   return isUncertain ? "waits" : "free"
 }
 
-/** The process that everybody knows by its office. */
+/** The name of the coordinator process. */
 export const COORDINATOR = "coordinator"
 
-/** A process of a transaction in the middle of a sentence. */
+/** The name of a process in the middle of a sentence. */
 export const called = (process: string): string => process === COORDINATOR ? "the coordinator" : process

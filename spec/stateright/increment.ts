@@ -1,18 +1,18 @@
 /**
  * # Incrementing a shared counter
  *
- * Threads read a shared counter into a register of their own and write it back, one greater: the classic lost update. With a
- * lock around the two steps nothing is lost. These are `increment.rs` and `increment_lock.rs` of Stateright's public examples,
- * so the number of states must be the same.
+ * The classic lost update: threads read a shared counter into a local variable, and write back that value plus one.
+ * With a lock around both steps, no update is lost. These are ports of Stateright's examples `increment.rs` and
+ * `increment_lock.rs`, with the same state counts.
  *
  * @module
  */
 import { Schema } from "effect"
 import { type Model, names, range, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** Where a thread is: before it reads, before it writes, done. */
+/** The program counter of a thread: about to read, about to write, or done. */
 export const IncrementPc = Schema.Literals(["read", "write", "done"])
-/** The same around a lock. */
+/** The program counter of a thread that uses a lock. */
 export const LockedPc = Schema.Literals(["lock", "read", "write", "release", "done"])
 
 type Counter = Schema.Literals<ReadonlyArray<number>>
@@ -32,7 +32,7 @@ export type Increment = {
  * | `neverTooMany` | `counter ≤ ‖{t : pc[t] = done}‖` |
  * | `mayLose` | some behaviour leads to `(∀ t : pc[t] = done) ∧ counter < ‖threads‖`, if there are two threads or more |
  *
- * @param constants - `threads`: how many threads there are.
+ * @param constants - `threads`: the number of threads.
  */
 export const increment = ({ threads }: { readonly threads: number }): Model<Increment> => {
   const Thread = names("t", threads)
@@ -79,9 +79,9 @@ export type IncrementLock = {
  * |---|---|
  * | `nothingLost` | `counter = ‖{t : pc[t] ∈ {release, done}}‖` |
  * | `mutualExclusion` | `‖{t : pc[t] ∈ {read, write, release}}‖ ≤ 1` |
- * | `ends` | a state without a successor is one in which all are done |
+ * | `ends` | in every terminal state, all threads are done |
  *
- * @param constants - `threads`: how many threads there are.
+ * @param constants - `threads`: the number of threads.
  */
 export const incrementLock = ({ threads }: { readonly threads: number }): Model<IncrementLock> => {
   const Thread = names("t", threads)

@@ -1,5 +1,5 @@
 /**
- * Public examples of Stateright, a model checker in Rust. Their counts of states are those that it gives.
+ * Ports of the examples of Stateright, a model checker in Rust. Their state counts match Stateright's.
  *
  * @module touchstone/spec/stateright
  */

@@ -1,11 +1,13 @@
 /**
  * # ABD register among servers
  *
- * Servers keep a register after Attiya, Bar-Noy and Dolev, *Sharing memory robustly in message-passing systems* (JACM 1995). The definitions are
- * those of Stateright's public examples `linearizable-register.rs` and `register.rs`, so the number of states must be the same.
+ * Servers implement a linearizable register with the ABD algorithm of Attiya, Bar-Noy and Dolev, *Sharing memory
+ * robustly in message-passing systems* (JACM 1995). It is a port of Stateright's examples `linearizable-register.rs`
+ * and `register.rs`, with the same state counts.
  *
- * Here a server does for its clients what they do themselves in {@link touchstone/replication!abdRegister | abdRegister}: it asks its peers, and tells them,
- * and is itself one of those that keep the register. It does one operation at a time.
+ * A server runs the query and record phases on behalf of its clients, which in
+ * {@link touchstone/replication!abdRegister | abdRegister} run them directly. It is also a replica of the register, and
+ * handles one operation at a time.
  *
  * @module
  */
@@ -24,7 +26,7 @@ import {
 } from "../../src/index.ts"
 import { registerClient, registerMessages, requestsAndAnswers, UNWRITTEN, unwritten } from "./register.ts"
 
-/** Which write a value is of: a count, and the server that made it, by its position. */
+/** The version of a value: a logical clock, and the index of the server that wrote it. */
 const Sequencer = Schema.Struct({ clock: Schema.Int, server: Schema.Int })
 const Sequenced = Schema.Struct({ sequencer: Sequencer, value: Schema.String })
 type Sequenced = typeof Sequenced.Type
@@ -35,7 +37,7 @@ const AckQuery = Schema.TaggedStruct("AckQuery", { request: Schema.String, known
 const Record = Schema.TaggedStruct("Record", { request: Schema.String, known: Sequenced })
 const AckRecord = Schema.TaggedStruct("AckRecord", { request: Schema.String })
 
-/** What clients ask and servers answer, and what servers say among themselves. */
+/** The messages between clients and servers, and among servers. */
 export const AbdServerMessage = Schema.Union([Put, Get, PutOk, GetOk, Query, AckQuery, Record, AckRecord])
 
 const isLater = ({ sequencer: one }: Sequenced, { sequencer: other }: Sequenced): boolean =>
@@ -43,14 +45,14 @@ const isLater = ({ sequencer: one }: Sequenced, { sequencer: other }: Sequenced)
 
 const Phase = Schema.TaggedUnion({
   Idle: {},
-  /** The server asks its peers what they know. */
+  /** The server queries its peers. */
   Phase1: {
     request: Schema.String,
     client: Schema.String,
     write: Schema.NullOr(Schema.String),
     responses: Schema.Record(Schema.String, Sequenced),
   },
-  /** It tells them what it has decided on. */
+  /** The server sends the chosen value to its peers. */
   Phase2: {
     request: Schema.String,
     client: Schema.String,
@@ -121,15 +123,15 @@ export const linearizableRegisterServer = (self: string, servers: ReadonlyArray<
 }
 
 /**
- * An ABD register among servers, in a network that loses and duplicates nothing.
+ * An ABD register among servers, over a network without loss or duplication.
  *
  * | property | meaning |
  * |---|---|
- * | `linearizable` | what the clients asked and were answered could have been answered by a register |
- * | `valueChosen` | some behaviour leads to a read that is answered with a value that was written |
+ * | `linearizable` | the clients' history is linearizable for a register |
+ * | `valueChosen` | in some run, a read returns a written value |
  *
- * @param constants - how many `clients` write and read; how many `servers` there are; whether messages from one to another arrive in their `order`.
- * @param serverOf - another server, such as a sabotaged one.
+ * @param constants - the numbers of `clients` and `servers`, and the `order` of messages between two processes.
+ * @param serverOf - replaces the server, for example to seed a bug.
  */
 export const linearizableRegister = (
   { clients, order, servers }: {
@@ -146,7 +148,7 @@ export const linearizableRegister = (
       ...members.map((name) => named(name, serverOf(name, members))),
       ...names("c", clients).map((name, index) => named(name, registerClient(name, index, members, AbdServerMessage))),
     ],
-    // What means nothing to a server waits, unless it would be in the way of what comes after it.
+    // An ignored message stays pending, unless it would block a FIFO channel.
     network: order === "fifo" ? fifo() : unordered({ ignored: "kept" }),
     recording: requestsAndAnswers,
   })

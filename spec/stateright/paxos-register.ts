@@ -1,14 +1,13 @@
 /**
  * # Single-decree Paxos behind a register
  *
- * Three servers decide by Paxos which client's write a register takes; clients write once and then read. The
- * definitions are those of Stateright's public examples `paxos.rs` and `register.rs`, so the number of states must be the
- * same.
+ * Three servers use single-decree Paxos to decide which client's write a register takes. Each client writes once and
+ * then reads. It is a port of Stateright's examples `paxos.rs` and `register.rs`, with the same state counts.
  *
- * Every server is proposer, acceptor and learner in one. A server that is asked to write proposes in a ballot of its own
- * (Lamport, *Paxos made simple*, 2001); a server that has learned the decision answers reads. The history of what the
- * clients asked and were answered is part of the state. Where the example takes no step because nothing would change, the
- * message waits: such a reaction is `defer` here.
+ * Every server is a proposer, an acceptor and a learner. A server that receives a write proposes it in a ballot of its
+ * own (Lamport, *Paxos made simple*, 2001), and a server that has learned the decision responds to reads. The clients'
+ * history is part of the state. Where the original takes no step because nothing would change, the handler returns
+ * `defer`, and the message stays pending.
  *
  * @module
  */
@@ -16,14 +15,14 @@ import { Schema } from "effect"
 import { defer, isLinearizable, machine, type Model, named, names, system, unordered } from "../../src/index.ts"
 import { registerClient, registerMessages, requestsAndAnswers, unwritten } from "./register.ts"
 
-/** A ballot: a round, and the server that leads it, by its position. */
+/** A ballot: a round, and the index of the server that leads it. */
 const Ballot = Schema.Struct({ round: Schema.Int, leader: Schema.Int })
 type Ballot = typeof Ballot.Type
 
-/** A write that a client asks for. */
+/** A client's write request. */
 const Proposal = Schema.Struct({ request: Schema.String, client: Schema.String, value: Schema.String })
 
-/** A proposal that a server has accepted, and in which ballot. */
+/** An accepted proposal, with its ballot. */
 const Acceptance = Schema.Struct({ ballot: Ballot, proposal: Proposal })
 type Acceptance = typeof Acceptance.Type
 
@@ -34,7 +33,7 @@ const Accept = Schema.TaggedStruct("Accept", { ballot: Ballot, proposal: Proposa
 const Accepted = Schema.TaggedStruct("Accepted", { ballot: Ballot })
 const Decided = Schema.TaggedStruct("Decided", { ballot: Ballot, proposal: Proposal })
 
-/** What clients ask and servers answer, and what servers say among themselves. */
+/** The messages between clients and servers, and among servers. */
 export const RegisterMessage = Schema.Union([
   Put,
   Get,
@@ -54,7 +53,7 @@ const isLower = (one: Ballot, other: Ballot): boolean =>
   one.round < other.round || (one.round === other.round && one.leader < other.leader)
 const isSame = (one: Ballot, other: Ballot): boolean => one.round === other.round && one.leader === other.leader
 
-/** Of what servers have accepted, what was accepted in the highest ballot. */
+/** The accepted proposal with the highest ballot. */
 const latest = (accepted: ReadonlyArray<Acceptance | null>): Acceptance | null =>
   accepted.reduce((one, other) => one === null || (other !== null && isLower(one.ballot, other.ballot)) ? other : one)
 
@@ -85,7 +84,7 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
       decided: false,
     },
     receive: {
-      /** A client asks for a write: the server proposes it in a ballot of its own. */
+      /** The server proposes a client's write in a ballot of its own. */
       Put: (state, { request, value }, { from }) => {
         if (state.decided || state.proposal !== null) return defer
         const ballot = { round: state.ballot.round + 1, leader }
@@ -100,7 +99,7 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
           broadcast(peers, Prepare.make({ ballot })),
         )
       },
-      /** Only a server that knows the decision answers. */
+      /** Only a server that knows the decision responds. */
       Get: (state, { request }, { from }) =>
         state.decided && state.accepted !== null
           ? next(state, send(from, GetOk.make({ request, value: state.accepted.proposal.value })))
@@ -109,7 +108,7 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
         !state.decided && isLower(state.ballot, ballot)
           ? next({ ...state, ballot }, send(from, Prepared.make({ ballot, accepted: state.accepted })))
           : defer,
-      /** A majority has closed the lower ballots: what it has accepted last must be proposed again. */
+      /** A majority has promised, so the latest proposal that it has accepted must be proposed again. */
       Prepared: (state, { accepted, ballot }, { from }) => {
         if (state.decided || !isSame(ballot, state.ballot)) return defer
         const prepares = { ...state.prepares, [from]: accepted }
@@ -144,15 +143,15 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
 }
 
 /**
- * Single-decree Paxos behind a register, with three servers in an unordered network that loses and duplicates nothing.
+ * Single-decree Paxos behind a register, with three servers and an unordered network without loss or duplication.
  *
  * | property | meaning |
  * |---|---|
- * | `linearizable` | what the clients asked and were answered could have been answered by a register |
- * | `valueChosen` | some behaviour leads to a read that is answered |
+ * | `linearizable` | the clients' history is linearizable for a register |
+ * | `valueChosen` | in some run, a read returns |
  *
- * @param constants - `clients`: how many clients write and read.
- * @param serverOf - another server, such as a sabotaged one.
+ * @param constants - `clients`: the number of clients.
+ * @param serverOf - replaces the server, for example to seed a bug.
  */
 export const paxosRegister = (
   { clients }: { readonly clients: number },

@@ -1,8 +1,8 @@
 /**
  * # Clients of a register
  *
- * What Stateright's public examples of registers share, in `register.rs`: clients write once and then read, each time another server, and the
- * history of what they asked and were answered is part of the state.
+ * The clients that Stateright's register examples share (`register.rs`). Each writes once and then reads from another
+ * server, and their history is part of the state.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import {
   WriteOk,
 } from "../../src/index.ts"
 
-/** What clients ask, and servers answer. */
+/** The requests of clients and the responses of servers. */
 export const registerMessages = {
   Put: Schema.TaggedStruct("Put", { request: Schema.String, value: Schema.String }),
   Get: Schema.TaggedStruct("Get", { request: Schema.String }),
@@ -30,10 +30,10 @@ export const registerMessages = {
 const { Get, GetOk, Put, PutOk } = registerMessages
 type Message = typeof Put.Type | typeof Get.Type | typeof PutOk.Type | typeof GetOk.Type
 
-/** What a read of it would answer before any write: with Paxos that is no server's answer. */
+/** The initial value of the register. No Paxos server ever returns it. */
 export const UNWRITTEN = "none"
 
-/** Writes once, then reads. The two requests go to different servers. */
+/** A client that writes once and then reads. The two requests go to different servers. */
 export const registerClient = (
   self: `c${number}`,
   position: number,
@@ -60,10 +60,10 @@ export const registerClient = (
   })
 }
 
-/** The register that servers must not differ from. */
+/** The sequential specification of the register. */
 export const unwritten = register(UNWRITTEN)
 
-/** A request that is sent begins an operation, an answer that is delivered ends it. */
+/** Records the history: sending a request invokes an operation, and delivering the response completes it. */
 export const requestsAndAnswers: Recording = {
   invocation: (seen: Observation) => {
     if (seen._tag !== "Sent") return undefined

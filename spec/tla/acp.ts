@@ -1,14 +1,16 @@
 /**
  * # Atomic commitment with simple and with reliable broadcast
  *
- * Why two-phase commit blocks, and what it takes that it does not. After Babaoglu and Toueg, *Non-Blocking Atomic Commitment* (in Mullender,
- * *Distributed Systems*, 1993), and the public specifications `ACP_SB` and `ACP_NB`.
+ * Shows why two-phase commit (2PC) blocks, and how a reliable broadcast makes atomic commitment non-blocking. Follows
+ * Babaoglu and Toueg, *Non-Blocking Atomic Commitment* (in Mullender, *Distributed Systems*, 1993), and the TLA+
+ * specifications `ACP_SB` and `ACP_NB`.
  *
- * A coordinator collects votes and broadcasts its decision. With a *simple* broadcast (`ACP_SB`) it tells one participant after the other, and
- * may die in between: who was not told waits for ever. With a *reliable* one (`ACP_NB`) each participant first passes on what it was told,
- * and only then decides. So if anybody has decided, everybody who lives learns of it; and if nobody has, they may abort.
+ * A coordinator collects votes and broadcasts its decision. With a *simple* broadcast (`ACP_SB`), it sends to the
+ * participants sequentially and can crash in between, so a participant that has not received the decision blocks. With
+ * a *reliable* broadcast (`ACP_NB`), each participant forwards the decision before it decides. If any participant has
+ * decided, every live one therefore learns the decision; if none has, they can abort.
  *
- * **Assumes** that failures are detected without mistakes, and that who is dead stays dead.
+ * **Assumes** a perfect failure detector and crash-stop failures.
  *
  * @module
  */
@@ -17,7 +19,7 @@ import { fair, type Model, names, record, type RecordOf, struct, type StructOf, 
 
 const Vote = Schema.Literals(["yes", "no"])
 const Decision = Schema.Literals(["undecided", "commit", "abort"])
-/** What was said of the decision. */
+/** The decision that was sent, if any. */
 const Sent = Schema.Literals(["notsent", "commit", "abort"])
 
 type Participant = `p${number}`
@@ -28,7 +30,7 @@ export type ACP = {
   readonly alive: RecordOf<Participant, Schema.Boolean>
   readonly decision: RecordOf<Participant, typeof Decision>
   readonly voteSent: RecordOf<Participant, Schema.Boolean>
-  /** Per participant, what it has told the others; to itself, what it will decide. */
+  /** The decision that each participant has forwarded to each other one. Its own entry is what it will decide. */
   readonly forward: RecordOf<Participant, RecordOf<Participant, typeof Sent>>
   readonly coordinator: StructOf<{
     readonly request: RecordOf<Participant, Schema.Boolean>
@@ -39,12 +41,12 @@ export type ACP = {
   }>
 }
 
-/** How many participants there are. */
+/** The number of participants. */
 export interface ACPConstants {
   readonly participants: number
 }
 
-/** What both have: the coordinator, and participants that vote and may die. */
+/** The part that both variants share: the coordinator, and participants that vote and can crash. */
 const protocol = ({ participants }: ACPConstants) => {
   const P = names("p", participants)
   const language = variables({
@@ -153,7 +155,7 @@ const protocol = ({ participants }: ACPConstants) => {
     ),
     parDie: action({ i: P }, (s, { i }) => s.alive[i] && { alive: { [i]: false } }),
   }
-  /** Decides as the coordinator has said. */
+  /** A participant adopts the coordinator's decision. */
   const decide = fair(
     action({ i: P }, (s, { i }) => {
       const told = s.coordinator.broadcast[i]
@@ -161,7 +163,7 @@ const protocol = ({ participants }: ACPConstants) => {
     }),
     "weak",
   )
-  /** Aborts where nobody who lives can have been told anything. */
+  /** A participant aborts if no live participant can have received the decision. */
   const abortOnTimeout = fair(
     action({ i: P }, (s, { i }) => {
       const living = P.filter((k) => s.alive[k])
@@ -188,21 +190,21 @@ const protocol = ({ participants }: ACPConstants) => {
       P.every((i) => s.decision[i] !== "undecided") || P.some((i) => !s.alive[i]) || !s.coordinator.alive
     ),
   }
-  /** What only a reliable broadcast keeps. */
+  /** Holds only with a reliable broadcast. */
   const AC5 = eventually((s) => P.every((i) => s.decision[i] !== "undecided" || !s.alive[i]))
   return { language, P, initial, actions, decide, abortOnTimeout, properties, AC5 }
 }
 
 /**
- * Atomic commitment with a simple broadcast. All actions but deaths are weakly fair.
+ * Atomic commitment with a simple broadcast. All actions except crashes are weakly fair.
  *
  * | property | formula |
  * |---|---|
- * | `AC1` | nobody commits if somebody aborts |
- * | `AC2` | nobody commits unless all voted yes |
- * | `AC3_1` | nobody aborts unless somebody voted no, or has died |
- * | `AC4` | nobody decides twice |
- * | `AC3_2` | `◇` all have decided, or somebody has died |
+ * | `AC1` | no participant commits while another aborts |
+ * | `AC2` | a participant commits only if all voted yes |
+ * | `AC3_1` | a participant aborts only if one voted no or a process has crashed |
+ * | `AC4` | a decision never changes |
+ * | `AC3_2` | eventually all participants have decided, or a process has crashed |
  */
 export const ACP_SB = (constants: ACPConstants): Model<ACP> => {
   const { actions, decide, initial, language: { model }, properties } = protocol(constants)
@@ -210,7 +212,8 @@ export const ACP_SB = (constants: ACPConstants): Model<ACP> => {
 }
 
 /**
- * Atomic commitment with a reliable broadcast: `forward[i][i]` is what `i` will decide. Beyond the properties of {@link ACP_SB} it has one more.
+ * Atomic commitment with a reliable broadcast, where `forward[i][i]` is what `i` will decide. It has the properties of
+ * {@link ACP_SB}, and one more.
  *
  * | property | formula |
  * |---|---|
@@ -262,7 +265,7 @@ export const ACP_NB = (constants: ACPConstants): Model<ACP> => {
 }
 
 /**
- * The mistake that is easily made with a reliable broadcast: who is told decides first, and passes it on then.
+ * A common mistake with a reliable broadcast: a participant decides first and forwards the decision afterwards.
  */
 export const ACP_NB_WRONG = (constants: ACPConstants): Model<ACP> => {
   const { P, abortOnTimeout, actions, decide, initial, language: { action, model }, properties } = protocol(constants)

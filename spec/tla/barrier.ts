@@ -1,21 +1,22 @@
 /**
  * # A barrier
  *
- * *What* a barrier must achieve: nobody goes on before all have come. After the public specification `Barrier`.
+ * The abstract specification of a synchronization barrier: no process proceeds until all have arrived. Follows the TLA+
+ * specification `Barrier`.
  *
  * @module
  */
 import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** Where a process of {@link Barrier} is: before the barrier (`b0`), or in it (`b1`). */
+/** The program counter of a process of {@link Barrier}: before the barrier (`b0`), or waiting at it (`b1`). */
 export const BarrierPc = Schema.Literals(["b0", "b1"])
 
 /** The variables of {@link Barrier}. */
 export type Barrier = { readonly pc: RecordOf<number, typeof BarrierPc> }
 
 /**
- * The abstract barrier: all leave it in one step.
+ * The abstract barrier, which all processes leave in one step.
  *
  * | property | formula |
  * |---|---|

@@ -1,10 +1,11 @@
 /**
- * # A barrier that is used again and again
+ * # A reusable barrier
  *
- * How processes that have semaphores build a {@link Barrier | barrier}. After the public specification `Barriers`.
+ * Implements a {@link Barrier | barrier} with semaphores. Follows the TLA+ specification `Barriers`.
  *
- * There are two chambers, each with a gate. Who comes last into the first chamber opens its gate for all, and who comes last into the second one
- * opens that. With one chamber alone, a fast process would come around, pass the gate that is still open, and leave another one behind.
+ * There are two chambers, each with a gate (a turnstile). The last process to enter a chamber opens its gate for all.
+ * With a single chamber, a fast process could come around, pass the gate while it is still open, and leave another
+ * process behind.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
 import { Barrier } from "./barrier.ts"
 
-/** Where a process of {@link Barriers} is; the labels are those of the public specification. */
+/** The program counter of a process of {@link Barriers}, with the labels of the TLA+ specification. */
 export const BarriersPc = Schema.Literals([
   ...["a0", "a1", "a2", "a3", "a4", "a5", "a6"] as const,
   ...["a7", "a8", "a9", "a10", "a11", "a12"] as const,
@@ -21,17 +22,17 @@ export const BarriersPc = Schema.Literals([
 /** The variables of {@link Barriers}. */
 export type Barriers = {
   readonly pc: RecordOf<number, typeof BarriersPc>
-  /** Whether nobody is in a critical section. */
+  /** Whether the lock is free. */
   readonly free: Schema.Boolean
-  /** How many may still pass each gate. */
+  /** The number of processes that can still pass each gate. */
   readonly gate1: Schema.Schema<number>
   readonly gate2: Schema.Schema<number>
-  /** How many are between the critical sections of the two chambers. */
+  /** The number of processes between the critical sections of the two chambers. */
   readonly rdv: Schema.Schema<number>
 }
 
 /**
- * The barrier for processes numbered from 1. `N` is how many there are.
+ * The barrier for `N` processes, numbered from 1.
  *
  * | property | formula |
  * |---|---|

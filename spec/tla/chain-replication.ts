@@ -1,10 +1,11 @@
 /**
- * # Chain replication, and one server
+ * # Chain replication refines a single server
  *
- * A chain of servers that keep a value, and none of which fails: the head takes writes, each server passes them on, and the tail answers writes and reads.
- * After the public specification `CR` of the course COL862 (IIT Delhi), with the constraint of `MCCR`; and `SS`, one server, which the chain looks like.
+ * Chain replication without failures: the head accepts writes, each server forwards them, and the tail responds to
+ * writes and reads. Follows the TLA+ specification `CR` of the course COL862 (IIT Delhi), with the constraint of
+ * `MCCR`. It refines `SS`, a single server.
  *
- * A client may ask any number of times, under the same name. So a server drops a request that it has seen.
+ * A client can repeat a request any number of times with the same identifier, so servers drop duplicates.
  *
  * @module
  */
@@ -38,7 +39,7 @@ const Response = Schema.Union([Schema.Struct({ id: ReadIds, v: Values }), Schema
 type Request = typeof Request.Type
 type Response = typeof Response.Type
 
-/** The constants of {@link CR} and {@link SS}: how many there are of each. */
+/** The constants of {@link CR} and {@link SS}: the numbers of servers, values, reads and writes. */
 export interface CRConstants {
   readonly servers: number
   readonly values: number
@@ -52,15 +53,15 @@ const isWrite = (request: Request): request is Extract<Request, { readonly v: Va
 export type SS = {
   readonly reqs: SetOf<Request>
   readonly val: ReadonlyArray<Value>
-  /** What it has answered, or what was lost. */
+  /** The requests that it has answered or lost. */
   readonly accepted: SetOf<ReadId | WriteId>
   readonly resps: ListOf<Response>
 }
 
 /**
- * One server. What it is asked may be lost; nothing is answered twice.
+ * A single server. Requests can be lost, and none is answered twice.
  *
- * @param constants - the number of servers is none of its own.
+ * @param constants - those of {@link CR}, without the number of servers.
  */
 export const SS = ({ reads, values, writes }: Omit<CRConstants, "servers">): Model<SS> => {
   const [RID, WID, VALS] = [names("r", reads), names("w", writes), names("v", values)]
@@ -94,24 +95,24 @@ export const SS = ({ reads, values, writes }: Omit<CRConstants, "servers">): Mod
 /** The variables of {@link CR}. */
 export type CR = {
   readonly srvVals: RecordOf<number, ReadonlyArray<Value>>
-  /** What each server has been asked, or been passed on, the oldest first. */
+  /** Each server's queue of requests, oldest first. */
   readonly srvReqs: RecordOf<number, ListOf<Request>>
-  /** What each server has seen to. */
+  /** The requests that each server has handled. */
   readonly srvReplied: RecordOf<number, SetOf<ReadId | WriteId>>
   readonly resps: ListOf<Response>
-  /** What was ever asked: for the refinement alone. */
+  /** All requests ever issued. Only the refinement reads it. */
   readonly reqs: SetOf<Request>
 }
 
-/** How many requests may wait at a server: `LimitedMsgs`. */
+/** The maximum length of a server's queue (`LimitedMsgs`). */
 const LIMIT = 2
 
 /**
- * The chain.
+ * The chain of servers.
  *
  * | property | formula |
  * |---|---|
- * | `oneServer` | `CR ⇒ SS`, where the value and what is accepted are those of the tail |
+ * | `oneServer` | `CR ⇒ SS`, with the value and the accepted requests of the tail |
  */
 export const CR = ({ reads, servers, values, writes }: CRConstants): Model<CR> => {
   const [RID, WID, VALS] = [names("r", reads), names("w", writes), names("v", values)]
@@ -139,7 +140,7 @@ export const CR = ({ reads, servers, values, writes }: CRConstants): Model<CR> =
         const op = first(state, s)
         return op !== undefined && state.srvReplied[s]!.has(op.id) && { srvReqs: { [s]: tail } }
       }),
-      /** The request stays, and is dropped next. */
+      /** The request stays in the queue, and is dropped in the next step. */
       ServerReads: action({ s: SERVERS }, (state, { s }) => {
         const op = first(state, s)
         return op !== undefined && !isWrite(op) && !state.srvReplied[s]!.has(op.id) &&

@@ -1,12 +1,12 @@
 /**
  * # Consensus
  *
- * *What* a consensus algorithm must achieve: at most one value is ever chosen. After Lamport, *The Paxos algorithm, or how
- * to win a Turing Award* (lectures, 2019), and its public specification `Consensus`.
+ * The abstract specification of consensus: at most one value is ever chosen. Follows Lamport, *The Paxos algorithm, or
+ * how to win a Turing Award* (lectures, 2019), and its TLA+ specification `Consensus`.
  *
- * There are no processes here, and no failures: only the set of chosen values, which is empty at first, may become a set of
- * one, and never changes again. That "never again" is why this is a specification of steps and not just the invariant that
- * there is at most one chosen value: that alone would let a value be chosen, unchosen, and another one chosen.
+ * There are no processes and no failures, only the set of chosen values. It starts empty, can become a singleton, and
+ * then never changes. This is why consensus is specified by steps: the invariant that at most one value is chosen would
+ * allow one value to replace another.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export type Consensus = { readonly chosen: SetOf<`v${number}`> }
  * |---|---|
  * | `atMostOne` | `‖chosen‖ ≤ 1` |
  *
- * @param constants - `values`: how many values there are to choose from.
+ * @param constants - `values`: the number of values that can be chosen.
  */
 export const Consensus = ({ values }: { readonly values: number }): Model<Consensus> => {
   const Value = names("v", values)

@@ -1,22 +1,26 @@
 /**
  * # Dining philosophers
  *
- * Philosophers sit around a table, with a fork between each two. Who eats needs both forks. The solution of Chandy and Misra, *The Drinking
- * Philosophers Problem* (TOPLAS 6(4), 1984), after the public specification `DiningPhilosophersPCal`.
+ * Philosophers sit around a table with a fork between each pair of neighbours, and each needs both forks to eat. This
+ * is the solution of Chandy and Misra, *The Drinking Philosophers Problem* (TOPLAS 6(4), 1984), following the TLA+
+ * specification `DiningPhilosophersPCal`.
  *
- * A fork is clean or dirty. Eating makes both forks dirty, and who has a dirty fork cleans it and hands it to the neighbour. So nobody keeps what he has
- * used while the neighbour has not: that is why nobody starves. At first each fork is dirty and lies with the philosopher of the lower number, so that
- * there is no circle of people who wait for each other.
+ * A fork is clean or dirty. Eating makes both forks dirty, and a philosopher cleans a dirty fork and hands it to the
+ * neighbour. A philosopher that has eaten thus yields to its neighbours, which prevents starvation. Initially each fork
+ * is dirty and held by the philosopher with the lower number, so the wait-for graph is acyclic.
  *
  * @module
  */
 import { Schema } from "effect"
 import { fair, type Model, range, record, type RecordOf, struct, type StructOf, variables } from "../../src/index.ts"
 
-/** What a philosopher of {@link DiningPhilosophers} does next. */
+/** The program counter of a philosopher of {@link DiningPhilosophers}. */
 export const PhilosopherPc = Schema.Literals(["Loop", "Think", "Eat"])
 
-/** The variables of {@link DiningPhilosophers}. Philosophers and forks are numbered from 1; fork `p` is on the left of philosopher `p`. */
+/**
+ * The variables of {@link DiningPhilosophers}. Philosophers and forks are numbered from 1; fork `p` is on the left of
+ * philosopher `p`.
+ */
 export type DiningPhilosophers = {
   readonly forks: RecordOf<number, StructOf<{ readonly holder: Schema.Schema<number>; readonly clean: Schema.Boolean }>>
   readonly hungry: RecordOf<number, Schema.Boolean>
@@ -24,11 +28,11 @@ export type DiningPhilosophers = {
 }
 
 /**
- * The philosophers, who hand forks to each other. All actions are weakly fair for each `p`.
+ * The dining philosophers. All actions are weakly fair for each `p`.
  *
  * | property | formula |
  * |---|---|
- * | `ExclusiveAccess` | neighbours do not eat at the same time |
+ * | `ExclusiveAccess` | neighbours never eat at the same time |
  * | `NobodyStarves` | `∀ p : □◇ ¬hungry[p]` |
  */
 export const DiningPhilosophers = (

@@ -1,11 +1,11 @@
 /**
- * # A replicated log whose lag is bounded
+ * # A replicated log with bounded lag
  *
- * Servers extend a log and copy it from each other, and none falls further behind than a bound. After the public specification
- * `DistributedReplicatedLog`, with the view of `MCDistributedReplicatedLog`.
+ * Servers extend a log and copy it from each other, and no server lags by more than a bound. Follows the TLA+
+ * specification `DistributedReplicatedLog`, with the view of `MCDistributedReplicatedLog`.
  *
- * Logs only grow, so no state would ever come back. But what all have in common never matters again: it is left out here. So there are finitely
- * many states, and a log that grows for ever is a cycle.
+ * Logs only grow, so no state would repeat. However, the common prefix of all logs never matters again, so the model
+ * drops it. The state space is then finite, and a log that grows forever is a cycle.
  *
  * @module
  */
@@ -28,9 +28,9 @@ type Log = ReadonlyArray<`v${number}`>
 
 /** The variables of {@link DistributedReplicatedLog}. */
 export type DistributedReplicatedLog = {
-  /** Of each log what not all have. */
+  /** Each log, without the common prefix. */
   readonly cLogs: RecordOf<Server, ListOf<`v${number}`>>
-  /** Changes whenever the log of the server is extended: where all have the same, their logs do not show it. */
+  /** Toggles whenever the server's log is extended, because dropping the common prefix can hide the change. */
   readonly turn: RecordOf<Server, Schema.Boolean>
 }
 
@@ -38,11 +38,11 @@ export type DistributedReplicatedLog = {
 export interface DistributedReplicatedLogConstants {
   readonly servers: number
   readonly values: number
-  /** By how many entries the lengths of two logs may differ. */
+  /** The maximum difference between the lengths of two logs. */
   readonly lag: number
 }
 
-/** All logs of at most so many entries. */
+/** All logs with at most `most` entries. */
 const logsUpTo = (values: Log, most: number): ReadonlyArray<Log> =>
   most === 0 ? [[]] : [[], ...logsUpTo(values, most - 1).flatMap((log) => values.map((value) => [value, ...log]))]
 
@@ -52,8 +52,8 @@ const logsUpTo = (values: Log, most: number): ReadonlyArray<Log> =>
  * | property | formula |
  * |---|---|
  * | `BoundedLag` | `∀ i, j : Len(cLogs[i]) − Len(cLogs[j]) ≤ Lag` |
- * | `AllExtending` | `∀ i : □◇ ⟨cLogs[i]` is extended`⟩`, that is: `turn[i]` changes again and again |
- * | `InSync` | `∀ i, j : □◇ cLogs[i] = cLogs[j]`, which is not so |
+ * | `AllExtending` | `∀ i : □◇ ⟨cLogs[i]` is extended`⟩`, that is, `turn[i]` changes infinitely often |
+ * | `InSync` | `∀ i, j : □◇ cLogs[i] = cLogs[j]`, which is violated |
  */
 export const DistributedReplicatedLog = (
   { lag, servers, values }: DistributedReplicatedLogConstants,
@@ -66,7 +66,7 @@ export const DistributedReplicatedLog = (
   })
   const lengthOf = (s: State<DistributedReplicatedLog>, i: Server): number => s.cLogs[i].length
 
-  /** The log of `i` grows; what all have then is left out. */
+  /** Extends the log of `i`, and drops the new common prefix. */
   const extended = (s: State<DistributedReplicatedLog>, i: Server, entries: Log) => {
     if (entries.length === 0) return {}
     const logs = Servers.map((server): Log => server === i ? [...s.cLogs[server], ...entries] : s.cLogs[server])

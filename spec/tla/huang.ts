@@ -1,11 +1,13 @@
 /**
  * # Huang's termination detection
  *
- * Processes give each other work, and one of them, the leader, must find out when all is done. After Huang, *Detecting termination of distributed computations
- * by external agents* (ICDCS 1989), and the public specification `Huang`.
+ * Termination detection by weight throwing: processes send each other work, and a leader must detect when all work is
+ * done. Follows Huang, *Detecting termination of distributed computations by external agents* (ICDCS 1989), and the
+ * TLA+ specification `Huang`.
  *
- * The leader begins with the weight 1. Who sends work sends half of its weight with it, and who has nothing left to do sends all of its weight to the leader.
- * No weight is ever lost: so when the leader is idle and has all of it, nobody works, and no work is on its way.
+ * The leader starts with weight 1. A process that sends work attaches half of its weight, and a process that becomes
+ * idle returns all of its weight to the leader. Weight is conserved, so if the leader is idle and has all of it, no
+ * process is active and no work is in flight.
  *
  * @module
  */
@@ -30,9 +32,9 @@ type Process = "leader" | `p${number}`
 /** The variables of {@link Huang}. */
 export type Huang = {
   readonly active: RecordOf<Process, Schema.Boolean>
-  /** In parts of the smallest weight: see {@link Huang}. */
+  /** In units of the smallest weight; see {@link Huang}. */
   readonly weight: RecordOf<Process, Schema.Schema<number>>
-  /** The weights on their way to each process. The order in which they arrive does not matter. */
+  /** The weights in flight to each process. Their order does not matter. */
   readonly msgs: RecordOf<Process, BagOf<number>>
 }
 
@@ -45,18 +47,20 @@ export type Huang = {
  * | `Stable` | `Terminated ⇒ Terminated′` |
  * | `Live` | `Terminated ⤳ TerminationDetected` |
  *
- * where `TerminationDetected ≜ ¬active[leader] ∧ weight[leader] = 1` and `Terminated ≜ ∀ p : ¬active[p] ∧ msgs[p] = {}`.
+ * where `TerminationDetected ≜ ¬active[leader] ∧ weight[leader] = 1` and
+ * `Terminated ≜ ∀ p : ¬active[p] ∧ msgs[p] = {}`.
  *
- * Weights can be halved for ever. States in which somebody has less than `1 / parts` left, or a part of that, are outside of the constraint.
+ * Weights can be halved forever, so a constraint excludes states with a weight below `1 / parts`, or a fraction of it.
  *
- * @param constants - how many `processes` there are besides the leader, and into how many `parts` the weight is divided, a power of 2.
+ * @param constants - `processes`: the number of processes besides the leader; `parts`: the number of parts into which
+ *   the weight is divided, a power of 2.
  */
 export const Huang = (
   { parts, processes }: { readonly processes: number; readonly parts: number },
 ): Model<Huang> => {
   const others = names("p", processes)
   const P: ReadonlyArray<Process> = ["leader", ...others]
-  // A weight outside of the constraint has been halved once more.
+  // A weight that violates the constraint has been halved once more.
   const ONE = 2 * parts
   const weights = range(0, ONE)
   const { action, always, leadsTo, model, step } = variables({

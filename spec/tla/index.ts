@@ -1,5 +1,5 @@
 /**
- * Public specifications in TLA+, named as there. Their counts of states are those of TLC.
+ * Ports of public TLA+ specifications, under their original names. Their state counts match those of TLC.
  *
  * @module touchstone/spec/tla
  */

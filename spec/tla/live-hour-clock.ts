@@ -1,8 +1,8 @@
 /**
- * # A clock that goes on
+ * # The live hour clock
  *
- * The smallest specification of something that never ends: a clock that shows hours. After Lamport, *Specifying Systems* (2002), chapter 8, and the
- * public specification `LiveHourClock`.
+ * The smallest specification with a liveness property: a clock that shows the hour and never stops. Follows Lamport,
+ * *Specifying Systems* (2002), chapter 8, and the TLA+ specification `LiveHourClock`.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { fair, type Model, range, variables } from "../../src/index.ts"
 export type LiveHourClock = { readonly hr: Schema.Schema<number> }
 
 /**
- * The clock, which may show any hour at first.
+ * The clock, which can start at any hour.
  *
  * | property | formula |
  * |---|---|

@@ -1,11 +1,11 @@
 /**
  * # A lock
  *
- * *What* mutual exclusion must achieve. After the public specification `Lock`.
+ * The abstract specification of mutual exclusion. Follows the TLA+ specification `Lock`.
  *
- * Two processes repeat four steps: work of their own, taking the lock, the critical section, giving the lock back. The
- * lock is one variable that is tested and set in a single step; how that is possible without such a step is what
- * {@link Peterson | Peterson's algorithm} shows.
+ * Two processes repeat four steps: a non-critical section, acquiring the lock, the critical section, and releasing the
+ * lock. The lock is one variable with an atomic test-and-set. {@link Peterson | Peterson's algorithm} implements it
+ * with plain reads and writes.
  *
  * @module
  */
@@ -15,7 +15,10 @@ import { type Model, record, type RecordOf, variables } from "../../src/index.ts
 /** The two processes. */
 export const PROCESSES = [1, 2] as const
 
-/** Where a process of {@link Lock} is: outside, about to lock, in the critical section, about to unlock. */
+/**
+ * The program counter of a process of {@link Lock}: outside, about to lock, in the critical section, or about to
+ * unlock.
+ */
 export const LockPc = Schema.Literals(["outside", "locking", "critical", "unlocking"])
 
 /** The variables of {@link Lock}. */

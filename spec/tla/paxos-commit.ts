@@ -1,20 +1,20 @@
 /**
  * # Paxos Commit
  *
- * Atomic commitment that does not block. After Gray and Lamport, *Consensus on Transaction Commit* (ACM TODS 31(1), 2006),
- * section 4, and the public specification `PaxosCommit`.
+ * Non-blocking atomic commitment. Follows Gray and Lamport, *Consensus on Transaction Commit* (ACM TODS 31(1), 2006),
+ * section 4, and the TLA+ specification `PaxosCommit`.
  *
- * Two-phase commit blocks because one process, the transaction manager, alone knows what was decided. Paxos Commit lets
- * `2F + 1` acceptors remember it: every resource manager's vote, *prepared* or *aborted*, is the value that one instance of
- * the Paxos consensus algorithm chooses. The transaction is committed if every instance chooses *prepared*.
+ * Two-phase commit blocks because only the transaction manager knows the decision. Paxos Commit stores it on `2F + 1`
+ * acceptors: the vote of each resource manager (RM), *prepared* or *aborted*, is chosen by its own instance of Paxos.
+ * The transaction commits if every instance chooses *prepared*.
  *
- * An RM itself plays the leader of ballot 0 in its instance, and so may propose without asking anybody. If it falls silent,
- * another leader starts a higher ballot, asks the acceptors what they have voted, and proposes *aborted* unless some of
- * them may already have chosen *prepared*. With one acceptor (`F = 0`) this is two-phase commit.
+ * An RM leads ballot 0 of its own instance, so it can skip phase 1. If it is silent, another leader starts a higher
+ * ballot, collects the acceptors' votes, and proposes *aborted* unless *prepared* may already have been chosen. With
+ * one acceptor (`F = 0`), this is two-phase commit.
  *
- * As in two-phase commit, messages are never taken out of the set, and nobody is said to receive: an action is enabled when
- * the messages that it needs have been sent. Leaders are not modelled, since any number of processes may believe that they
- * lead.
+ * As in two-phase commit, messages are never removed from the set, and there are no receive steps: an action is enabled
+ * once the messages that it needs have been sent. Leaders are not modelled, since any number of processes may act as
+ * leader.
  *
  * @module
  */
@@ -36,12 +36,12 @@ import {
 import { RmState, TCommit } from "./transaction-commit.ts"
 import { Abort, Commit } from "./two-phase.ts"
 
-/** What an RM votes. */
+/** The vote of an RM. */
 export const Val = Schema.Literals(["prepared", "aborted"])
-/** What an acceptor has voted for. */
+/** The value that an acceptor has voted for, if any. */
 export const ValOrNone = Schema.Literals(["prepared", "aborted", "none"])
 
-/** A leader begins ballot `bal` in instance `ins`. */
+/** A leader starts ballot `bal` in instance `ins`. */
 export const Phase1a = Schema.TaggedStruct("Phase1a", { ins: Schema.String, bal: Schema.Int })
 /** An acceptor promises to take part in no ballot below `mbal`, and reports its latest vote. */
 export const Phase1b = Schema.TaggedStruct("Phase1b", {
@@ -53,7 +53,7 @@ export const Phase1b = Schema.TaggedStruct("Phase1b", {
 })
 /** The leader of a ballot proposes a value. */
 export const Phase2a = Schema.TaggedStruct("Phase2a", { ins: Schema.String, bal: Schema.Int, val: Val })
-/** An acceptor votes for the value proposed. */
+/** An acceptor votes for the proposed value. */
 export const Phase2b = Schema.TaggedStruct("Phase2b", {
   ins: Schema.String,
   acc: Schema.String,
@@ -83,8 +83,8 @@ export type PaxosCommit = {
 /**
  * Paxos Commit.
  *
- * **What is here for the counts alone.** Where the original says *there is*, TLC counts each witness as a transition of its own. For
- * the counts to agree, the witnesses (a ballot and a majority, for each RM) are parameters of the actions.
+ * **Matching TLC's counts.** TLC counts each witness of an existential quantifier as a separate transition. To get the
+ * same counts, the witnesses (a ballot and a majority for each RM) are parameters of the actions.
  *
  * | property | formula |
  * |---|---|
@@ -106,7 +106,7 @@ export const PaxosCommit = ({ acceptors, ballots, rms }: {
   const higher = range(1, ballots - 1)
   const { action, always, model, reachable, refines } = variables({
     rmState: record(RM, RmState),
-    /** Per instance and acceptor: the highest ballot it takes part in, and its latest vote. */
+    /** Per instance and acceptor: the highest ballot that it has joined, and its latest vote. */
     aState: record(
       RM,
       record(
@@ -117,9 +117,9 @@ export const PaxosCommit = ({ acceptors, ballots, rms }: {
     messages: set(PaxosCommitMsg),
   })
 
-  /** For the counts alone: a ballot and a majority of acceptors who may all have voted in it. */
+  /** Only to match TLC's counts: a ballot, and a majority of acceptors that may have voted in it. */
   const witnesses = Ballot.flatMap((bal) => Majority.map((majority) => ({ bal, majority })))
-  /** For the counts alone: one such witness per RM. */
+  /** Only to match TLC's counts: one such witness per RM. */
   const commitWitnesses = RM.reduce<ReadonlyArray<{ readonly [rm: string]: (typeof witnesses)[number] }>>(
     (partial, rm) => partial.flatMap((chosen) => witnesses.map((witness) => ({ ...chosen, [rm]: witness }))),
     [{}],
@@ -133,7 +133,7 @@ export const PaxosCommit = ({ acceptors, ballots, rms }: {
       messages: [],
     },
     actions: {
-      /** In its own instance an RM leads ballot 0, and proposes without asking. */
+      /** An RM leads ballot 0 of its own instance, and skips phase 1. */
       rmPrepare: action({ rm: RM }, (s, { rm }) =>
         s.rmState[rm] === "working" && {
           rmState: { [rm]: "prepared" },
@@ -153,12 +153,12 @@ export const PaxosCommit = ({ acceptors, ballots, rms }: {
 
       rmRcvAbort: action({ rm: RM }, (s, { rm }) => s.messages.has(Abort.make({})) && { rmState: { [rm]: "aborted" } }),
 
-      /** A leader who has waited too long begins a higher ballot. Doing so twice is harmless. */
+      /** A leader that times out starts a higher ballot. Doing so twice is harmless. */
       phase1a: action({ bal: higher, rm: RM }, (_, { bal, rm }) => ({
         messages: add(Phase1a.make({ ins: rm, bal })),
       })),
 
-      /** The leader has heard from a majority; what the latest vote among them was, it must propose. */
+      /** With the promises of a majority, the leader must propose the latest vote that they report. */
       phase2a: action({ bal: higher, rm: RM, majority: Majority }, (s, { bal, majority, rm }) => {
         if (s.messages.some({ _tag: "Phase2a", ins: rm, bal })) return false
         let latest = -1

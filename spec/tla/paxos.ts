@@ -1,17 +1,17 @@
 /**
  * # Paxos
  *
- * The consensus algorithm with which most others are compared. After Lamport, *The Part-Time Parliament* (ACM TOCS 16(2),
- * 1998) and *Paxos made simple* (2001), in the form of his lectures *The Paxos algorithm, or how to win a Turing Award*
- * (2019) and their public specification `Paxos`.
+ * The classic consensus algorithm. Follows Lamport, *The Part-Time Parliament* (ACM TOCS 16(2), 1998) and *Paxos made
+ * simple* (2001), in the form of his lectures *The Paxos algorithm, or how to win a Turing Award* (2019) and their TLA+
+ * specification `Paxos`.
  *
- * Paxos is {@link Voting | Voting} done with messages. The leader of a ballot asks the acceptors to join it (1a); an acceptor that
- * joins promises to vote in no lower ballot, and reports its latest vote (1b). With the promises of a quorum the leader knows a
- * value that is safe: the one of the highest vote reported, or any if there was none. It proposes that value (2a), and the
- * acceptors vote for it (2b) unless they have joined a higher ballot in the meantime.
+ * Paxos implements {@link Voting | Voting} with messages. The leader of a ballot asks the acceptors to join it (1a). An
+ * acceptor that joins promises not to vote in a lower ballot, and reports its latest vote (1b). The promises of a
+ * quorum determine a safe value: that of the highest reported vote, or any value if there is none. The leader proposes
+ * it (2a), and the acceptors vote for it (2b) unless they have since joined a higher ballot.
  *
- * Messages are never taken out of the set, so each may be received late, twice, or never; acceptors that stop for a time
- * are only slow. Any number of leaders may be at work.
+ * Messages are never removed from the set, so each can be received late, twice or never. An acceptor that crashes and
+ * recovers is merely slow. Any number of leaders can be active.
  *
  * @module
  */
@@ -37,7 +37,10 @@ const ValueOrNone = Schema.Union([ValueName, Schema.Literal("none")])
 
 /** The leader of ballot `bal` asks the acceptors to join it. */
 export const Paxos1a = Schema.TaggedStruct("1a", { bal: Schema.Int })
-/** An acceptor has joined ballot `bal`; its latest vote was for `mval` in ballot `mbal` (−1 and none if it has not voted). */
+/**
+ * An acceptor has joined ballot `bal`; its latest vote was for `mval` in ballot `mbal` (−1 and none if it has not
+ * voted).
+ */
 export const Paxos1b = Schema.TaggedStruct("1b", {
   acc: AcceptorName,
   bal: Schema.Int,
@@ -84,10 +87,10 @@ export const promises = (
 /**
  * The Paxos consensus algorithm.
  *
- * **What is here for the counts alone.** Where the original says *there is* (a quorum, a deciding report), TLC counts each witness
- * as a transition of its own, in each of the two disjuncts of the original's `Phase2a`. For the counts to agree, such witnesses
- * are parameters, and the disjuncts are two actions. Nothing else depends on it: with one action that asks whether *some* quorum
- * has promised, the same states are reached.
+ * **Matching TLC's counts.** In each of the two disjuncts of the original `Phase2a`, TLC counts each witness of an
+ * existential quantifier (a quorum, a deciding report) as a separate transition. To get the same counts, the witnesses
+ * are parameters and the disjuncts are two actions. A single action that checks whether *some* quorum has promised
+ * would reach the same states.
  *
  * | property | formula |
  * |---|---|
@@ -100,11 +103,10 @@ export const promises = (
  * | `mayChoose` | some behaviour leads to a quorum of votes for `v` in one ballot, for some `v` |
  * | `votes` | `Paxos ⇒ Voting`, with `votes[a] = {⟨b, v⟩ : 2b(a, b, v) ∈ messages}` |
  *
- * The second to the sixth are the conjuncts of the inductive invariant: together they are the reason why the first
- * holds.
+ * The second to sixth properties are the conjuncts of the inductive invariant, which implies `agreement`.
  *
  * @param constants - `acceptors`, `values`, `ballots` (numbered from 0).
- * @param quorums - the quorums; majorities unless given.
+ * @param quorums - the quorums. Default: majorities.
  */
 export const Paxos = (
   { acceptors, ballots, values }: ConsensusConstants,
@@ -123,13 +125,16 @@ export const Paxos = (
     messages: set(PaxosMsg),
   })
 
-  /** For the counts alone: the witnesses of the second disjunct, a quorum and the acceptor whose vote in `mbal` decides. */
+  /**
+   * Only to match TLC's counts: the witnesses of the second disjunct, a quorum and the acceptor whose vote in `mbal`
+   * decides.
+   */
   const reports = Ballot.flatMap((bal) =>
     Quorums.flatMap((quorum) => quorum.flatMap((acc) => range(0, bal - 1).map((mbal) => ({ bal, quorum, acc, mbal }))))
   )
   const pairs = Value.flatMap((v1, index) => Value.slice(index + 1).map((v2) => ({ v1, v2 })))
 
-  /** The state as {@link Voting} sees it. */
+  /** The refinement mapping to {@link Voting}. */
   const asVoting = (s: State<Paxos>): State<Voting> => ({
     maxBal: s.maxBal,
     votes: Object.fromEntries(Acceptor.map((acc) => [acc, {
@@ -141,7 +146,7 @@ export const Paxos = (
     name: "Paxos",
     initial: { maxBal: () => -1, maxVBal: () => -1, maxVal: () => "none", messages: [] },
     actions: {
-      /** Nothing keeps a leader from sending this twice: the second time is a stutter. */
+      /** A leader can send this twice; the second time is a stuttering step. */
       phase1a: action({ bal: Ballot }, (_, { bal }) => ({ messages: add(Paxos1a.make({ bal })) })),
 
       phase1b: action(
@@ -153,7 +158,7 @@ export const Paxos = (
           },
       ),
 
-      /** Nobody in the quorum has voted yet: the leader is free to propose any value. */
+      /** No member of the quorum has voted, so the leader can propose any value. */
       phase2aFree: action({ bal: Ballot, quorum: Quorums, val: Value }, (s, { bal, quorum, val }) => {
         if (s.messages.some({ _tag: "2a", bal })) return false
         const promised = promises(s, quorum, bal)
@@ -163,7 +168,7 @@ export const Paxos = (
         }
       }),
 
-      /** The highest vote reported decides what the leader must propose. */
+      /** The leader must propose the value of the highest reported vote. */
       phase2aBound: action({ report: reports, val: Value }, (s, { report: { acc, bal, mbal, quorum }, val }) => {
         if (s.messages.some({ _tag: "2a", bal })) return false
         if (!s.messages.has(Paxos1b.make({ acc, bal, mbal, mval: val }))) return false

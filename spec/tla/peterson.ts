@@ -1,12 +1,12 @@
 /**
  * # Peterson's algorithm
  *
- * Mutual exclusion of two processes with nothing but reads and writes of shared variables. After Peterson, *Myths about the
- * mutual exclusion problem* (Information Processing Letters 12(3), 1981), and the public specification `Peterson`.
+ * Mutual exclusion of two processes with only reads and writes of shared variables. Follows Peterson, *Myths about the
+ * mutual exclusion problem* (Information Processing Letters 12(3), 1981), and the TLA+ specification `Peterson`.
  *
- * A process that wants in raises its flag, then lets the other go first, and waits until the other's flag is down or it is
- * its own turn. If both want in, `turn` has one value, so one of them waits. The order of the two writes matters: if a
- * process gives way before it raises its flag, both can be in the critical section.
+ * To enter, a process sets its flag, gives the turn to the other process, and waits until the other's flag is clear or
+ * the turn is its own. If both want to enter, `turn` has only one value, so one of them waits. The order of the two
+ * writes matters: if a process gives away the turn before it sets its flag, both can enter the critical section.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { Schema } from "effect"
 import { type Model, record, type RecordOf, variables } from "../../src/index.ts"
 import { Lock, PROCESSES } from "./lock.ts"
 
-/** Where a process of {@link Peterson} is; the labels are those of the public specification. */
+/** The program counter of a process of {@link Peterson}, with the labels of the TLA+ specification. */
 export const PetersonPc = Schema.Literals(["a0", "a1", "a2", "a3", "cs", "a4"])
 
 /** The variables of {@link Peterson}. */
@@ -35,7 +35,7 @@ export const other = (p: 1 | 2): 1 | 2 => (p === 1 ? 2 : 1)
  * | `mutualExclusion` | `¬(pc[1] ∈ {cs, a4} ∧ pc[2] ∈ {cs, a4})` |
  * | `flagged` | `∀ p : flag[p] ⇔ pc[p] ∈ {a2, a3, cs, a4}` |
  * | `entitled` | `∀ p : pc[p] ∈ {cs, a4} ⇒ turn = p ∨ pc[other(p)] ∈ {a0, a1, a2}` |
- * | `locks` | `Peterson ⇒ Lock`, with `a1`, `a2`, `a3` mapped to `locking`, and the lock free if nobody is in `{cs, a4}` |
+ * | `locks` | `Peterson ⇒ Lock`, with `a1`, `a2`, `a3` mapped to `locking`, and the lock free if no process is in `{cs, a4}` |
  * | `deadlockFree` | some action is always enabled |
  *
  * `flagged` and `entitled` make `mutualExclusion` inductive.

@@ -1,14 +1,15 @@
 /**
  * # Prisoners and two switches
  *
- * Prisoners are led into a room with two switches, one at a time, in any order and as often as the warden likes. In the end one of them must say
- * that all have been there. A puzzle, and the smallest example of a protocol that is about what happens in the end. After the public specification
- * `Prisoners`.
+ * A puzzle, and a small example of a protocol whose purpose is a liveness property. A warden leads prisoners into a
+ * room with two switches, one at a time, in any order and any number of times. Eventually one of them must announce
+ * that all have been there. Follows the TLA+ specification `Prisoners`.
  *
- * One prisoner counts. Each of the others moves switch A up the first two times that it finds it down; the counter moves it down, and counts. Who
- * has nothing to do with A moves B, since every visitor must move a switch. Twice, since nobody knows how A stood at first.
+ * One prisoner is the counter. Each other prisoner moves switch A up the first two times that it finds it down; the
+ * counter moves it down and counts. They do so twice because the initial position of A is unknown. Every visitor must
+ * move a switch, so one that leaves A alone moves B.
  *
- * **Assumes** that the warden forgets nobody: each prisoner is led into the room again and again.
+ * **Assumes** a fair warden, who leads each prisoner into the room infinitely often.
  *
  * @module
  */
@@ -24,7 +25,7 @@ export type Prisoners = {
 }
 
 /**
- * The prisoners, of whom the counter is one.
+ * The prisoners, including the counter.
  *
  * | property | formula |
  * |---|---|

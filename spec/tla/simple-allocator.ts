@@ -1,12 +1,15 @@
 /**
  * # A simple allocator
  *
- * Clients ask for resources, get them one by one or several at a time, and give them back. After the public specification `SimpleAllocator` (Merz).
+ * A resource allocator: clients request resources, obtain them singly or several at a time, and return them. Follows
+ * Merz's TLA+ specification `SimpleAllocator`.
  *
- * **Promises** that no resource has two owners, and that a client that asks gets, whichever others ask.
+ * **Guarantees** that no resource has two owners, and that every request is eventually satisfied, whatever other
+ * clients request.
  *
- * **Assumes** strong fairness: a client whose resources are free again and again gets them at some time, even if others are faster each time. And a client
- * that has got what it wanted gives it back. An allocator for which that is not built in lets clients starve.
+ * **Assumes** strong fairness: a client whose resources are free infinitely often eventually obtains them, even if
+ * other clients compete for them. An allocator that does not enforce this lets clients starve. It also assumes that a
+ * satisfied client eventually returns its resources.
  *
  * @module
  */
@@ -27,14 +30,14 @@ import {
 
 /** The variables of {@link SimpleAllocator}. */
 export type SimpleAllocator = {
-  /** What each client still waits for. */
+  /** The resources that each client still waits for. */
   readonly unsat: RecordOf<`c${number}`, SetOf<`r${number}`>>
-  /** What each client has. */
+  /** The resources that each client holds. */
   readonly alloc: RecordOf<`c${number}`, SetOf<`r${number}`>>
 }
 
 /**
- * Clients and resources.
+ * The allocator, with its clients and resources.
  *
  * | property | formula |
  * |---|---|

@@ -1,15 +1,15 @@
 /**
  * # Transaction commit
  *
- * *What* an atomic commitment protocol must achieve, with nothing said of *how*. After Gray and Lamport, *Consensus on
- * Transaction Commit* (ACM TODS 31(1), 2006), section 2, and the public specification `TCommit`.
+ * The abstract specification of atomic commitment. Follows Gray and Lamport, *Consensus on Transaction Commit* (ACM
+ * TODS 31(1), 2006), section 2, and the TLA+ specification `TCommit`.
  *
- * A transaction has been carried out at several resource managers. Now all of them commit it, or all abort it. Each is
- * first *working*, then possibly *prepared* (it promises to do as it is told), and in the end *committed* or *aborted*. A
- * protocol for this is correct if, seen as changes of these states alone, it takes only the steps below: that is what
- * `TwoPhase ⇒ TCommit` and `PaxosCommit ⇒ TCommit` say.
+ * A transaction has run at several resource managers, which must now all commit it or all abort it. Each is first
+ * *working*, then possibly *prepared* (bound to follow the decision), and finally *committed* or *aborted*. A commit
+ * protocol is correct if it changes these states only by the steps below. That is the meaning of the refinements
+ * `TwoPhase ⇒ TCommit` and `PaxosCommit ⇒ TCommit`.
  *
- * The specification sees all resource managers at once. Only the protocols have nothing but messages.
+ * A step of this specification can read the states of all resource managers, whereas a protocol has only messages.
  *
  * @module
  */

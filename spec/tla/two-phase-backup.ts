@@ -1,13 +1,13 @@
 /**
  * # Two-phase commit with a backup transaction manager
  *
- * What happens if a second transaction manager is simply added. After the public specification `2PCwithBTM` (Demirbas,
- * 2017), which is written in PlusCal; the labels are kept.
+ * Two-phase commit with a second transaction manager that takes over. Follows the PlusCal specification `2PCwithBTM`
+ * (Demirbas, 2017), and uses its labels.
  *
- * There are no messages: everybody sees `tmState` and the states of the resource managers. The transaction manager (TM)
- * may, after it has decided, fail and take its decision with it (`hidden`); then the backup (BTM) decides, by looking at
- * what the resource managers (RMs) have done. One RM may fail. With *commit* when somebody has committed, and *abort* only
- * when nobody has, the backup agrees with what it cannot see.
+ * There are no messages: every process reads `tmState` and the states of the resource managers (RMs). The transaction
+ * manager (TM) can fail after deciding, which hides its decision (`hidden`). The backup (BTM) then decides from the
+ * states of the RMs, one of which can also fail. It commits if an RM has committed and aborts only if none has, so it
+ * agrees with the hidden decision.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { type Model, names, record, type RecordOf, variables } from "../../src/i
 
 /** The states of a resource manager. */
 export const BackupRmState = Schema.Literals(["working", "prepared", "committed", "aborted", "failed"])
-/** What the RMs see of the decision. */
+/** The decision, as the RMs see it. */
 export const BackupTmState = Schema.Literals(["init", "commit", "abort", "hidden"])
 
 /** The variables of {@link TwoPCwithBTM}. */
@@ -31,7 +31,7 @@ export type TwoPCwithBTM = {
 /** The constants of {@link TwoPCwithBTM}. */
 export interface TwoPCwithBTMConstants {
   readonly rms: number
-  /** Whether (one) RM may fail. */
+  /** Whether one RM may fail. */
   readonly rmMayFail: boolean
   /** Whether the TM may fail after it has decided. */
   readonly tmMayFail: boolean
@@ -56,7 +56,7 @@ export const TwoPCwithBTM = ({ rmMayFail, rms, tmMayFail }: TwoPCwithBTMConstant
   })
 
   type RmStates = { readonly [rm in `rm${number}`]: typeof BackupRmState.Type }
-  /** For each RM, why it does not prevent a commit: it is prepared itself, or a certain RM has committed. */
+  /** For each RM, the reason why it allows a commit: it is prepared, or a particular RM has committed. */
   const commitWitnesses = RM.reduce<ReadonlyArray<ReadonlyArray<"prepared" | `rm${number}`>>>(
     (partial) => partial.flatMap((reasons) => (["prepared", ...RM] as const).map((reason) => [...reasons, reason])),
     [[]],
@@ -134,7 +134,7 @@ export const TwoPCwithBTM = ({ rmMayFail, rms, tmMayFail }: TwoPCwithBTMConstant
       btmCommit: action((s) => s.btmPc === "BTC" && { tmState: "commit", btmPc: "Done" }),
       btmAbort: action((s) => s.btmPc === "BTA" && { tmState: "abort", btmPc: "Done" }),
 
-      /** So that the end does not count as a deadlock. */
+      /** Keeps termination from counting as a deadlock. */
       terminating: action((s) =>
         s.tmPc === "Done" && s.btmPc === "Done" && RM.every((rm) => s.rmPc[rm] === "Done") && {}
       ),

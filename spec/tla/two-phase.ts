@@ -1,18 +1,18 @@
 /**
  * # Two-phase commit
  *
- * The protocol that everybody uses, and its weakness. After Gray and Lamport, *Consensus on Transaction Commit* (ACM TODS
- * 31(1), 2006), section 3, and the public specification `TwoPhase`; the protocol is Gray's (*Notes on Data Base Operating
- * Systems*, 1978).
+ * The standard atomic commit protocol, two-phase commit (2PC). Follows Gray and Lamport, *Consensus on Transaction
+ * Commit* (ACM TODS 31(1), 2006), section 3, and the TLA+ specification `TwoPhase`. The protocol is from Gray, *Notes
+ * on Data Base Operating Systems* (1978).
  *
- * A transaction manager (TM) collects *prepared* messages from the resource managers (RMs). When it has them all it may
- * decide to commit; until then it may decide to abort at any time. It broadcasts what it has decided, and the RMs follow.
- * A working RM may abort on its own; a prepared one may not, for the TM may already have counted on it.
+ * A transaction manager (TM) collects *prepared* messages from the resource managers (RMs). It can commit once it has
+ * all of them, and can abort at any time before it decides. It broadcasts its decision, and the RMs follow it. A
+ * working RM can abort unilaterally. A prepared RM cannot, because the TM may already have counted its vote.
  *
- * Messages are never taken out of the set `messages`: a message that was received can be received again, and a lost
- * message is one that is never received. So the safety of the protocol is explored under loss and duplication, though neither is
- * mentioned. What cannot be seen here is that the protocol *blocks*: a prepared RM whose TM has crashed waits
- * forever (Skeen, *Nonblocking Commit Protocols*, 1981).
+ * Messages are never removed from the set `messages`, so a message can be received repeatedly, or never. Safety is thus
+ * checked under loss and duplication, although neither is modelled explicitly. This specification does not show that
+ * the protocol *blocks*: a prepared RM whose TM has crashed waits forever (Skeen, *Nonblocking Commit Protocols*,
+ * 1981).
  *
  * @module
  */
@@ -97,7 +97,7 @@ export const TwoPhase = ({ rms }: { readonly rms: number }): Model<TwoPhase> => 
           messages: add(Prepared.make({ rm })),
         }),
 
-      /** No message is sent: the TM may abort at any time anyway, as if it had heard. */
+      /** No message is needed, because the TM can abort at any time anyway. */
       rmChooseToAbort: action(
         { rm: RM },
         (s, { rm }) => s.rmState[rm] === "working" && { rmState: { [rm]: "aborted" } },

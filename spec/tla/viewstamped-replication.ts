@@ -1,12 +1,14 @@
 /**
- * # Viewstamped Replication, and its view changes
+ * # View changes in Viewstamped Replication
  *
- * Replicas that keep a log, and change the primary when it is silent; nobody crashes. After Liskov and Cowling, *Viewstamped Replication Revisited* (2012), in the form of the
- * public specification `VR_INC_RESEND` by Jack Vanlightly. There a replica that hears of a later view goes on by one view only, and one that waits for others to leave their view tells them
- * again.
+ * Replicas maintain a log and replace a silent primary; no replica crashes. Follows Liskov and Cowling, *Viewstamped
+ * Replication Revisited* (2012), in the form of Jack Vanlightly's TLA+ specification `VR_INC_RESEND`. In this variant,
+ * a replica that learns of a later view advances by only one view, and a replica that waits for others to leave their
+ * view resends its `StartViewChange`.
  *
- * Of what was ever `sent`, `messages` has what is still on its way: there, one function says both. The op-number of a replica is the length of its log, and left out here; so are
- * the replicas that stand still for a while (`NoProgressChange`).
+ * `sent` holds all messages ever sent and `messages` those in flight; the original represents both with one function. A
+ * replica's op-number is omitted because it equals the length of its log. So are replicas that temporarily make no
+ * progress (`NoProgressChange`).
  *
  * @module
  */
@@ -46,7 +48,10 @@ const Message = Schema.TaggedUnion({
 type Message = typeof Message.Type
 type DoViewChange = typeof Message.cases.DoViewChange.Type
 
-/** The constants of {@link VR_INC_RESEND}: how many replicas there are, how many values, and how often a replica begins a view change. */
+/**
+ * The constants of {@link VR_INC_RESEND}: the numbers of replicas and values, and the maximum number of view changes
+ * that timers start.
+ */
 export interface VRConstants {
   readonly replicas: number
   readonly values: number
@@ -61,25 +66,28 @@ export type VR_INC_RESEND = {
   readonly rep_log: RecordOf<number, typeof Log>
   readonly rep_view_number: Numbers
   readonly rep_commit_number: Numbers
-  /** What the primary knows of the logs of the others. */
+  /** The primary's knowledge of the other replicas' logs. */
   readonly rep_peer_op_number: RecordOf<number, Numbers>
   readonly rep_last_normal_view: Numbers
-  /** What a replica has sent in its view. */
+  /** The messages that a replica has sent in its view. */
   readonly rep_sent_svc: Flags
   readonly rep_sent_dvc: Flags
   readonly rep_sent_sv: Flags
   readonly rep_recv_dvc: RecordOf<number, SetOf<DoViewChange>>
-  /** How often a replica has begun a view change. */
+  /** The number of view changes that timers have started. */
   readonly aux_svc: Schema.Schema<number>
-  /** The values that a client has asked for, and those that were acknowledged: there, one function says both. */
+  /**
+   * The values that clients have requested, and those that were acknowledged. The original represents both with one
+   * function.
+   */
   readonly aux_client_asked: SetOf<Value>
   readonly aux_client_acked: SetOf<Value>
 }
 
-/** What was sent: it is on its way. */
+/** The update that sends messages. */
 const sending = (...all: ReadonlyArray<Message>) => ({ sent: add(...all), messages: add(...all) })
 
-/** A message is received, and leads to others. */
+/** The update that delivers a message and sends responses. */
 const receiving = (message: Message, ...answers: ReadonlyArray<Message>) => ({
   sent: add(...answers),
   messages: { ...remove(message), ...add(...answers) },
@@ -91,10 +99,10 @@ const receiving = (message: Message, ...answers: ReadonlyArray<Message>) => ({
  * | property | formula |
  * |---|---|
  * | `NoLogDivergence` | `∀ r, s, n ≤ commit[r], commit[s] : log[r][n] = log[s][n]` |
- * | `AcknowledgedWritesExistOnMajority` | `∀ v` that was acknowledged : most replicas have `v` in their logs |
- * | `NoReplicaMoreThanOneViewAheadOfMajority` | `∀ r` : not most of the others are in views before `view[r] − 1` |
- * | `ConvergenceToView` | `□◇` all replicas are in the same view, in normal status |
- * | `OpEventuallyAllOrNothing` | `∀ v` that is asked for `⤳` all replicas have `v`, or none has |
+ * | `AcknowledgedWritesExistOnMajority` | every acknowledged value is in the logs of a majority |
+ * | `NoReplicaMoreThanOneViewAheadOfMajority` | for no replica `r` is a majority of the others in views before `view[r] − 1` |
+ * | `ConvergenceToView` | infinitely often, all replicas are in the same view with status normal |
+ * | `OpEventuallyAllOrNothing` | every requested value is eventually on all replicas or on none |
  */
 export const VR_INC_RESEND = (
   { replicas, startViewOnTimerLimit, values }: VRConstants,
@@ -126,7 +134,7 @@ export const VR_INC_RESEND = (
   const isNormal = (s: S, r: number): boolean => s.rep_status[r] === "Normal"
   const others = (r: number): ReadonlyArray<number> => Replicas.filter((other) => other !== r)
 
-  /** A replica goes on by one view, and says so. */
+  /** A replica advances by one view, and announces it. */
   const nextView = (s: S, r: number) => {
     const view_number = s.rep_view_number[r]! + 1
     return {
@@ -141,7 +149,10 @@ export const VR_INC_RESEND = (
     }
   }
 
-  /** A replica has the log of somebody for this view or a later one, in the place of what it had from there, or for earlier views. */
+  /**
+   * Stores a `DoViewChange` for this view or a later one. It replaces earlier ones from the same sender, and those of
+   * earlier views.
+   */
   const given = (s: S, r: number, message: DoViewChange, view: number) => {
     const dropped = [...s.rep_recv_dvc[r]!].filter(({ source, view_number }) =>
       view_number < view || source === message.source
@@ -151,7 +162,7 @@ export const VR_INC_RESEND = (
 
   const hasOp = (s: S, r: number, v: Value): boolean => s.rep_log[r]!.some(({ operation }) => operation === v)
 
-  /** What stays possible happens in the end. */
+  /** Makes the actions weakly fair. */
   const inTheEnd = <A extends object>(actions: A): A =>
     Object.fromEntries(Object.entries(actions).map(([name, one]) => [name, fair(one, "weak", [])])) as A
 
@@ -220,7 +231,9 @@ export const VR_INC_RESEND = (
           Replicas.filter((peer) => s.rep_peer_op_number[r]![peer]! >= op_number).length >= minority &&
           { rep_commit_number: { [r]: op_number }, aux_client_acked: add(entry.operation) }
       }),
-      /** It has not heard of the primary for a while. While it waits for others to leave their view, it does not go on to the next one. */
+      /**
+       * The replica times out on the primary. It does not advance again while it waits for others to leave their view.
+       */
       TimerSendSVC: action({ r: Replicas }, (s, { r }) => {
         if (s.aux_svc >= startViewOnTimerLimit || isPrimary(s, r)) return false
         if (s.rep_sent_svc[r] && !s.rep_sent_dvc[r]) return false
@@ -236,14 +249,16 @@ export const VR_INC_RESEND = (
         { m: each("messages", { _tag: "StartViewChange" }) },
         (s, { m }) => m.view_number === s.rep_view_number[m.dest] && !isNormal(s, m.dest) && receiving(m),
       ),
-      /** The other one has it, and has not said the same. */
+      /** The peer has received the message, and has not sent its own. */
       ResendSVC: action({ r: Replicas, peer: Replicas }, (s, { peer, r }) => {
         const view_number = s.rep_view_number[r]!
         const own = Message.cases.StartViewChange.make({ source: r, dest: peer, view_number })
         return r !== peer && s.rep_sent_svc[r] === true && !s.messages.has(own) &&
           !s.sent.has(Message.cases.StartViewChange.make({ source: peer, dest: r, view_number })) && sending(own)
       }),
-      /** Enough others have left the view before: it gives its log to the new primary, which may be itself. */
+      /**
+       * Enough replicas have left the previous view, so this one sends its log to the new primary, which may be itself.
+       */
       SendDVC: action({ r: Replicas }, (s, { r }) => {
         const view_number = s.rep_view_number[r]!
         if (isNormal(s, r) || s.rep_sent_dvc[r] === true) return false
@@ -275,7 +290,7 @@ export const VR_INC_RESEND = (
           m.view_number === s.rep_view_number[m.dest] &&
           { ...given(s, m.dest, m, m.view_number), ...receiving(m) },
       ),
-      /** The new primary takes the longest log of the last view, and tells the others. */
+      /** The new primary adopts the longest log of the latest view, and sends it to the others. */
       SendSV: action({ r: Replicas }, (s, { r }) => {
         if (isNormal(s, r) || s.rep_sent_sv[r] === true) return false
         const valid = [...s.rep_recv_dvc[r]!].filter(({ view_number }) => view_number >= s.rep_view_number[r]!)

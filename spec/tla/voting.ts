@@ -1,14 +1,14 @@
 /**
  * # Voting
  *
- * The idea of Paxos, before anybody sends a message. After Lamport, *The Paxos algorithm, or how to win a Turing Award*
- * (lectures, 2019), and its public specification `Voting`.
+ * The abstract algorithm behind Paxos, without messages. Follows Lamport, *The Paxos algorithm, or how to win a Turing
+ * Award* (lectures, 2019), and its TLA+ specification `Voting`.
  *
- * Acceptors cast votes in numbered ballots, at most one each in a ballot. A value is *chosen* if a quorum has voted for it
- * in one ballot. Any two quorums share an acceptor. The key is that an acceptor votes for `v` in ballot `b` only if `v` is
- * *safe at b*: no other value has been or ever can be chosen in a lower ballot. It knows this from a quorum `Q` whose
- * members have all promised to vote no more below `b`: let `c` be the highest ballot below `b` in which one of them voted;
- * if that vote was for `v`, then `v` is safe, and if nobody voted at all, everything is.
+ * Acceptors vote in numbered ballots, each at most once per ballot. A value is *chosen* if a quorum has voted for it in
+ * one ballot, and any two quorums intersect. An acceptor votes for `v` in ballot `b` only if `v` is *safe at b*: no
+ * other value has been or can be chosen in a lower ballot. The evidence is a quorum `Q` whose members have all promised
+ * not to vote below `b`. Let `c` be the highest ballot below `b` in which one of them voted. If that vote was for `v`,
+ * then `v` is safe; if none of them has voted, every value is safe.
  *
  * @module
  */
@@ -28,7 +28,7 @@ import {
 } from "../../src/index.ts"
 import { Consensus } from "./consensus.ts"
 
-/** A vote: for a value, in a ballot. */
+/** A vote for a value in a ballot. */
 export interface BallotVote {
   readonly bal: number
   readonly val: `v${number}`
@@ -44,7 +44,7 @@ export type Voting = {
 export interface ConsensusConstants {
   readonly acceptors: number
   readonly values: number
-  /** How many ballots, numbered from 0. */
+  /** The number of ballots, which are numbered from 0. */
   readonly ballots: number
 }
 
@@ -100,7 +100,7 @@ export const showsSafeAt = (
 const didNotVoteAt = (s: State<Voting>, values: ReadonlyArray<`v${number}`>, a: `a${number}`, bal: number): boolean =>
   values.every((val) => !votedFor(s, a, bal, val))
 
-/** The part of {@link showsSafeAt} that is about one `c`. */
+/** The part of {@link showsSafeAt} for one `c`. */
 const showsSafeBy = (
   s: State<Voting>,
   values: ReadonlyArray<`v${number}`>,
@@ -115,8 +115,8 @@ const showsSafeBy = (
 /**
  * The voting algorithm.
  *
- * **What is here for the counts alone.** `voteFor` has the witnesses of `ShowsSafeAt` as parameters (the quorum, the ballot `c`,
- * and the acceptor that voted in it), since TLC counts each as a transition of its own.
+ * **Matching TLC's counts.** `voteFor` takes the witnesses of `ShowsSafeAt` as parameters (the quorum, the ballot `c`,
+ * and the acceptor that voted in it), because TLC counts each as a separate transition.
  *
  * | property | formula |
  * |---|---|
@@ -127,8 +127,8 @@ const showsSafeBy = (
  * where `SafeAt(b, v) ≜ ∀ c ∈ 0 ‥ b−1 : ∃ Q : ∀ a ∈ Q : VotedFor(a, c, v) ∨ (maxBal[a] > c ∧ DidNotVoteAt(a, c))`.
  *
  * @param constants - `acceptors`, `values`, `ballots` (numbered from 0).
- * @param quorums - the quorums; majorities unless given. Nothing checks that they intersect: a specification with quorums
- *   that do not is a good way to see why they must.
+ * @param quorums - the quorums. Default: majorities. They are not checked for intersection, so you can see what happens
+ *   without it.
  */
 export const Voting = (
   { acceptors, ballots, values }: ConsensusConstants,
@@ -141,11 +141,11 @@ export const Voting = (
   const allVotes = Ballot.flatMap((bal) => Value.map((val) => ({ bal, val })))
   const { action, always, model, refines } = variables({
     votes: record(Acceptor, set(allVotes)),
-    /** The highest ballot that the acceptor has joined: it votes in no lower one any more. */
+    /** The highest ballot that the acceptor has joined. It no longer votes in lower ones. */
     maxBal: record(Acceptor, Schema.Literals([-1, ...Ballot])),
   })
 
-  /** A ballot to vote in, and, for the counts alone, what shows that the value is safe there. */
+  /** A ballot to vote in and, only to match TLC's counts, the evidence that the value is safe at it. */
   const shown = Ballot.flatMap((bal) =>
     Quorums.flatMap((quorum) =>
       range(-1, bal - 1).flatMap((c) =>

@@ -11,9 +11,9 @@
  * write is rejected only because another succeeded, so one of the competing clients always makes progress.
  *
  * **Assumes** that the store compares and writes atomically, persists the record, and never reuses a version. If writes
- * can be duplicated, a rejection must not overtake an acknowledgement: the duplicate is rejected because of the
- * original, and a client that sees only the rejection applies its update again. Messages may be lost, and any process
- * may crash.
+ * are never duplicated, messages may be lost and any process may crash. If they can be duplicated, the acknowledgement
+ * must arrive first, so it must not be overtaken, lost, or left unsent by a crash of the store: the duplicate is rejected
+ * because of the original, and a client that sees only the rejection applies its update again.
  *
  * **Does not guarantee** that a given client ever succeeds. One whose reads are always stale by the time it writes
  * *starves*, and more contention wastes more work. If the response to a write is lost, the client does not know whether

@@ -1,6 +1,5 @@
 /**
- * Incrementing a counter under a lock: the counts that Stateright reports for `increment_lock`, and a lock that is taken
- * without looking.
+ * The suite for a counter under a lock, with Stateright's counts for `increment_lock`, and a seeded bug.
  *
  * @module
  */
@@ -15,7 +14,7 @@ const constants = { threads: atLeast(1, "threads") }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** A thread takes the lock whether it is free or not. */
+/** A thread acquires the lock even if it is held. */
 const locksBlindly = ({ threads }: Constants): Model<IncrementLock> =>
   variant(incrementLock({ threads }), "IncrementLock, locking blindly", ({ action }) => ({
     actions: {

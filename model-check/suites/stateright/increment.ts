@@ -1,5 +1,5 @@
 /**
- * Incrementing a counter without a lock: the counts that Stateright reports for `increment`, and the update that is lost.
+ * The suite for a counter without a lock, with Stateright's counts for `increment`, and the lost update.
  *
  * @module
  */
@@ -14,7 +14,7 @@ const constants = { threads: atLeast(1, "threads") }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** The same threads, of which it is claimed that nothing is lost. */
+/** The same threads, checked for the property that no update is lost. */
 const claimsNothingLost = ({ threads }: Constants): Model<Increment> =>
   variant(increment({ threads }), "Increment, nothing lost", ({ always }) => ({
     properties: {

@@ -1,5 +1,5 @@
 /**
- * An ABD register among servers: the counts that Stateright reports for `linearizable-register`, and a way to break it.
+ * The suite for an ABD register among servers, with Stateright's counts for `linearizable-register`, and a seeded bug.
  *
  * @module
  */
@@ -15,13 +15,13 @@ const constants = {
   clients: atLeast(1, "clients"),
   servers: atLeast(1, "servers"),
   order: Schema.Literals(["fifo", "unordered"]).annotate({
-    description: "whether messages from one process to another arrive in their order",
+    description: "whether the channels between processes are FIFO",
   }),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** A server asks its peers, and takes them to know nothing. */
+/** A server queries its peers, but ignores their values. */
 const answersIgnored = (given: Constants): Model<any> =>
   linearizableRegister(given, (self, servers) => {
     const server = linearizableRegisterServer(self, servers)
@@ -41,10 +41,10 @@ export const linearizableRegisterSuite: Suite = suite({
   name: "stateright/linearizable-register",
   page: linearizableRegisterPage,
   aliases: ["linearizable-register"],
-  description: "Clients write and read a register that servers keep without consensus",
+  description: "Clients write and read a register that servers replicate without consensus",
   source: "the public example linearizable-register.rs of Stateright",
   constants,
-  unreachable: { "s3 receives Put": "of two clients, the first writes at s1 and the second at s2" },
+  unreachable: { "s3 receives Put": "there are only two clients, which write at s1 and s2" },
   configurations: [
     holds("2-servers", { clients: 2, servers: 2, order: "unordered" }, linearizableRegister, 544),
     {

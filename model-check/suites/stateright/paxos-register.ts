@@ -1,5 +1,5 @@
 /**
- * Single-decree Paxos behind a register: the counts that Stateright reports for `paxos`, and two ways to break it.
+ * The suite for single-decree Paxos behind a register, with Stateright's counts for `paxos`, and two seeded bugs.
  *
  * @module
  */
@@ -14,7 +14,7 @@ const constants = { clients: atLeast(1, "clients") }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** A leader proposes its own client's write, whatever other servers have accepted. */
+/** A leader proposes its own client's write, regardless of what other servers have accepted. */
 const acceptedIgnored = ({ clients }: Constants): Model<any> =>
   paxosRegister({ clients }, (self) => {
     const server = registerServer(self)
@@ -47,7 +47,7 @@ export const paxosRegisterSuite: Suite = suite({
   name: "stateright/paxos-register",
   page: paxosRegisterPage,
   aliases: ["paxos-register"],
-  description: "Clients write and read a register that three servers keep by Paxos",
+  description: "Clients write and read a register that three servers replicate with Paxos",
   source: "the public example paxos.rs of Stateright",
   constants,
   configurations: [

@@ -1,6 +1,6 @@
 /**
- * Atomic commitment: the states that TLC reports for `ACP_SB` and `ACP_NB`. With a simple broadcast some wait for ever; with a reliable one nobody does,
- * unless somebody decides before he passes on what he was told.
+ * The suite for atomic commitment, with TLC's counts for `ACP_SB` and `ACP_NB`. A simple broadcast can block. A
+ * reliable one cannot, but it is safe only if participants forward the decision before they decide.
  *
  * @module
  */
@@ -10,16 +10,16 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { acpPage } from "./acp/page.ts"
 
-/** The simple broadcast, of which it is claimed that all who live decide. */
+/** The simple broadcast, checked for the property that every live participant decides. */
 const blocking = (constants: ACPConstants): Model<ACP> =>
   variant(ACP_SB(constants), "ACP_SB, with AC5", () => ({
     properties: { AC5: ACP_NB(constants).properties["AC5"] as Property },
   }))
 
-/** The simple broadcast, of which it is claimed that a decision is reached where nobody has died yet. */
+/** The simple broadcast, checked for the property that a state without crashes leads to a decision. */
 const dyingLater = (constants: ACPConstants): Model<ACP> => {
   const P = names("p", constants.participants)
-  return variant(ACP_SB(constants), "ACP_SB, while nobody has died", ({ leadsTo }) => ({
+  return variant(ACP_SB(constants), "ACP_SB, while no process has crashed", ({ leadsTo }) => ({
     properties: {
       DecisionReachedNoFault: leadsTo(
         (s) => P.every((i) => s.alive[i]),

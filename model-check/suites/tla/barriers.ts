@@ -1,5 +1,5 @@
 /**
- * Barriers: the counts that TLC reports for `Barriers` and `Barrier`; and processes that do not wait where they must.
+ * The suite for barriers, with TLC's counts for `Barriers` and `Barrier`, and two seeded bugs.
  *
  * @module
  */
@@ -14,15 +14,15 @@ interface Constants {
   readonly processes: number
 }
 
-/** Who comes to the first critical section does not wait until it is free. */
+/** A process enters the first critical section without waiting for the lock. */
 const unlocked = ({ processes }: Constants): Model<Barriers> =>
-  variant(Barriers({ processes }), "Barriers, whose first lock nobody waits for", ({ action }) => ({
+  variant(Barriers({ processes }), "Barriers, without waiting for the first lock", ({ action }) => ({
     actions: {
       a1: action({ p: range(1, processes) }, (s, { p }) => s.pc[p] === "a1" && { free: false, pc: { [p]: "a2" } }),
     },
   }))
 
-/** Who comes to the first gate goes through. */
+/** A process passes the first gate without waiting. */
 const ungated = ({ processes }: Constants): Model<Barriers> =>
   variant(Barriers({ processes }), "Barriers, whose first gate is always open", ({ action }) => ({
     actions: { a6: action({ p: range(1, processes) }, (s, { p }) => s.pc[p] === "a6" && { pc: { [p]: "a7" } }) },
@@ -32,7 +32,7 @@ const ungated = ({ processes }: Constants): Model<Barriers> =>
 export const barriersSuite: Suite = suite({
   name: "tla/barriers",
   page: barriersPage,
-  description: "Processes that wait for each other, again and again",
+  description: "A reusable synchronization barrier, built from semaphores",
   source: "specifications Barrier and Barriers",
   constants: { processes: atLeast(1, "processes") },
   configurations: [

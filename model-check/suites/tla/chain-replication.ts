@@ -1,5 +1,5 @@
 /**
- * Chain replication without failures: the counts that TLC reports for `CR`; and a chain whose head answers reads.
+ * The suite for chain replication without failures, with TLC's counts for `CR`, and a seeded bug.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { chainReplicationPage } from "./chain-replication/page.ts"
 
-/** The head reads what the tail does not have yet. */
+/** The head serves reads, and can return a value that the tail does not have yet. */
 const headReads = (constants: CRConstants): Model<CR> =>
   variant(CR(constants), "CR, whose head reads", ({ action }) => ({
     actions: {
@@ -24,16 +24,16 @@ const headReads = (constants: CRConstants): Model<CR> =>
 export const chainReplicationSpecificationSuite: Suite = suite({
   name: "tla/chain-replication",
   page: chainReplicationPage,
-  description: "A chain of servers looks like one, while none fails",
+  description: "Chain replication without failures refines a single server",
   source: "specification CR of the course COL862 (IIT Delhi)",
   constants: {
     servers: atLeast(1, "servers in the chain"),
     values: atLeast(1, "values"),
-    reads: atLeast(0, "reads, each of which is asked for any number of times"),
-    writes: atLeast(0, "writes, each of which is asked for any number of times"),
+    reads: atLeast(0, "reads, each of which can be issued any number of times"),
+    writes: atLeast(0, "writes, each of which can be issued any number of times"),
   },
   configurations: [
-    // TLC reports 422 states on 15 levels: it does not count the 596 that are outside of the constraint.
+    // TLC reports 422 states on 15 levels, because it does not count the 596 that violate the constraint.
     holds("2-servers", { servers: 2, values: 2, reads: 1, writes: 1 }, CR, 1018, 1955, 16),
     violated("sabotage-head-reads", { servers: 2, values: 2, reads: 1, writes: 1 }, headReads, "oneServer", 2),
   ],

@@ -1,5 +1,5 @@
 /**
- * Consensus: the counts that TLC reports for `Consensus`, and a choice that is made again.
+ * The suite for consensus, with TLC's counts for `Consensus`, and a seeded bug.
  *
  * @module
  */
@@ -10,11 +10,11 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { consensusPage } from "./consensus/page.ts"
 
-const constants = { values: atLeast(1, "values to choose from") }
+const constants = { values: atLeast(1, "values that can be chosen") }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** A value replaces the one chosen before: the invariant holds, and yet this is no consensus. */
+/** A new value replaces the chosen one. The invariant still holds, but this is not consensus. */
 const choosesAgain = ({ values }: Constants): Model<Consensus> =>
   variant(Consensus({ values }), "Consensus, choosing again", ({ action, refines }) => ({
     actions: { choose: action({ v: names("v", values) }, (_, { v }) => ({ chosen: [v] })) },
@@ -26,7 +26,7 @@ export const consensusSuite: Suite = suite({
   name: "tla/consensus",
   page: consensusPage,
   aliases: ["consensus"],
-  description: "What a consensus algorithm must achieve",
+  description: "The abstract specification of consensus",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Consensus",
   constants,
   configurations: [

@@ -1,5 +1,5 @@
 /**
- * Dining philosophers: the counts that TLC reports for `DiningPhilosophersPCal`; and philosophers who keep their forks.
+ * The suite for the dining philosophers, with TLC's counts for `DiningPhilosophersPCal`, and a seeded bug.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { diningPhilosophersPage } from "./dining-philosophers/page.ts"
 
-/** Eating leaves the forks clean, so nobody hands them on. */
+/** Eating leaves the forks clean, so they are never handed over. */
 const greedy = ({ philosophers }: { readonly philosophers: number }): Model<DiningPhilosophers> =>
   variant(DiningPhilosophers({ philosophers }), "DiningPhilosophers, who keep clean forks", ({ action }) => ({
     actions: {
@@ -27,9 +27,9 @@ const greedy = ({ philosophers }: { readonly philosophers: number }): Model<Dini
 export const diningPhilosophersSuite: Suite = suite({
   name: "tla/dining-philosophers",
   page: diningPhilosophersPage,
-  description: "Neighbours who share forks, and hand them on",
+  description: "The Chandy–Misra solution of the dining philosophers problem",
   source: "Chandy and Misra, The Drinking Philosophers Problem (1984); specification DiningPhilosophersPCal",
-  constants: { philosophers: atLeast(3, "philosophers, and forks") },
+  constants: { philosophers: atLeast(3, "philosophers, and as many forks") },
   configurations: [
     holds("5-philosophers", { philosophers: 5 }, DiningPhilosophers, 67, 336, 29),
     violated("sabotage-clean-forks", { philosophers: 3 }, greedy, "NobodyStarves", 7),

@@ -1,5 +1,6 @@
 /**
- * A replicated log whose lag is bounded: it grows for ever, and its copies need never be the same, as TLC finds.
+ * The suite for a replicated log with bounded lag. As TLC finds, the log grows forever, but its copies need never be
+ * equal.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { distributedReplicatedLogPage } from "./distributed-replicated-log/page.ts"
 
-/** What is true of the log. */
+/** The log with the properties that hold. */
 const growing = (constants: DistributedReplicatedLogConstants): Model<DistributedReplicatedLog> => {
   const log = DistributedReplicatedLog(constants)
   const { AllExtending, BoundedLag } = log.properties as { readonly [name: string]: Property }
@@ -21,7 +22,7 @@ const growing = (constants: DistributedReplicatedLogConstants): Model<Distribute
   }))
 }
 
-/** Nobody need copy what he does not have. */
+/** Copying is not fair, so a server need never catch up. */
 const lazy = (constants: DistributedReplicatedLogConstants): Model<DistributedReplicatedLog> => {
   const log = growing(constants)
   const { fairness: _, ...Copy } = log.actions["Copy"] as Action<any, any>
@@ -32,12 +33,12 @@ const lazy = (constants: DistributedReplicatedLogConstants): Model<DistributedRe
 export const distributedReplicatedLogSuite: Suite = suite({
   name: "tla/distributed-replicated-log",
   page: distributedReplicatedLogPage,
-  description: "Logs that grow for ever, and of which none falls far behind",
+  description: "Replicated logs that grow forever with bounded lag",
   source: "specifications DistributedReplicatedLog and MCDistributedReplicatedLog",
   constants: {
     servers: atLeast(2, "servers"),
     values: atLeast(1, "values"),
-    lag: atLeast(1, "by how many entries two logs may differ"),
+    lag: atLeast(1, "the maximum difference between the lengths of two logs"),
   },
   configurations: [
     violated("never-in-sync-3", { servers: 3, values: 1, lag: 3 }, DistributedReplicatedLog, "InSync", 7),

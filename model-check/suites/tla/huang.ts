@@ -1,5 +1,5 @@
 /**
- * Huang's termination detection; and weights that are kept where they must be sent.
+ * The suite for Huang's termination detection, with two seeded bugs.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { huangPage } from "./huang/page.ts"
 
 type Constants = Parameters<typeof Huang>[0]
 
-/** Who has nothing left to do keeps its weight, so the leader waits for it for ever. */
+/** An idle process keeps its weight, so the leader waits forever. */
 const keeping = (constants: Constants): Model<Huang> =>
   variant(Huang(constants), "Huang, whose idle processes keep their weight", ({ action }) => ({
     actions: {
@@ -22,7 +22,7 @@ const keeping = (constants: Constants): Model<Huang> =>
     },
   }))
 
-/** Work is sent without a weight, so the leader does not know of it. */
+/** Work is sent without a weight, so the leader does not account for it. */
 const weightless = (constants: Constants): Model<Huang> =>
   variant(Huang(constants), "Huang, whose work has no weight", ({ action }) => ({
     actions: {
@@ -37,7 +37,7 @@ const weightless = (constants: Constants): Model<Huang> =>
 export const huangSuite: Suite = suite({
   name: "tla/huang",
   page: huangPage,
-  description: "How a leader finds out that nobody works any more",
+  description: "Termination detection by weight throwing",
   source: "Huang, Detecting termination of distributed computations by external agents (1989); specification Huang",
   constants: {
     processes: atLeast(1, "processes besides the leader"),

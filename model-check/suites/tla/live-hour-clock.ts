@@ -1,5 +1,5 @@
 /**
- * A clock that goes on: the counts that TLC reports for `LiveHourClock`; and one that may stop.
+ * The suite for the live hour clock, with TLC's counts for `LiveHourClock`, and a variant without fairness.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { liveHourClockPage } from "./live-hour-clock/page.ts"
 
-/** Nobody promises that it ticks. */
+/** The clock without its fairness assumption. */
 const stopping = (): Model<LiveHourClock> =>
   variant(LiveHourClock(), "LiveHourClock, which may stop", ({ action }) => ({
     actions: { HCnxt: action((s) => ({ hr: s.hr === 12 ? 1 : s.hr + 1 })) },
@@ -18,7 +18,7 @@ const stopping = (): Model<LiveHourClock> =>
 export const liveHourClockSuite: Suite = suite({
   name: "tla/live-hour-clock",
   page: liveHourClockPage,
-  description: "The smallest specification of something that never ends",
+  description: "The smallest specification with a liveness property",
   source: "Lamport, Specifying Systems (2002), chapter 8; specification LiveHourClock",
   constants: {},
   configurations: [

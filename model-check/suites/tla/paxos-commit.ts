@@ -1,5 +1,5 @@
 /**
- * Paxos Commit: the counts that TLC reports for `PaxosCommit`, and two ways to break it.
+ * The suite for Paxos Commit, with TLC's counts for `PaxosCommit`, and two seeded bugs.
  *
  * @module
  */
@@ -59,7 +59,7 @@ export const paxosCommitSuite: Suite = suite({
   name: "tla/paxos-commit",
   page: paxosCommitPage,
   aliases: ["paxos-commit"],
-  description: "Atomic commitment by one Paxos instance per resource manager",
+  description: "Atomic commitment with one Paxos instance per resource manager",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 4; specification PaxosCommit",
   constants,
   configurations: [

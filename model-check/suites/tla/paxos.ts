@@ -1,5 +1,5 @@
 /**
- * Paxos: the counts that TLC reports for `Paxos`, and five ways to break it.
+ * The suite for Paxos, with TLC's counts for `Paxos`, and five seeded bugs.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { paxosPage } from "./paxos/page.ts"
 
-/** Only agreement: the inductive invariant notices earlier that something is wrong. */
+/** Checks only agreement, because the inductive invariant would be violated first. */
 const agreement = ({ properties }: Model<Paxos>) => ({
   agreement: properties["agreement"] as Model<Paxos>["properties"][string],
 })
@@ -38,7 +38,7 @@ const twoValues = (constants: ConsensusConstants): Model<Paxos> => {
   }))
 }
 
-/** A leader goes on as soon as one acceptor has answered. */
+/** A leader starts phase 2 after one promise. */
 const noQuorum = (constants: ConsensusConstants): Model<Paxos> => {
   const { Acceptor, Ballot, Value } = domains(constants)
   const model = Paxos(constants)
@@ -57,7 +57,7 @@ const noQuorum = (constants: ConsensusConstants): Model<Paxos> => {
   }))
 }
 
-/** A leader proposes what it likes, whatever votes are reported. */
+/** A leader proposes any value, regardless of the reported votes. */
 const votesIgnored = (constants: ConsensusConstants): Model<Paxos> => {
   const { Ballot, Quorums, Value } = domains(constants)
   const model = Paxos(constants)
@@ -76,7 +76,7 @@ const votesIgnored = (constants: ConsensusConstants): Model<Paxos> => {
   }))
 }
 
-/** An acceptor answers a leader, but does not remember that it has joined the ballot. */
+/** An acceptor sends a promise, but does not record it. */
 const promiseForgotten = (constants: ConsensusConstants): Model<Paxos> => {
   const { Acceptor, Ballot } = domains(constants)
   const model = Paxos(constants)
@@ -102,13 +102,13 @@ const disjointQuorums = (constants: ConsensusConstants): Model<Paxos> => {
 
 const constants = {
   acceptors: atLeast(1, "acceptors"),
-  values: atLeast(1, "values to choose from"),
+  values: atLeast(1, "values that can be chosen"),
   ballots: atLeast(1, "ballots, numbered from 0"),
 }
 
 const sabotaged = { acceptors: 3, values: 2, ballots: 2 }
 
-/** Of each ballot, which acceptors have voted for which value. */
+/** For each ballot, which acceptors have voted for which value. */
 const votes = (s: State<Paxos>): object => {
   const cast = s.messages.where({ _tag: "2b" })
   const byValue = (bal: number) => Object.groupBy(cast.filter((vote) => vote.bal === bal), ({ val }) => val)

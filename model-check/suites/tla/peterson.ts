@@ -1,6 +1,6 @@
 /**
- * Peterson's algorithm: the counts that TLC reports for `Peterson`, and two ways to break it: its two writes in the wrong order, and
- * no `turn`.
+ * The suite for Peterson's algorithm, with TLC's counts for `Peterson`, and two seeded bugs: swapped writes, and no
+ * `turn`.
  *
  * @module
  */
@@ -10,12 +10,12 @@ import { type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { petersonPage } from "./peterson/page.ts"
 
-/** Only mutual exclusion: the other invariants speak of the labels' usual meaning. */
+/** Checks only mutual exclusion, because the other invariants depend on the usual meaning of the labels. */
 const mutualExclusion = ({ properties }: Model<Peterson>) => ({
   mutualExclusion: properties["mutualExclusion"] as Model<Peterson>["properties"][string],
 })
 
-/** A process lets the other go first, and only then raises its flag. */
+/** A process gives away the turn before it sets its flag. */
 const turnFirst = (): Model<Peterson> =>
   variant(Peterson(), "Peterson, giving way before raising the flag", ({ action }) => ({
     actions: {
@@ -25,7 +25,7 @@ const turnFirst = (): Model<Peterson> =>
     properties: mutualExclusion(Peterson()),
   }))
 
-/** A process waits for the other's flag alone: both wait forever. */
+/** A process waits only for the other's flag, so both can wait forever. */
 const flagsOnly = (): Model<Peterson> =>
   variant(Peterson(), "Peterson, waiting for the flag alone", ({ action, deadlockFree }) => ({
     actions: {

@@ -1,5 +1,5 @@
 /**
- * Prisoners and two switches: the counts that TLC reports for `Prisoners`; and a warden who forgets somebody.
+ * The suite for the prisoners and two switches, with TLC's counts for `Prisoners`, and a variant with an unfair warden.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { prisonersPage } from "./prisoners/page.ts"
 
-/** Each prisoner but the counter may be forgotten. */
+/** Only the counter's visits are fair. */
 const forgetting = (constants: { readonly prisoners: number }): Model<Prisoners> =>
   variant(Prisoners(constants), "Prisoners, of whom some may be forgotten", ({ action }) => ({
     actions: {
@@ -27,7 +27,7 @@ const forgetting = (constants: { readonly prisoners: number }): Model<Prisoners>
 export const prisonersSuite: Suite = suite({
   name: "tla/prisoners",
   page: prisonersPage,
-  description: "A puzzle about what happens in the end",
+  description: "A puzzle whose solution is a liveness property",
   source: "specification Prisoners",
   constants: { prisoners: atLeast(2, "prisoners, of whom one counts") },
   configurations: [

@@ -1,5 +1,6 @@
 /**
- * A simple allocator: the counts that TLC reports for `SimpleAllocator`; and one that is only weakly fair, with which a client starves.
+ * The suite for a simple allocator, with TLC's counts for `SimpleAllocator`, and a weakly fair variant in which a
+ * client starves.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import { simpleAllocatorPage } from "./simple-allocator/page.ts"
 
 type Constants = Parameters<typeof SimpleAllocator>[0]
 
-/** Who could be served only now and then may never be. */
+/** With weak fairness, a client whose resources are free only intermittently may never obtain them. */
 const weak = (constants: Constants): Model<SimpleAllocator> => {
   const allocator = SimpleAllocator(constants)
   return variant(allocator, "SimpleAllocator, weakly fair", () => ({
@@ -25,7 +26,7 @@ const weak = (constants: Constants): Model<SimpleAllocator> => {
 export const simpleAllocatorSuite: Suite = suite({
   name: "tla/simple-allocator",
   page: simpleAllocatorPage,
-  description: "Clients that share resources, and why that takes strong fairness",
+  description: "A resource allocator that needs strong fairness",
   source: "Merz, specification SimpleAllocator",
   constants: { clients: atLeast(1, "clients"), resources: atLeast(1, "resources") },
   configurations: [

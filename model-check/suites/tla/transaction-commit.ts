@@ -1,5 +1,5 @@
 /**
- * Transaction commit: the counts that TLC reports for `TCommit`, and one way to break it.
+ * The suite for transaction commit, with TLC's counts for `TCommit`, and a seeded bug.
  *
  * @module
  */
@@ -14,7 +14,7 @@ const constants = { rms: atLeast(1, "resource managers") }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** An RM decides to commit without looking at the others. */
+/** An RM commits without checking the others. */
 const hasty = ({ rms }: Constants) =>
   variant(TCommit({ rms }), "TCommit, committing alone", ({ action }) => ({
     actions: {
@@ -30,7 +30,7 @@ export const transactionCommitSuite: Suite = suite({
   name: "tla/transaction-commit",
   page: transactionCommitPage,
   aliases: ["transaction-commit"],
-  description: "What an atomic commitment protocol must achieve",
+  description: "The abstract specification of atomic commitment",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 2; specification TCommit",
   constants,
   configurations: [

@@ -1,5 +1,6 @@
 /**
- * Two-phase commit with a backup transaction manager: the counts that TLC reports for `2PCwithBTM`, and one way to break it.
+ * The suite for two-phase commit with a backup transaction manager, with TLC's counts for `2PCwithBTM`, and a seeded
+ * bug.
  *
  * @module
  */
@@ -10,9 +11,9 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { twoPhaseBackupPage } from "./two-phase-backup/page.ts"
 
-/** The backup aborts as soon as somebody has, and does not look for somebody who has committed. */
+/** The backup aborts as soon as an RM has aborted or failed, without checking whether another has committed. */
 const abortsBlindly = (constants: TwoPCwithBTMConstants): Model<TwoPCwithBTM> =>
-  variant(TwoPCwithBTM(constants), "2PCwithBTM, aborting although somebody has committed", ({ action }) => ({
+  variant(TwoPCwithBTM(constants), "2PCwithBTM, aborting although an RM has committed", ({ action }) => ({
     actions: {
       btmDecideAbort: action(
         { witness: names("rm", constants.rms) },

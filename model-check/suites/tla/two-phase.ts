@@ -1,5 +1,5 @@
 /**
- * Two-phase commit: the counts that TLC reports for `TwoPhase`, and four ways to break it.
+ * The suite for two-phase commit, with TLC's counts for `TwoPhase`, and four seeded bugs.
  *
  * @module
  */
@@ -14,7 +14,7 @@ const constants = { rms: atLeast(1, "resource managers") }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Only the invariant: the refinement would be violated earlier, by a step that is merely premature. */
+/** Checks only the invariant, because a step that is merely premature would violate the refinement first. */
 const consistent = ({ properties }: Model<TwoPhase>) => ({
   consistent: properties["consistent"] as Model<TwoPhase>["properties"][string],
 })
@@ -36,7 +36,7 @@ const commitsOneMissing = ({ rms }: Constants): Model<TwoPhase> => {
   }))
 }
 
-/** A prepared RM still aborts on its own. */
+/** A prepared RM aborts unilaterally. */
 const abortsAfterPreparing = ({ rms }: Constants): Model<TwoPhase> => {
   const model = TwoPhase({ rms })
   return variant(model, "TwoPhase, an RM aborting on its own after preparing", ({ action }) => ({
@@ -62,7 +62,7 @@ const abortsAfterCommitting = ({ rms }: Constants): Model<TwoPhase> => {
   }))
 }
 
-/** An RM commits when it hears that the TM has aborted. */
+/** An RM commits when it receives `Abort`. */
 const misreadsAbort = ({ rms }: Constants): Model<TwoPhase> =>
   variant(TwoPhase({ rms }), "TwoPhase, an RM taking abort for commit", ({ action }) => ({
     actions: {

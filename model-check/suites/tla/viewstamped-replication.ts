@@ -1,5 +1,5 @@
 /**
- * View changes of Viewstamped Replication: the counts that TLC reports for `VR_INC_RESEND`; and ways to break it.
+ * The suite for view changes in Viewstamped Replication, with TLC's counts for `VR_INC_RESEND`, and seeded bugs.
  *
  * @module
  */
@@ -9,11 +9,14 @@ import { holds, type Suite, suite, violated } from "../../suite-definition/suite
 import { atLeast } from "../constants.ts"
 import { viewstampedReplicationSpecificationPage } from "./viewstamped-replication/page.ts"
 
-/** The last replica begins each view change, the second one before the first replica has heard of any: so it has to say again what was not understood. */
+/**
+ * The last replica starts every view change, and starts the second before the first replica has learned of any, so it
+ * must resend its message.
+ */
 const beginsEarly = (constants: VRConstants): Model<VR_INC_RESEND> => {
   const model = VR_INC_RESEND(constants)
   const timer = model.actions["TimerSendSVC"]!
-  return variant(model, `${model.name}, whose last replica begins early`, () => ({
+  return variant(model, `${model.name}, whose last replica starts early`, () => ({
     actions: {
       TimerSendSVC: {
         ...timer,
@@ -23,7 +26,7 @@ const beginsEarly = (constants: VRConstants): Model<VR_INC_RESEND> => {
   }))
 }
 
-/** The first primary acknowledges what it alone has. */
+/** The first primary acknowledges an operation that only it has. */
 const alone = (constants: VRConstants): Model<VR_INC_RESEND> =>
   variant(VR_INC_RESEND(constants), "VR_INC_RESEND, whose primary does not wait", ({ action }) => ({
     actions: {
@@ -35,9 +38,9 @@ const alone = (constants: VRConstants): Model<VR_INC_RESEND> =>
     },
   }))
 
-/** Nobody leaves a view because somebody else has. */
+/** Replicas ignore the view changes that others start. */
 const unheard = (constants: VRConstants): Model<VR_INC_RESEND> =>
-  variant(VR_INC_RESEND(constants), "VR_INC_RESEND, where nobody follows", ({ action }) => ({
+  variant(VR_INC_RESEND(constants), "VR_INC_RESEND, where no replica follows", ({ action }) => ({
     actions: { ReceiveHigherSVC: action(() => false) },
   }))
 
@@ -47,13 +50,13 @@ const base = { replicas: 3, values: 1, startViewOnTimerLimit: 1 }
 export const viewstampedReplicationSpecificationSuite: Suite = suite({
   name: "tla/viewstamped-replication",
   page: viewstampedReplicationSpecificationPage,
-  description: "Replicas of Viewstamped Replication that change the primary when it is silent",
+  description: "View changes in Viewstamped Replication, which replace a silent primary",
   source:
-    "specification VR_INC_RESEND by Jack Vanlightly, after Liskov and Cowling, Viewstamped Replication Revisited (2012)",
+    "specification VR_INC_RESEND by Jack Vanlightly, following Liskov and Cowling, Viewstamped Replication Revisited (2012)",
   constants: {
     replicas: atLeast(1, "replicas"),
-    values: atLeast(0, "values that clients ask for"),
-    startViewOnTimerLimit: atLeast(0, "how often replicas begin a view change by themselves"),
+    values: atLeast(0, "values that clients request"),
+    startViewOnTimerLimit: atLeast(0, "the maximum number of view changes that timers start"),
   },
   configurations: [
     holds("3-replicas", base, VR_INC_RESEND, 52635, 135162, 24),

@@ -1,5 +1,5 @@
 /**
- * Voting: the counts that TLC reports for `Voting`, and quorums that do not intersect.
+ * The suite for voting, with TLC's counts for `Voting`, and quorums that do not intersect.
  *
  * @module
  */
@@ -15,7 +15,7 @@ const anyQuorum = (constants: ConsensusConstants): Model<Voting> =>
 
 const constants = {
   acceptors: atLeast(1, "acceptors"),
-  values: atLeast(1, "values to choose from"),
+  values: atLeast(1, "values that can be chosen"),
   ballots: atLeast(1, "ballots, numbered from 0"),
 }
 
@@ -24,7 +24,7 @@ export const votingSuite: Suite = suite({
   name: "tla/voting",
   page: votingPage,
   aliases: ["voting"],
-  description: "The idea of Paxos, without messages",
+  description: "The abstract algorithm behind Paxos, without messages",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Voting",
   constants,
   configurations: [

@@ -1,6 +1,6 @@
 /**
- * What many a page calls Paxos: one round, in which all voters must agree. It is safe, and it is stuck after one crash, or when two propose. So it is after the repairs
- * that come to mind, or it is no longer safe.
+ * The suite for what many tutorials call Paxos: one round in which all voters must agree. It is safe, but blocks after
+ * one crash or with two proposers. The obvious fixes either still block or are unsafe.
  *
  * @module
  */
@@ -34,16 +34,16 @@ const constants = { proposers: atLeast(1, "proposers"), voters: atLeast(1, "vote
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What is taught, and what goes wrong: nothing, unless given. */
+/** The tutorial's rules and the faults. Default: no faults. */
 interface Circumstances extends Timing {
-  /** How many voters must agree: all, unless given. */
+  /** The quorums. Default: all voters. */
   readonly quorums?: (voters: ReadonlyArray<string>) => QuorumSystem
   readonly changes?: boolean
   readonly network?: Network
   readonly faults?: Faults
 }
 
-/** All votes that each voter has cast. There are no ballots, so they are all in the same one. */
+/** All votes that each voter has cast. There are no ballots, so they are recorded in ballot 0. */
 const votesCast = (voters: ReadonlyArray<string>) =>
   ghost({
     of: voters,
@@ -77,7 +77,7 @@ const safety: Claims = (system, { proposers, voters }, { quorums = unanimous }) 
     quorums: quorums(names("a", voters)).phase2,
   })
 
-/** In the end every proposer knows the decision, or at least one does. */
+/** Eventually every proposer knows the decision (`decides`), or at least one does (`isDecided`). */
 const decided: Claims = (system, { proposers }) => ({
   decides: decides(system, names("p", proposers)),
   isDecided: system.eventually(({ decided }) => names("p", proposers).some((p) => decided[p] !== null)),
@@ -85,7 +85,7 @@ const decided: Claims = (system, { proposers }) => ({
 
 const { broken, claiming, violating } = claims(consensus, [safety, decided], {})
 
-/** Messages are late, repeated or lost, any number of them; and everybody may crash, again and again. */
+/** Any number of messages can be delayed, duplicated or lost, and every process can crash repeatedly. */
 const anything: Circumstances = {
   network: unordered({ duplication: "unbounded" }),
   faults: { crashRecovery: "unbounded" },
@@ -102,13 +102,12 @@ export const tutorialConsensusSuite: Suite = suite({
   name: "tutorials/paxos",
   page: tutorialConsensusPage,
   aliases: [],
-  description:
-    "What many a page calls Paxos: one round in which all voters must agree, and the repairs that come to mind",
-  source: "what such pages have in common, and Lamport, Paxos made simple (2001), section 2",
+  description: "The unanimous one-round vote that many tutorials call Paxos, and its obvious fixes",
+  source: "common tutorial code, and Lamport, Paxos made simple (2001), section 2",
   constants,
   unreachable: {
-    "p1 receives Refused": "a proposer that is refused can do nothing about it",
-    "p2 receives Refused": "a proposer that is refused can do nothing about it",
+    "p1 receives Refused": "a proposer ignores a rejection, since it cannot retry",
+    "p2 receives Refused": "a proposer ignores a rejection, since it cannot retry",
   },
   configurations: [
     holds("safe", two, claiming(anything, safety), 2160, 18817, 11),
@@ -123,13 +122,13 @@ export const tutorialConsensusSuite: Suite = suite({
     ),
     violating("voter-stops", alone, "decides", 5, { faults: stopping }),
     violating("two-proposers", two, "isDecided", 8, {}),
-    // A majority is enough: so one voter may stop.
+    // A majority suffices, so one voter can crash.
     holds("majority-stops", alone, claiming({ quorums: majority, faults: stopping }, safety, decided), 66, 150, 8),
     holds("majority-safe", majorityOf, claiming({ quorums: majority }, safety), 2305, 8329, 13),
     violating("majority-never-learns", majorityOf, "decides", 12, { quorums: majority }),
-    // Voters accept each value that comes.
+    // Voters accept every value that they receive.
     violating("votes-change", majorityOf, "agreement", 8, { quorums: majority, changes: true }),
-    // Voters keep their votes in memory, as on most pages.
+    // Voters do not persist their votes, as in most tutorials.
     broken("votes-in-memory", two, "agreement", 12, "a", { forgets: ["vote"] }, {
       faults: { crashRecovery: { total: 2, of: ["a1", "a2"] } },
     }),

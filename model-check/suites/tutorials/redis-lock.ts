@@ -1,6 +1,5 @@
 /**
- * The Redis lock as it is commonly taught, and after each repair: four ways to break it, one behind the
- * other.
+ * The suite for the Redis lock of tutorials, with its successive bugs and their fixes.
  *
  * @module
  */
@@ -16,24 +15,24 @@ import { tutorialLockPage } from "./redis-lock/page.ts"
 const constants = {
   clients: atLeast(2, "clients"),
   lease: atLeast(1, "ticks after which the key expires"),
-  work: atLeast(0, "ticks that a client needs with the lock"),
+  work: atLeast(0, "ticks for which a client needs the lock"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What is taught, and what goes wrong: nothing, after all repairs, unless given. */
+/** The tutorial's rules and the faults. Default: all fixes, and no faults. */
 interface Circumstances extends Timing {
   readonly rules?: TutorialLockRules
   readonly faults?: Faults
 }
 
-/** A message takes at most one tick, and all clocks are right. */
+/** A message takes at most one tick, and all clocks are exact. */
 const locks = (constants: Constants, { faults = {}, rules = { set: "ifAbsent", del: "ifOwner" } }: Circumstances) =>
   withReleases(
     tutorialLock({ ...constants, rules, network: unordered({ delay: { min: 0, max: 1 } }), clock: {}, faults }),
   )
 
-/** Whoever has asked for something is answered. */
+/** Every request gets a response. */
 const answered = (system: ReturnType<typeof locks>, { clients }: Constants) => ({
   answered: system.always(
     { client: names("c", clients) },
@@ -45,7 +44,7 @@ const answered = (system: ReturnType<typeof locks>, { clients }: Constants) => (
 
 const { claiming, violating } = claims(locks, [mutualExclusion, { onlyTheOwnerReleases }], {})
 
-/** Every client is done before its lease ends. */
+/** Every client finishes before its lease expires. */
 const inTime = claiming({}, mutualExclusion, { onlyTheOwnerReleases }, answered)
 
 const base = { clients: 2, lease: 3, work: 1 }
@@ -55,20 +54,20 @@ export const tutorialLockSuite: Suite = suite({
   name: "tutorials/redis-lock",
   page: tutorialLockPage,
   aliases: ["redis-lock"],
-  description: "The Redis lock as it is commonly taught, with SET and DEL, and after each repair",
-  source: "the page of the command SET of Redis, and Kleppmann, How to do distributed locking (2016)",
+  description: "The Redis lock of tutorials, with SET and DEL, and the fixes of its bugs",
+  source: "the Redis documentation of the command SET, and Kleppmann, How to do distributed locking (2016)",
   constants,
   configurations: [
     holds("in-time-2", base, inTime, 205, 445, 16),
-    // With `NX`, and nobody looks at the answer: a client that is told no goes on.
+    // The client uses `NX` but ignores the response, so it proceeds after a rejection.
     violating("answer-ignored", base, "exclusive", 6, { rules: { answer: "ignored", set: "ifAbsent", del: "always" } }),
-    // As taught: `SET` without `NX`.
+    // The tutorial's version: `SET` without `NX`.
     violating("set-overwrites", base, "exclusive", 6, { rules: { set: "always", del: "always" } }),
-    // With `NX`, and a `DEL` that does not compare: it arrives when the key has expired, and deletes what another has set meanwhile.
+    // `DEL` does not compare the value. It arrives after the key has expired, and deletes the key of the next holder.
     violating("deletes-anothers", base, "onlyTheOwnerReleases", 11, { rules: { set: "ifAbsent", del: "always" } }),
-    // All repairs, and a client is paused until its lease has ended.
+    // With all fixes, a client is paused until its lease has expired.
     violating("does-not-notice", base, "exclusive", 11, { faults: { pause: 1 } }),
-    // All repairs, and nobody is paused: a client just needs longer than the lease lasts.
+    // With all fixes and no pause, a client's work simply outlasts its lease.
     violating("needs-longer", { ...base, work: 2 }, "exclusive", 10, {}),
   ],
 })

@@ -1,6 +1,5 @@
 /**
- * The load balancer as it is commonly taught, and after each of the repairs that are taught next: three ways to break it, one behind the
- * other.
+ * The suite for the load balancer of tutorials, with three successive bugs and their fixes.
  *
  * @module
  */
@@ -41,24 +40,24 @@ const among = <S extends Membership, C>(
     window: "itself",
   })
 
-/** All repairs: those that are not healthy are passed over, and the turn is a place in a list that stays the same. */
+/** All fixes: the balancer rotates through a fixed list, and skips unhealthy backends. */
 const inTurn = (constants: Constants): Model<any> => {
   const balanced = among(constants, roundRobin, ["fail", "die"])
   return balanced.model({ ...chosenWell(balanced), evenly: evenly(balanced) })
 }
 
-/** As taught under the name of round robin: `servers[Math.floor(Math.random() * servers.length)]`. */
+/** Random selection under the name of round robin: `servers[Math.floor(Math.random() * servers.length)]`. */
 const random = (constants: Constants): Model<any> => {
   const balanced = among(constants, {
     ...uniformRandom,
-    name: "a round robin that throws dice",
+    name: "a round robin that chooses randomly",
     chances: ({ members }) => equallyLikely(members),
     choose: (state, _, choice) => ({ state, backend: choice }),
   }, [])
   return balanced.model({ evenly: evenly(balanced) })
 }
 
-/** The same with a counter, `servers[i++ % servers.length]`: whether a server is alive is not asked. */
+/** A counter without a health check: `servers[i++ % servers.length]`. */
 const noHealthCheck = (constants: Constants): Model<any> => {
   const balancer: Turns = {
     ...roundRobin,
@@ -73,8 +72,8 @@ const noHealthCheck = (constants: Constants): Model<any> => {
 }
 
 /**
- * With a health check, `const up = servers.filter(isUp); up[i++ % up.length]`: the counter is for a list that is another one each time. It is counted
- * up to a multiple of all lengths that there may be, which comes to the same.
+ * A counter with a health check, `const up = servers.filter(isUp); up[i++ % up.length]`, which indexes a list that
+ * changes. The model counts modulo a multiple of all possible lengths, which is equivalent.
  */
 const filtered = (constants: Constants): Model<any> => {
   const multiple = Array.from({ length: constants.backends }, (_, index) => index + 1).reduce(
@@ -83,7 +82,7 @@ const filtered = (constants: Constants): Model<any> => {
   )
   const balancer: Turns = {
     ...roundRobin,
-    name: "a round robin among those that are up",
+    name: "a round robin over the healthy backends",
     choose: ({ members, next }, { candidates }) =>
       candidates.length === 0 ? { state: { members, next }, backend: null } : {
         state: { members, next: (next + 1) % multiple },
@@ -99,8 +98,8 @@ export const tutorialRoundRobinSuite: Suite = suite({
   name: "tutorials/round-robin",
   page: tutorialRoundRobinPage,
   aliases: [],
-  description: "The load balancer as it is commonly taught, with dice or a counter, and after each repair",
-  source: "what pages on load balancing have in common, and the upstream module of nginx",
+  description: "The load balancer of tutorials, with random selection or a counter, and the fixes of its bugs",
+  source: "common tutorial code, and the upstream module of nginx",
   constants,
   configurations: [
     holds("in-turn", { backends: 3 }, inTurn, 273, 1978, 12),

@@ -1,5 +1,6 @@
 /**
- * Two-phase commit as it is taught in a page of asyncio, and after each repair: eight ways to break it. The last one is left when all else is repaired.
+ * The suite for two-phase commit as asyncio tutorials teach it, with its common bugs and their fixes. The missing log
+ * remains after all other fixes.
  *
  * @module
  */
@@ -14,12 +15,12 @@ import { tutorialCommitPage } from "./two-phase-commit/page.ts"
 
 const constants = {
   participants: atLeast(1, "participants"),
-  coordinators: atLeast(1, "coordinators, each with a transaction of its own"),
+  coordinators: atLeast(1, "coordinators, each with its own transaction"),
 }
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What is taught, and what goes wrong: nothing, after all repairs, unless given. */
+/** The tutorial's rules and the faults. Default: all fixes, and no faults. */
 interface Circumstances extends Timing {
   readonly rules?: TutorialCommitRules
   readonly faults?: Faults
@@ -30,7 +31,7 @@ const commits = (constants: Constants, { faults = {}, rules = {} }: Circumstance
 
 type Claims = Claim<ReturnType<typeof commits>, Constants, Circumstances>
 
-/** What the client is told is done in the end, by each participant that does not stop. */
+/** If the client receives `committed`, every participant that does not crash eventually commits. */
 const kept: Claims = (system, { participants }) => ({
   kept: system.leadsTo(
     { p: names("p", participants) },
@@ -39,22 +40,25 @@ const kept: Claims = (system, { participants }) => ({
   ),
 })
 
-/** Some properties of atomic commitment, where not all of them can hold. */
+/** Selects some properties of atomic commitment, for variants in which not all can hold. */
 const only = (...names: ReadonlyArray<string>): Claims => (system) =>
   Object.fromEntries(Object.entries(atomicCommitment(system)).filter(([name]) => names.includes(name)))
 
-/** Participants keep the rules. Whether each client hears the truth is not asked: there are several, and each participant takes part in one transaction. */
+/**
+ * The properties of participants. The clients' results are not checked, because there are several transactions and each
+ * participant takes part in only one.
+ */
 const agreeing = only("agreement", "validity", "stability", "votedWhenAsked")
 
-/** Where participants may refuse in the end, they need not agree. */
+/** Participants that can still reject a commit need not agree. */
 const asked = only("validity", "stability", "votedWhenAsked", "mayCommit", "mayAbort")
 
 const { claiming, violating } = claims(commits, [atomicCommitment, { terminates }, kept], {})
 
-/** Any participant may stop. */
+/** A participant can crash permanently. */
 const stopping: Faults = { crashStop: { total: 1, of: ["p1"] } }
 
-/** The coordinator crashes, and comes back without a memory. */
+/** The coordinator crashes, and restarts without its state. */
 const forgetting: Faults = { crashRecovery: { total: 1, of: ["c1"] } }
 
 const base = { participants: 2, coordinators: 1 }
@@ -64,8 +68,8 @@ export const tutorialCommitSuite: Suite = suite({
   name: "tutorials/two-phase-commit",
   page: tutorialCommitPage,
   aliases: [],
-  description: "Two-phase commit as it is taught in a page of asyncio, and after each repair",
-  source: "what such pages have in common, and the documentation of Python: Coroutines and Tasks",
+  description: "Two-phase commit as asyncio tutorials teach it, with its common bugs and their fixes",
+  source: "common tutorial code, and the Python documentation, Coroutines and Tasks",
   constants,
   configurations: [
     holds(
@@ -87,7 +91,7 @@ export const tutorialCommitSuite: Suite = suite({
       744,
       13,
     ),
-    // `None` is to tell the participants.
+    // The object that should notify the participants is `None`.
     violating("nobody-commits", base, "terminates", 6, { rules: { commit: "never" } }),
     violating("commit-not-awaited", base, "kept", 6, { rules: { commit: "notAwaited" } }),
     violating("rollback-not-awaited", base, "terminates", 6, { rules: { rollback: "notAwaited" } }),

@@ -19,7 +19,8 @@ export const optimisticLockPage: ProtocolPage = {
   surprise: "Comparing values is not enough, because an old value can return (the ABA problem).",
   promises:
     "No update is lost. A write is rejected only because another succeeded, so at least one client always makes progress.",
-  assumes: "The store compares and writes atomically, persists the record, and never reuses a version.",
+  assumes:
+    "The store compares and writes atomically, persists the record, and never reuses a version. If a write is duplicated, its acknowledgement is neither lost nor overtaken.",
   doesNotPromise:
     "A given client can starve. If a response is lost, the client does not know whether its write was applied.",
   costs: "4 messages, and 2 more for each conflict.",

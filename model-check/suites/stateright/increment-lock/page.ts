@@ -1,20 +1,20 @@
 /**
- * What the page of the counter with a lock says first.
+ * The text of the specification page for the counter with a lock.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { THREAD_STATE, THREAD_WORDS } from "../../threads-telling.ts"
 
-/** The page of the counter with a lock. */
+/** The page for the counter with a lock. */
 export const incrementLockPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Several threads count together, and nothing is lost.",
-  idea: "Each thread takes a lock, reads the counter, writes it back with one more, and gives the lock back.",
-  surprise: "The same threads with a lock: nothing is lost.",
-  promises: "Only one thread at a time has the lock. In the end the counter is right.",
-  assumes: "To see that the lock is free and to take it is one step. No thread dies.",
-  doesNotPromise: "Anything if a thread dies with the lock: then all others wait for ever.",
+  purpose: "Threads increment a shared counter under a mutex, so no update is lost.",
+  idea: "Each thread acquires the lock, reads the counter, writes back that value plus one, and releases the lock.",
+  surprise: "A lock around the read and the write removes the race condition.",
+  promises: "At most one thread holds the lock, and the final count is correct.",
+  assumes: "Acquiring the lock is an atomic test-and-set. No thread crashes.",
+  doesNotPromise: "If a thread crashes while it holds the lock, all others wait forever.",
   good: {
     configuration: "2-threads",
     title: "Two threads count to two",
@@ -22,34 +22,36 @@ export const incrementLockPage: ProtocolPage = {
   },
   state: {
     ...THREAD_STATE,
-    "in between": ({ pc }) =>
+    "in the critical section": ({ pc }) =>
       Object.keys(pc).filter((t) => pc[t] !== "done" && pc[t] !== "lock").join(" and ") || "nobody",
   },
   words: {
     ...THREAD_WORDS,
-    lock: ({ args, before }) => `${args["t"]} takes the lock${before.locked ? ", which is taken" : ""}.`,
-    release: ({ args }) => `${args["t"]} gives the lock back.`,
+    lock: ({ args, before }) => `${args["t"]} acquires the lock${before.locked ? ", which is already held" : ""}.`,
+    release: ({ args }) => `${args["t"]} releases the lock.`,
   },
   claims: {
-    nothingLost: "nothing is lost",
-    mutualExclusion: "only one thread has the lock",
-    ends: "all are done in the end",
+    nothingLost: "no update is lost",
+    mutualExclusion: "at most one thread holds the lock",
+    ends: "in every terminal state, all threads are done",
   },
   configurations: {
-    ...Object.fromEntries([2, 3, 4, 5].map((threads) => [`${threads}-threads`, { fails: "Threads take turns" }])),
+    ...Object.fromEntries(
+      [2, 3, 4, 5].map((threads) => [`${threads}-threads`, { fails: "Threads interleave in any order" }]),
+    ),
     "sabotage-lock-blindly": {
-      fails: "A thread takes the lock without looking",
+      fails: "A thread acquires the lock without checking it",
       story: {
         id: "without-looking",
-        title: "Nobody looks at the lock, and both enter",
-        why: "The second thread takes the lock, although the first one has it.",
-        end: "Both have the lock, and one of them will lose what it counts.",
-        rule: "Look whether the lock is free and take it, in one step.",
+        title: "Two threads enter the critical section",
+        why: "The second thread acquires the lock although the first holds it.",
+        end: "Both hold the lock, so one update can be lost.",
+        rule: "Test and set the lock atomically.",
       },
     },
   },
   next: {
-    "stateright/increment": "what happens without the lock",
-    "lock/pessimistic-lock": "a lock for clients that may die",
+    "stateright/increment": "the race condition without the lock",
+    "lock/pessimistic-lock": "a lock for clients that can crash",
   },
 }

@@ -1,22 +1,23 @@
 /**
- * What the page of the ABD register among servers says first.
+ * The text of the specification page for the ABD register among servers.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { REGISTER_WORDS, registerLanes, registerLook, registerState } from "../../register-telling.ts"
 
-/** The page of the ABD register among servers. */
+/** The page for the ABD register among servers. */
 export const linearizableRegisterPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Several servers keep one value, and need no leader.",
+  purpose:
+    "Stateright's example of the ABD algorithm: servers implement a linearizable register with quorums, and without a leader.",
   idea:
-    "A client asks any server. That server asks the others what they have, takes the latest value, and tells it to them. Only then it answers.",
-  surprise: "A server that only reads must tell the others what it has read.",
-  promises: "Clients cannot tell the servers from a single one.",
-  assumes: "No message is lost, and no server fails. Any two majorities have a server in common.",
-  doesNotPromise: "Anything that depends on the value before, such as a lock: that takes consensus.",
-  costs: "The server sends to all others twice, for each read and each write.",
+    "A client contacts any server. That server queries a majority, picks the latest value, and stores it on a majority before it responds.",
+  surprise: "Even a read must write its value back to a majority.",
+  promises: "The register is linearizable.",
+  assumes: "No message is lost, and no server fails. Any two majorities intersect.",
+  doesNotPromise: "It cannot support read-modify-write operations such as a lock, which need consensus.",
+  costs: "Each read and each write takes two rounds of messages to all other servers.",
   good: {
     configuration: "2-servers",
     title: "A client writes, with two servers",
@@ -24,42 +25,42 @@ export const linearizableRegisterPage: ProtocolPage = {
   },
   lanes: registerLanes,
   look: registerLook(({ known }) => known.sequencer.clock > 0),
-  looks: { waits: "waits for an answer", done: "has a new value" },
+  looks: { waits: "waits for a response", done: "has a new value" },
   state: registerState(({ known }) => known.value),
   labels: { AckQuery: "Known", AckRecord: "Recorded" },
   words: {
     ...REGISTER_WORDS,
-    Put: ({ message, process }) => `${process} is to write ${message.value}. It asks first.`,
-    Get: ({ process }) => `${process} is to read. It asks first.`,
-    Query: ({ after, process }) => `${process} says that it has ${after.state[process].known.value}.`,
+    Put: ({ message, process }) => `${process} receives a write of ${message.value}, and queries its peers.`,
+    Get: ({ process }) => `${process} receives a read, and queries its peers.`,
+    Query: ({ after, process }) => `${process} reports ${after.state[process].known.value}.`,
     AckQuery: ({ after, from, process }) => {
       const { known, phase } = after.state[process]
-      if (phase._tag !== "Phase2") return `${process} hears from ${from}.`
-      return `${process} has a majority, and tells all: ${phase.read ?? known.value}.`
+      if (phase._tag !== "Phase2") return `${process} receives the value of ${from}.`
+      return `${process} has a majority, and sends ${phase.read ?? known.value} to all.`
     },
     Record: ({ after, process }) => `${process} has ${after.state[process].known.value}.`,
     AckRecord: ({ after, from, process }) =>
       after.state[process].phase._tag === "Idle"
-        ? `A majority has it, so ${process} answers.`
-        : `${process} hears from ${from}.`,
+        ? `A majority has it, so ${process} responds.`
+        : `${process} receives the acknowledgement of ${from}.`,
   },
-  claims: { linearizable: "clients see one server" },
+  claims: { linearizable: "the history is linearizable" },
   configurations: {
-    "2-servers": { fails: "Two servers; messages come in any order" },
-    "3-servers-in-order": { fails: "Three servers; messages stay in order" },
+    "2-servers": { fails: "Two servers; unordered messages" },
+    "3-servers-in-order": { fails: "Three servers; FIFO channels" },
     "sabotage-answers-ignored": {
-      fails: "A server does not listen to the others",
+      fails: "A server ignores its peers' values",
       story: {
         id: "does-not-listen",
-        title: "A server asks, and does not listen",
-        why: "s2 hears of the new value from s3, and answers with its own, which is old.",
-        end: "c1 has written C1, and then it reads nothing.",
-        rule: "Answer with the latest value that you hear of.",
+        title: "A server ignores its peers, and returns stale data",
+        why: "s2 receives the new value from s3, but returns its own stale one.",
+        end: "c1 has written C1, and then reads the initial value.",
+        rule: "Return the latest value that the majority reports.",
       },
     },
   },
   next: {
-    "replication/abd-register": "the same with crashes, where clients ask all servers themselves",
-    "stateright/paxos-register": "the same by consensus",
+    "replication/abd-register": "a version that tolerates crashes, in which clients contact all servers",
+    "stateright/paxos-register": "a register implemented with consensus",
   },
 }

@@ -1,72 +1,75 @@
 /**
- * What the page of Paxos behind a register says first.
+ * The text of the specification page for Paxos behind a register.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { REGISTER_WORDS, registerLanes, registerLook, registerState } from "../../register-telling.ts"
 
-/** The page of Paxos behind a register. */
+/** The page for Paxos behind a register. */
 export const paxosRegisterPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Three servers keep one value, and agree on which client may write it.",
+  purpose:
+    "Stateright's example of a write-once register: three servers use consensus to decide which client's write takes effect.",
   idea:
-    "A server that is to write asks the others for a promise. If one of them has accepted a value, it must propose that value. Two of three decide.",
-  surprise: "Three servers answer like a single variable.",
-  promises: "Clients cannot tell the three servers from a single one. Only one write is ever done.",
-  assumes: "Messages may come late and in any order, but none is lost. No server fails.",
-  doesNotPromise: "That everybody is answered: a write that comes too late has no answer.",
+    "A server that receives a write requests promises from the others. If one has accepted a value, it must propose that value. A majority decides.",
+  surprise: "Three servers behave like a single variable.",
+  promises: "The register is linearizable. Only one write ever takes effect.",
+  assumes: "Messages can be delayed and reordered, but none is lost. No server fails.",
+  doesNotPromise: "A write that arrives too late never gets a response.",
   good: {
     configuration: "1-client",
-    title: "A client writes: two of three are enough",
+    title: "Two of three servers decide a client's write",
     reaches: ({ history }) => history.c1?.completed.length === 1,
   },
   lanes: registerLanes,
   look: registerLook(({ decided }) => decided),
-  looks: { waits: "waits for an answer", done: "knows what is decided" },
+  looks: { waits: "waits for a response", done: "knows the decision" },
   state: registerState(({ accepted }) => accepted?.proposal.value ?? "none"),
   words: {
     ...REGISTER_WORDS,
-    Put: ({ message, process }) => `${process} is to write ${message.value}. It asks for promises.`,
-    Get: ({ after, process }) => `${process} answers with ${after.state[process].accepted?.proposal.value}.`,
-    Prepare: ({ from, process }) => `${process} gives ${from} its promise.`,
+    Put: ({ message, process }) => `${process} receives a write of ${message.value}, and requests promises.`,
+    Get: ({ after, process }) => `${process} returns ${after.state[process].accepted?.proposal.value}.`,
+    Prepare: ({ from, process }) => `${process} sends ${from} its promise.`,
     Prepared: ({ after, process }) =>
       after.state[process].accepts.length > 0
         ? `${process} has two promises, and proposes ${after.state[process].accepted.proposal.value}.`
         : `${process} has a promise.`,
     Accept: ({ message, process }) => `${process} accepts ${message.proposal.value}.`,
     Accepted: ({ after, process }) =>
-      after.state[process].decided ? `Two have accepted it, so ${process} answers.` : `${process} hears of one more.`,
-    Decided: ({ message, process }) => `${process} hears that ${message.proposal.value} is decided.`,
+      after.state[process].decided
+        ? `A majority has accepted it, so ${process} responds.`
+        : `${process} receives another vote.`,
+    Decided: ({ message, process }) => `${process} learns that ${message.proposal.value} is decided.`,
   },
-  claims: { linearizable: "clients see one server" },
+  claims: { linearizable: "the history is linearizable" },
   configurations: {
     "1-client": { fails: "One client" },
     "2-clients": { fails: "Two clients" },
     "3-clients": { fails: "Three clients" },
     "sabotage-accepted-ignored": {
-      fails: "A server proposes its own value, whatever others have accepted",
+      fails: "A server ignores the values that others have accepted",
       story: {
         id: "two-decisions",
-        title: "A vote is ignored, and two are decided",
-        why: "s1 hears from s3 that C2 is accepted, and proposes C1 all the same.",
+        title: "An ignored vote lets two values be decided",
+        why: "s1 learns from s3 that C2 is accepted, but proposes C1 anyway.",
         end: "c1 reads C2, and c2 reads C1.",
-        rule: "Propose the latest value that anybody has accepted.",
+        rule: "Propose the latest accepted value that the majority reports.",
       },
     },
     "sabotage-promise-broken": {
-      fails: "A server accepts what it has promised to refuse",
+      fails: "A server accepts a proposal below its promise",
       story: {
         id: "promise-broken",
-        title: "One breaks its promise, and two are decided",
-        why: "s3 has promised s1 to refuse older proposals. It accepts the one of s2 all the same.",
+        title: "A broken promise lets two values be decided",
+        why: "s3 has promised s1 to reject lower ballots, but accepts the proposal of s2 anyway.",
         end: "c1 reads C2, and c2 reads C1.",
-        rule: "After a promise, refuse everything older.",
+        rule: "After a promise, reject all lower ballots.",
       },
     },
   },
   next: {
-    "consensus/single-decree-paxos": "the same with crashes and lost messages",
-    "stateright/linearizable-register": "a register that takes no consensus",
+    "consensus/single-decree-paxos": "a version with crashes and lost messages",
+    "stateright/linearizable-register": "a register that needs no consensus",
   },
 }

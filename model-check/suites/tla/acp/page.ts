@@ -1,25 +1,27 @@
 /**
- * What the page of atomic commitment by broadcasts says first.
+ * The text of the specification page for atomic commitment with broadcasts.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
-/** The page of atomic commitment by broadcasts. */
+/** The page for atomic commitment with broadcasts. */
 export const acpPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Several databases commit a transaction, or none does. It compares two ways to tell them.",
+  purpose:
+    "Atomic commitment in TLA+: all participants commit a transaction, or none does. It compares a simple broadcast of the decision with a reliable one.",
   idea:
-    "A coordinator collects the votes and tells its decision. With the reliable way, each database first passes on what it hears, and only then decides.",
-  surprise: "Pass on the decision before you follow it, and no database needs to wait.",
+    "A coordinator collects the votes and broadcasts its decision. With a reliable broadcast, each participant forwards the decision before it decides.",
+  surprise: "If participants forward the decision before they apply it, none blocks.",
   promises:
-    "No database commits while another one aborts. With the reliable way, every database that lives decides in the end.",
-  assumes: "A process taken for dead is dead, and stays dead. On a real network nobody can know that.",
-  doesNotPromise: "With the simple way, that everybody decides. If the coordinator dies, some may wait for ever.",
-  costs: "The reliable way takes a message from each database to each other one.",
+    "No participant commits while another aborts. With a reliable broadcast, every live participant eventually decides.",
+  assumes:
+    "The failure detector is perfect, and crashed processes never recover. A real network cannot provide such a detector.",
+  doesNotPromise: "With a simple broadcast, participants can block forever if the coordinator crashes.",
+  costs: "A reliable broadcast needs a message from each participant to each other one.",
   good: {
     configuration: "reliable-broadcast-2",
-    title: "Each database passes on what it hears",
+    title: "Each participant forwards the decision",
     reaches: ({ decision }) => Object.values(decision).every((decision) => decision === "commit"),
   },
   state: {
@@ -29,59 +31,59 @@ export const acpPage: ProtocolPage = {
       "nobody",
   },
   words: {
-    start: "Nobody has decided.",
-    request: ({ args }) => `The coordinator asks ${args["i"]}.`,
+    start: "No participant has decided.",
+    request: ({ args }) => `The coordinator requests the vote of ${args["i"]}.`,
     sendVote: ({ args, before }) => `${args["i"]} votes ${before.vote[args["i"]]}.`,
-    getVote: ({ args }) => `The coordinator has the vote of ${args["i"]}.`,
-    detectFault: ({ args }) => `${args["i"]} is dead. The coordinator aborts.`,
+    getVote: ({ args }) => `The coordinator receives the vote of ${args["i"]}.`,
+    detectFault: ({ args }) => `${args["i"]} has crashed, so the coordinator aborts.`,
     makeDecision: ({ after }) => `The coordinator decides: ${after.coordinator.decision}.`,
-    coordBroadcast: ({ args }) => `The coordinator tells ${args["i"]}.`,
-    coordDie: "The coordinator dies.",
-    parDie: ({ args }) => `${args["i"]} dies.`,
+    coordBroadcast: ({ args }) => `The coordinator sends the decision to ${args["i"]}.`,
+    coordDie: "The coordinator crashes.",
+    parDie: ({ args }) => `${args["i"]} crashes.`,
     abortOnVote: ({ args }) => `${args["i"]} has voted no, and aborts.`,
-    abortOnTimeoutRequest: ({ args }) => `${args["i"]} was never asked, and aborts.`,
-    abortOnTimeout: ({ args }) => `Nobody can tell ${args["i"]} anything. It aborts.`,
+    abortOnTimeoutRequest: ({ args }) => `${args["i"]} received no vote request, and aborts.`,
+    abortOnTimeout: ({ args }) => `No live process has the decision, so ${args["i"]} aborts.`,
     decide: ({ after, args }) => `${args["i"]} decides: ${after.decision[args["i"]]}.`,
-    decideNB: ({ after, args }) => `${args["i"]} has told all, and decides: ${after.decision[args["i"]]}.`,
-    decideOnForward: ({ args }) => `${args["i"]} hears it from ${args["j"]}, and decides.`,
-    preDecide: ({ args }) => `${args["i"]} knows the decision, and waits.`,
-    preDecideOnForward: ({ args }) => `${args["i"]} hears the decision from ${args["j"]}.`,
-    forward: ({ args }) => `${args["i"]} tells ${args["j"]}.`,
+    decideNB: ({ after, args }) => `${args["i"]} has forwarded it, and decides: ${after.decision[args["i"]]}.`,
+    decideOnForward: ({ args }) => `${args["i"]} receives it from ${args["j"]}, and decides.`,
+    preDecide: ({ args }) => `${args["i"]} receives the decision.`,
+    preDecideOnForward: ({ args }) => `${args["i"]} receives the decision from ${args["j"]}.`,
+    forward: ({ args }) => `${args["i"]} forwards it to ${args["j"]}.`,
   },
   claims: {
-    AC1: "no database commits while another aborts",
-    AC2: "commit only if all vote yes",
-    AC4: "no database decides twice",
-    AC5: "every database that lives decides in the end",
-    DecisionReachedNoFault: "all decide if none has died yet",
+    AC1: "no participant commits while another aborts",
+    AC2: "a participant commits only if all voted yes",
+    AC4: "a decision never changes",
+    AC5: "every live participant eventually decides",
+    DecisionReachedNoFault: "a state without crashes leads to a decision",
   },
   configurations: {
-    "simple-broadcast-3": { fails: "The simple way: anybody dies" },
-    "reliable-broadcast-2": { fails: "The reliable way: anybody dies" },
+    "simple-broadcast-3": { fails: "Simple broadcast; any process crashes" },
+    "reliable-broadcast-2": { fails: "Reliable broadcast; any process crashes" },
     "simple-broadcast-blocks-2": {
-      fails: "The simple way, and all that live must decide",
+      fails: "Simple broadcast, checked for non-blocking",
       story: {
         id: "everybody-waits",
-        title: "The coordinator dies, and p1 waits for ever",
-        why: "p1 has voted yes, so it may not decide alone. And no process is left that could tell it.",
+        title: "The coordinator crashes, and p1 blocks forever",
+        why: "p1 has voted yes, so it cannot decide alone, and no live process knows the decision.",
         end: "p1 waits, and holds its locks.",
-        helps: "Pass on what you hear before you decide. Then every database that lives learns of it, or may abort.",
+        helps: "Forward the decision before applying it. Every live participant then learns it, or can safely abort.",
       },
     },
     "sabotage-decides-first": {
-      fails: "A database decides before it passes the decision on",
+      fails: "A participant decides before it forwards the decision",
       story: {
         id: "decides-first",
-        title: "One commits, tells nobody, and dies",
-        why: "Only p1 has heard the decision. p2 believes that nobody can know it, and aborts.",
+        title: "A participant commits, then crashes before forwarding",
+        why: "Only p1 has received the decision. p2 concludes that no participant has it, and aborts.",
         end: "p1 has committed, and p2 has aborted.",
-        rule: "First tell all others. Only then decide.",
+        rule: "Forward the decision to all other participants before deciding.",
       },
     },
-    "dies-later-2": { fails: "All die after a while" },
+    "dies-later-2": { fails: "All processes eventually crash" },
   },
   next: {
-    "commit/two-phase-commit": "the simple way, as code that you can run",
-    "commit/three-phase-commit": "another way not to wait",
+    "commit/two-phase-commit": "a runnable implementation with a simple broadcast",
+    "commit/three-phase-commit": "another non-blocking protocol",
   },
 }

@@ -1,24 +1,24 @@
 /**
- * What the page of the specification of chain replication says first.
+ * The text of the specification page for the TLA+ specification of chain replication.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
-/** The page of the specification of chain replication. */
+/** The page for the TLA+ specification of chain replication. */
 export const chainReplicationPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Several servers keep a value, and look like one server.",
+  purpose:
+    "Chain replication in TLA+, without failures: several servers replicate a value, and behave like a single server.",
   idea:
-    "The servers stand in a row. The first one takes writes, each passes them on, and the last one answers everybody.",
-  surprise: "Only the last server knows what is written.",
-  promises: "No client can tell the chain from a single server. A request that comes twice is done once.",
-  assumes: "No server fails, and messages stay in order.",
-  doesNotPromise:
-    "Anything when a server fails. For that, see [chain replication](replication/chain-replication) with failures.",
+    "The servers form a chain. The head accepts writes, each server forwards them, and the tail responds to all requests.",
+  surprise: "Only the tail knows which writes are committed.",
+  promises: "Clients cannot distinguish the chain from a single server. A duplicated request is executed once.",
+  assumes: "No server fails, and channels are FIFO.",
+  doesNotPromise: "Server failures are not modelled. See [chain replication](replication/chain-replication) for those.",
   good: {
     configuration: "2-servers",
-    title: "A client writes, and another one reads",
+    title: "One client writes, and another reads",
     reaches: ({ resps }) => [...resps].some(({ v }) => v === "v2"),
   },
   state: {
@@ -27,28 +27,28 @@ export const chainReplicationPage: ProtocolPage = {
   },
   words: {
     start: "Both servers have v1.",
-    IssueRead: "A client wants to read.",
-    IssueWrite: ({ args }) => `A client wants to write ${args["v"]}.`,
-    Drop: ({ args }) => `Server ${args["s"]} has done this, and drops it.`,
-    ServerReads: ({ after, args }) => `Server ${args["s"]} answers with ${after.srvVals[args["s"]]}.`,
+    IssueRead: "A client issues a read.",
+    IssueWrite: ({ args }) => `A client issues a write of ${args["v"]}.`,
+    Drop: ({ args }) => `Server ${args["s"]} drops a request that it has handled.`,
+    ServerReads: ({ after, args }) => `Server ${args["s"]} returns ${after.srvVals[args["s"]]}.`,
     ServerWrites: ({ after, args: { s }, before }) =>
       `Server ${s} writes ${after.srvVals[s]}, and ${
-        after.resps.length > before.resps.length ? "answers" : "passes it on"
+        after.resps.length > before.resps.length ? "responds" : "forwards it"
       }.`,
   },
-  claims: { oneServer: "the chain looks like one server" },
+  claims: { oneServer: "the chain refines a single server" },
   configurations: {
-    "2-servers": { fails: "Two servers; each request may come again and again" },
+    "2-servers": { fails: "Two servers; requests can be repeated" },
     "sabotage-head-reads": {
-      fails: "The first server answers reads",
+      fails: "The head serves reads",
       story: {
         id: "head-reads",
-        title: "The first server answers, and should not",
-        why: "It may have a value that is not written yet. Only what the last server has, all have.",
-        end: "A client has an answer of which the last server knows nothing.",
-        rule: "Only the last server answers.",
+        title: "The head serves a read without the tail",
+        why: "The head can have a value that is not committed yet. Only the tail's value is on every server.",
+        end: "A client has a response to a request that the tail has not handled.",
+        rule: "Only the tail responds to clients.",
       },
     },
   },
-  next: { "replication/chain-replication": "the same with failures, as code that you can run" },
+  next: { "replication/chain-replication": "a runnable implementation that tolerates failures" },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the dining philosophers says first.
+ * The text of the specification page for the dining philosophers.
  *
  * @module
  */
@@ -7,20 +7,20 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const hungryOnes = ({ hungry }: any): string => Object.keys(hungry).filter((p) => hungry[p]).join(", ") || "nobody"
 
-/** The page of the dining philosophers. */
+/** The page for the dining philosophers. */
 export const diningPhilosophersPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Neighbours share things that only one can use at a time, and nobody starves.",
+  purpose:
+    "The Chandy–Misra solution of the dining philosophers problem: neighbours share exclusive resources without deadlock or starvation.",
   idea:
-    "There is a fork between each two philosophers, and each needs both to eat. A philosopher that has eaten has dirty forks. It hands them on when a neighbour wants them.",
-  surprise: "Everybody eats in the end, if forks get dirty.",
-  promises: "Neighbours never eat at the same time. A hungry philosopher eats in the end.",
-  assumes:
-    "A philosopher that can go on does so at some time. At first, philosophers do not wait for each other in a circle.",
-  doesNotPromise: "Anything if a philosopher dies: its forks lie there for ever.",
+    "Each philosopher needs the forks on both sides to eat. Eating makes them dirty, and a philosopher hands a dirty fork to its neighbour.",
+  surprise: "One bit per fork, clean or dirty, prevents starvation.",
+  promises: "Neighbours never eat at the same time. A hungry philosopher eventually eats.",
+  assumes: "Every philosopher's steps are weakly fair. The initial wait-for graph is acyclic.",
+  doesNotPromise: "If a philosopher crashes, its forks are never released.",
   good: {
     configuration: "5-philosophers",
-    title: "Neighbours eat one after the other",
+    title: "Neighbours eat in turn",
     reaches: ({ pc }) => pc[3] === "Eat",
   },
   state: {
@@ -45,23 +45,26 @@ export const diningPhilosophersPage: ProtocolPage = {
       `Philosopher ${p} has eaten${after.forks[p].clean ? ", and keeps its forks" : ". Its forks are dirty"}.`,
     Think: ({ args: { p } }) => `Philosopher ${p} is hungry again.`,
   },
-  claims: { ExclusiveAccess: "neighbours never eat at once", NobodyStarves: "everybody eats again and again" },
+  claims: {
+    ExclusiveAccess: "neighbours never eat at the same time",
+    NobodyStarves: "every philosopher eats infinitely often",
+  },
   configurations: {
-    "5-philosophers": { fails: "Five philosophers, who are hungry again and again" },
+    "5-philosophers": { fails: "Five philosophers, who repeatedly become hungry" },
     "sabotage-clean-forks": {
-      fails: "Forks stay clean, so no philosopher hands them on",
+      fails: "Forks stay clean, so they are never handed over",
       story: {
         id: "one-eats-all",
-        title: "One eats again and again, the others starve",
-        why: "It keeps its forks when it has eaten. Nothing tells it that it is the turn of its neighbours.",
-        end: "Philosopher 2 eats for ever. The others never do.",
-        rule: "When you have used a thing, hand it on to a neighbour that waits for it.",
+        title: "One philosopher eats forever, and the others starve",
+        why: "It keeps its forks after eating, because nothing records that its neighbours have priority.",
+        end: "Philosopher 2 eats infinitely often, and the others never eat.",
+        rule: "After using a resource, yield it to a waiting neighbour.",
         troubles: ["Somebody is never served: starvation"],
       },
     },
   },
   next: {
-    "lock/ricart-agrawala": "one thing for all, and no forks",
-    "tla/simple-allocator": "things that anybody may want",
+    "lock/ricart-agrawala": "mutual exclusion for a single resource",
+    "tla/simple-allocator": "resources that any client can request",
   },
 }

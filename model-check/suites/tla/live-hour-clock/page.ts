@@ -1,37 +1,38 @@
 /**
- * What the page of the clock that goes on says first.
+ * The text of the specification page for the live hour clock.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
-/** The page of the clock that goes on. */
+/** The page for the live hour clock. */
 export const liveHourClockPage: ProtocolPage = {
   group: "specifications",
-  purpose: "A clock shows hours, and never stops. It is the smallest example of something that goes on for ever.",
-  idea: "The clock has one step: the next hour. One more sentence says that it takes this step again and again.",
-  surprise: "Without one more sentence, a clock that stands still is right.",
-  promises: "It ticks for ever, and shows each hour again and again.",
-  assumes: "Whatever can always happen does happen at some time.",
-  doesNotPromise: "That an hour takes an hour. There is no time in it.",
+  purpose: "Lamport's hour clock, which never stops: the smallest TLA+ example of weak fairness.",
+  idea:
+    "The clock has one action, which advances the hour. A weak fairness assumption says that it takes this action infinitely often.",
+  surprise: "Without a fairness assumption, a stopped clock satisfies the specification.",
+  promises: "The clock ticks forever, and shows each hour infinitely often.",
+  assumes: "Weak fairness: an action that is continuously enabled is eventually taken.",
+  doesNotPromise: "Real time is not modelled, so a tick need not take an hour.",
   state: { shows: ({ hr }) => String(hr) },
   words: { start: ({ after }) => `The clock shows ${after.hr}.`, HCnxt: ({ after }) => `The clock shows ${after.hr}.` },
-  claims: { AlwaysTick: "it ticks again and again", AllTimes: "it shows each hour again and again" },
+  claims: { AlwaysTick: "the clock ticks infinitely often", AllTimes: "the clock shows each hour infinitely often" },
   configurations: {
-    "12-hours": { fails: "The clock ticks again and again" },
+    "12-hours": { fails: "Ticking is weakly fair" },
     "may-stop": {
-      fails: "No rule says that the clock must tick",
+      fails: "There is no fairness assumption",
       story: {
         id: "stands-still",
-        title: "The clock stands still, and breaks no rule",
-        why: "The rules say what it may do. No rule says that it must do anything.",
-        end: "It shows 1 for ever.",
-        rule: "What can go on does go on, at some time. Specifications call this fairness.",
+        title: "A stopped clock satisfies the specification",
+        why: "The actions say which steps are allowed. Nothing requires the clock to take one.",
+        end: "The clock shows 1 forever.",
+        rule: "Assume weak fairness: an action that stays enabled is eventually taken.",
       },
     },
   },
   next: {
-    "tla/simple-allocator": "where that is not enough",
-    "tla/prisoners": "a puzzle in which each prisoner must come again",
+    "tla/simple-allocator": "a case that needs strong fairness",
+    "tla/prisoners": "a puzzle that depends on fairness",
   },
 }

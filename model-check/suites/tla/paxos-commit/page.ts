@@ -1,41 +1,43 @@
 /**
- * What the page of the specification of Paxos Commit says first.
+ * The text of the specification page for the TLA+ specification of Paxos Commit.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
-/** What the leader of a ballot has proposed. */
+/** The value that the leader of a ballot has proposed. */
 const proposed = (messages: ReadonlyArray<any>, { bal, rm }: any): string =>
   messages.find((message) => message._tag === "Phase2a" && message.ins === rm && message.bal === bal)?.val ?? "nothing"
 
-/** The page of the specification of Paxos Commit. */
+/** The page for the TLA+ specification of Paxos Commit. */
 export const paxosCommitPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Several databases commit a transaction, or none does. They do not wait for a single manager.",
+  purpose:
+    "Gray and Lamport's TLA+ specification of Paxos Commit: atomic commitment that does not depend on a single transaction manager.",
   idea:
-    "Three servers or more remember the vote of each database, and agree on it by Paxos. The transaction is committed if all votes are “prepared”.",
-  surprise: "Each vote is an agreement of its own.",
+    "Acceptors agree on the vote of each resource manager with Paxos. The transaction commits if every vote is “prepared”.",
+  surprise: "Each vote is a separate instance of consensus.",
   promises:
-    "It never happens that one database commits and another aborts, whatever is lost, late or repeated, and however many lead.",
-  assumes: "Servers remember their promises and votes. Any two majorities of them have a server in common.",
-  doesNotPromise: "An answer while a majority of the servers is down, or while leaders interrupt each other.",
+    "No resource manager commits while another aborts, despite lost, delayed and duplicated messages, and any number of leaders.",
+  assumes: "Acceptors never forget their promises and votes. Any two majorities intersect.",
+  doesNotPromise:
+    "There is no decision while a majority of acceptors is down, or while leaders keep preempting each other.",
   good: {
     configuration: "1-rm",
-    title: "One database, and three servers that remember its vote",
+    title: "Three acceptors store one resource manager's vote",
     reaches: allCommitted,
   },
   state: {
     ...RM_STATE,
-    "votes of the servers": ({ aState }) =>
+    "votes of the acceptors": ({ aState }) =>
       Object.values<any>(aState).flatMap((servers) =>
         Object.keys(servers).flatMap((a) => servers[a].val === "none" ? [] : `${a}: ${servers[a].val}`)
       ).join(", ") || "none",
   },
   words: {
     ...RM_WORDS,
-    phase1a: ({ args }) => `A leader begins ballot ${args["bal"]} for ${args["rm"]}.`,
+    phase1a: ({ args }) => `A leader starts ballot ${args["bal"]} for ${args["rm"]}.`,
     phase1b: ({ args }) => `${args["acc"]} joins ballot ${args["bal"]}.`,
     phase2a: ({ after, args }) => `The leader proposes “${proposed(after.messages, args)}”.`,
     phase2b: ({ args }) => `${args["acc"]} votes “${args["val"]}” in ballot ${args["bal"]}.`,
@@ -44,32 +46,32 @@ export const paxosCommitPage: ProtocolPage = {
   },
   claims: RM_CLAIMS,
   configurations: {
-    "1-rm": { fails: "One database, three servers" },
-    "2-rms": { fails: "Two databases, three servers" },
-    "one-acceptor": { fails: "Three databases, one server: this is two-phase commit" },
+    "1-rm": { fails: "One resource manager, three acceptors" },
+    "2-rms": { fails: "Two resource managers, three acceptors" },
+    "one-acceptor": { fails: "Three resource managers and one acceptor, which is two-phase commit" },
     "sabotage-votes-ignored": {
-      fails: "A new leader does not look at the votes",
+      fails: "A new leader ignores the reported votes",
       story: {
         id: "votes-ignored",
-        title: "A new leader aborts what is committed",
-        why: "It has lost patience, and aborts. It has heard that a2 voted “prepared”, and ignores it.",
-        end: "rm1 hears “commit”, and then “abort”.",
-        rule: "Propose the vote that you hear of. Abort only if no server has voted.",
+        title: "A new leader aborts a committed transaction",
+        why: "The leader times out and proposes to abort, although a2 has reported its vote for “prepared”.",
+        end: "rm1 receives “commit”, and then “abort”.",
+        rule: "Propose the latest reported vote. Propose to abort only if no acceptor in the majority has voted.",
       },
     },
     "sabotage-promise-forgotten": {
-      fails: "A server votes in a ballot that it has promised to ignore",
+      fails: "An acceptor votes in a ballot below its promise",
       story: {
         id: "promise-forgotten",
-        title: "Two servers break a promise, and both happen",
-        why: "They have joined ballot 1, and still vote in ballot 0. So a majority votes for each.",
-        end: "rm1 hears “commit”, and then “abort”.",
-        rule: "After a promise, vote in no earlier ballot.",
+        title: "Broken promises let both outcomes be chosen",
+        why: "Two acceptors have joined ballot 1, but still vote in ballot 0. Each outcome gets a majority.",
+        end: "rm1 receives “commit”, and then “abort”.",
+        rule: "After a promise, never vote in a lower ballot.",
       },
     },
   },
   next: {
-    "commit/paxos-commit": "the same with crashes, as code that you can run",
-    "tla/two-phase": "simpler, with one manager for whom all must wait",
+    "commit/paxos-commit": "a runnable implementation that tolerates crashes",
+    "tla/two-phase": "a simpler protocol that depends on one transaction manager",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the specification of Paxos says first.
+ * The text of the specification page for the TLA+ specification of Paxos.
  *
  * @module
  */
@@ -12,19 +12,21 @@ const votesIn = (messages: ReadonlyArray<any>): string => {
     .map(([what, all]) => `${what} (${all.map(({ acc }) => acc).join(", ")})`).join(", ") || "none"
 }
 
-/** The page of the specification of Paxos. */
+/** The page for the TLA+ specification of Paxos. */
 export const paxosPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Servers choose one value, although messages are lost, late or repeated.",
+  purpose:
+    "Lamport's TLA+ specification of Paxos: acceptors choose one value, although messages are lost, delayed or duplicated.",
   idea:
-    "The leader of a ballot first asks a majority what it has voted. It must propose the value of the latest vote. Each server promises to ignore earlier ballots.",
-  surprise: "One forgotten promise, and two values are chosen.",
-  promises: "At most one value is chosen, whatever is lost, late or repeated, and however many believe that they lead.",
-  assumes: "Servers remember their promises and their votes. Nobody lies. Any two majorities have a server in common.",
-  doesNotPromise: "That a value is chosen. Two leaders can disturb each other for ever.",
+    "The leader of a ballot collects promises and previous votes from a majority, and must propose the value of the latest vote. An acceptor that has promised ignores lower ballots.",
+  surprise: "One forgotten promise is enough for two values to be chosen.",
+  promises: "At most one value is chosen, despite lost, delayed and duplicated messages, and any number of leaders.",
+  assumes:
+    "Acceptors never forget their promises and votes. There are no Byzantine faults. Any two majorities intersect.",
+  doesNotPromise: "A value need never be chosen, because duelling leaders can preempt each other forever.",
   good: {
     configuration: "2-ballots",
-    title: "When nothing fails: a majority votes for v1",
+    title: "Without failures, a majority votes for v1",
     reaches: ({ messages }) => messages.where({ _tag: "2b", bal: 0, val: "v1" }).length === 2,
   },
   state: {
@@ -33,8 +35,8 @@ export const paxosPage: ProtocolPage = {
       Object.keys(maxBal).flatMap((a) => maxBal[a] < 0 ? [] : `${a}: ${maxBal[a]}`).join(", ") || "none",
   },
   words: {
-    start: "Nobody has voted.",
-    phase1a: ({ args }) => `The leader of ballot ${args["bal"]} asks for promises.`,
+    start: "No acceptor has voted.",
+    phase1a: ({ args }) => `The leader of ballot ${args["bal"]} requests promises.`,
     phase1b: ({ args, before }) => {
       const { [args["acc"]]: vote } = before.maxVal
       return `${args["acc"]} joins ballot ${args["bal"]}. ${
@@ -47,48 +49,48 @@ export const paxosPage: ProtocolPage = {
   },
   claims: {
     agreement: "at most one value is chosen",
-    votesBelowPromise: "no server votes below a promise",
-    promisesKept: "promises are kept",
+    votesBelowPromise: "no acceptor has voted in a ballot that it has not joined",
+    promisesKept: "acceptors keep their promises",
     proposalsSafe: "no proposal contradicts an earlier ballot",
   },
   configurations: {
-    "2-ballots": { fails: "Two ballots; messages are lost, late or repeated" },
-    "3-ballots": { fails: "Three ballots; messages are lost, late or repeated" },
+    "2-ballots": { fails: "Two ballots; lost, delayed and duplicated messages" },
+    "3-ballots": { fails: "Three ballots; lost, delayed and duplicated messages" },
     "sabotage-promise-forgotten": {
-      fails: "A server forgets its promise",
+      fails: "An acceptor forgets its promise",
       story: {
         id: "promise-forgotten",
-        title: "One forgotten promise, and two are chosen",
-        why: "Both servers join ballot 1, and still vote in ballot 0. The leader of ballot 1 cannot know that.",
+        title: "A forgotten promise lets two values be chosen",
+        why: "Both acceptors join ballot 1, but still vote in ballot 0. The leader of ballot 1 cannot know that.",
         end: "A majority has voted for v1, and a majority for v2.",
-        rule: "After a promise, vote in no earlier ballot. Write the promise to the disk.",
+        rule: "After a promise, never vote in a lower ballot. Persist the promise.",
       },
     },
     "sabotage-votes-ignored": {
-      fails: "A leader proposes what it likes",
+      fails: "A leader ignores the reported votes",
       story: {
         id: "votes-ignored",
-        title: "A leader ignores a vote: two are chosen",
-        why: "It hears that a server has voted for v1, and proposes v2. But v1 may be chosen already.",
+        title: "An ignored vote lets two values be chosen",
+        why: "The leader learns that an acceptor has voted for v1, which may already be chosen, but proposes v2.",
         end: "A majority has voted for v1, and a majority for v2.",
-        rule: "Propose the value of the latest vote that you hear of.",
+        rule: "Propose the value of the latest reported vote.",
       },
     },
     "sabotage-disjoint-quorums": {
-      fails: "One server is enough instead of a majority",
+      fails: "A single acceptor is a quorum",
       story: {
         id: "no-majority",
-        title: "Without a majority, two values are chosen",
-        why: "Each ballot is decided by a single server, and they do not know of each other.",
+        title: "With disjoint quorums, two values are chosen",
+        why: "Each ballot is decided by a different acceptor, and neither knows of the other's vote.",
         end: "a1 has chosen v2, and a2 has chosen v1.",
-        rule: "Ask so many that any two groups have a server in common: a majority.",
+        rule: "Use quorums that always intersect, such as majorities.",
       },
     },
     "sabotage-two-values": { fails: "A leader proposes two values in one ballot" },
-    "sabotage-no-quorum": { fails: "A leader asks only one server for its promise" },
+    "sabotage-no-quorum": { fails: "A leader waits for only one promise" },
   },
   next: {
-    "tla/voting": "why it works, without the messages",
-    "consensus/single-decree-paxos": "the same with crashes, as code that you can run",
+    "tla/voting": "the abstract algorithm that it refines",
+    "consensus/single-decree-paxos": "a runnable implementation that tolerates crashes",
   },
 }

@@ -1,20 +1,21 @@
 /**
- * What the page of the prisoners says first.
+ * The text of the specification page for the prisoners and two switches.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
-/** The page of the prisoners. */
+/** The page for the prisoners and two switches. */
 export const prisonersPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Prisoners who never meet find out that all of them have been in the same room.",
-  idea:
-    "There are two switches in the room. Each prisoner moves switch A up twice. One of them, the counter, moves it down, and counts.",
-  surprise: "Two switches, and in the end one prisoner knows that all were in the room.",
-  promises: "When the counter says that all have been there, it is true. And in the end it says so.",
-  assumes: "The warden leads each of them into the room again and again, in any order.",
-  doesNotPromise: "That it is quick. The counter may come often, and find nothing new.",
+  purpose:
+    "A puzzle about fairness: prisoners who communicate only through two switches must detect that all of them have visited a room.",
+  idea: "Each prisoner moves switch A up twice. One designated prisoner, the counter, moves it down and counts.",
+  surprise: "Two switches are enough for one prisoner to learn that all have visited the room.",
+  promises:
+    "If the counter announces that all have visited the room, they have. It eventually makes this announcement.",
+  assumes: "The warden leads each prisoner into the room infinitely often, in any order.",
+  doesNotPromise: "There is no time bound. The counter can visit many times without learning anything.",
   good: {
     configuration: "4-prisoners",
     title: "Three move switch A twice, and one counts to six",
@@ -27,7 +28,7 @@ export const prisonersPage: ProtocolPage = {
       Object.keys(timesSwitched).map((p) => `${p}: ${timesSwitched[p]}`).join(", "),
   },
   words: {
-    start: ({ after }) => `Switch A is ${after.switchAUp ? "up" : "down"}. Nobody was here.`,
+    start: ({ after }) => `Switch A is ${after.switchAUp ? "up" : "down"}. No prisoner has visited.`,
     NonCounterStep: ({ after, args: { i }, before }) =>
       after.switchAUp === before.switchAUp ? `${i} moves switch B, which means nothing.` : `${i} moves switch A up.`,
     CounterStep: ({ after, before }) =>
@@ -35,20 +36,20 @@ export const prisonersPage: ProtocolPage = {
         ? "The counter moves B, which means nothing."
         : `The counter moves A down, and counts ${after.count}.`,
   },
-  claims: { Safety: "what the counter says is true", Liveness: "in the end all know" },
+  claims: { Safety: "the counter's announcement is true", Liveness: "the counter eventually makes its announcement" },
   configurations: {
-    "4-prisoners": { fails: "Four prisoners, and none is forgotten" },
+    "4-prisoners": { fails: "Four prisoners and a fair warden" },
     "forgotten-4": {
-      fails: "The warden may forget a prisoner",
+      fails: "The warden is unfair",
       story: {
         id: "forgotten",
-        title: "A prisoner is forgotten, and none is free",
-        why: "The warden leads only the counter into the room. It cannot count prisoners who never come.",
-        end: "The counter comes again and again, and counts nobody.",
-        rule: "Everybody has a turn again and again. Specifications call this fairness.",
+        title: "An unfair warden keeps everyone imprisoned",
+        why: "The warden leads only the counter into the room, and it cannot count prisoners who never visit.",
+        end: "The counter visits forever, and its count stays the same.",
+        rule: "Assume fairness: every prisoner visits the room infinitely often.",
         troubles: ["Somebody is never served: starvation"],
       },
     },
   },
-  next: { "tla/huang": "how a program finds out that all is done" },
+  next: { "tla/huang": "termination detection in a distributed computation" },
 }

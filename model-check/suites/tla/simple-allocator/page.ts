@@ -1,61 +1,64 @@
 /**
- * What the page of the simple allocator says first.
+ * The text of the specification page for the simple allocator.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
-/** `c1: r1, r2` for each who has some. */
+/** Formats the clients with a non-empty set as `c1: r1 and r2`. */
 const shownOf = (sets: { readonly [client: string]: ReadonlyArray<string> }): string =>
   Object.entries(sets).flatMap(([client, some]) => some.length === 0 ? [] : `${client}: ${some.join(" and ")}`)
     .join(", ") || "nobody"
 
-/** The page of the simple allocator. */
+/** The page for the simple allocator. */
 export const simpleAllocatorPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Clients ask for things that only one can have at a time, use them, and give them back.",
-  idea: "A client asks for all that it needs. It gets what is free, piece by piece, and gives it back when it is done.",
-  surprise: "A client may wait for ever, although what it wants is free again and again.",
-  promises: "Nothing belongs to two clients at once. A client that asks for a thing gets it in the end.",
+  purpose:
+    "A resource allocator, and the standard example of strong fairness: clients request exclusive resources, use them, and return them.",
+  idea:
+    "A client requests all the resources that it needs. It obtains them as they become free, and returns them when it is done.",
+  surprise: "With weak fairness, a client can starve although its resource is free infinitely often.",
+  promises: "No resource is allocated to two clients. A client eventually obtains every resource that it requests.",
   assumes:
-    "A client whose turn comes again and again is served at some time. A client that has got all that it asked for gives it back.",
-  doesNotPromise: "Any order: a client that asks later may be served first.",
+    "Allocation is strongly fair: a client that can be served infinitely often is eventually served. A satisfied client eventually returns its resources.",
+  doesNotPromise: "There is no FIFO order, so a later request can be served first.",
   good: {
     configuration: "3-clients",
-    title: "Two clients share two things",
+    title: "Two clients share two resources",
     reaches: ({ alloc }) => alloc.c1.has("r1") && alloc.c2.has("r2"),
   },
   state: { "waits for": ({ unsat }) => shownOf(unsat), has: ({ alloc }) => shownOf(alloc) },
   words: {
-    start: "Nobody wants anything.",
-    Request: ({ args }) => `${args["c"]} asks for ${args["S"].join(" and ")}.`,
-    Allocate: ({ args }) => `${args["c"]} gets ${args["S"].join(" and ")}.`,
-    ReturnAll: ({ args }) => `${args["c"]} gives everything back.`,
-    ReturnSome: ({ args }) => `${args["c"]} gives ${args["S"].join(" and ")} back.`,
+    start: "No client has a request.",
+    Request: ({ args }) => `${args["c"]} requests ${args["S"].join(" and ")}.`,
+    Allocate: ({ args }) => `${args["c"]} obtains ${args["S"].join(" and ")}.`,
+    ReturnAll: ({ args }) => `${args["c"]} returns all its resources.`,
+    ReturnSome: ({ args }) => `${args["c"]} returns ${args["S"].join(" and ")}.`,
   },
   claims: {
-    ResourceMutex: "nothing belongs to two",
-    ClientsWillReturn: "a client that has all gives it back",
-    ClientsWillObtain: "a client that asks gets it",
-    InfOftenSatisfied: "everybody is content again and again",
+    ResourceMutex: "no resource has two owners",
+    ClientsWillReturn: "a satisfied client eventually returns its resources",
+    ClientsWillObtain: "every requested resource is eventually obtained",
+    InfOftenSatisfied: "every client is satisfied infinitely often",
   },
   configurations: {
-    "3-clients": { fails: "Three clients and two things" },
+    "3-clients": { fails: "Three clients and two resources" },
     "weakly-fair-2": {
-      fails: "A client may be overtaken for ever",
+      fails: "Allocation is only weakly fair",
       story: {
         id: "always-overtaken",
-        title: "Another is always faster, and c1 waits",
-        why: "Whenever r1 is free, c2 asks again and gets it. The allocator does not remember that c1 was first.",
-        end: "c1 waits for ever, although r1 is free again and again.",
+        title: "c1 is overtaken forever",
+        why:
+          "Whenever r1 is free, c2 requests it again and obtains it. The allocator does not record that c1 was first.",
+        end: "c1 waits forever, although r1 is free infinitely often.",
         rule:
-          "A client that could be served again and again is served at some time: in the order of a [queue](lock/queue-lock), say.",
+          "A client that can be served infinitely often is eventually served, for example through a [queue](lock/queue-lock).",
         troubles: ["Somebody is never served: starvation"],
       },
     },
   },
   next: {
-    "tla/dining-philosophers": "how neighbours take turns without an allocator",
-    "lock/queue-lock": "a lock that serves in order",
+    "tla/dining-philosophers": "sharing resources without an allocator",
+    "lock/queue-lock": "a lock that serves clients in FIFO order",
   },
 }

@@ -1,23 +1,23 @@
 /**
- * What the page of transaction commit says first.
+ * The text of the specification page for transaction commit.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
-/** The page of transaction commit. */
+/** The page for transaction commit. */
 export const transactionCommitPage: ProtocolPage = {
   group: "specifications",
-  purpose: "It says what every commit protocol must do: all databases commit a transaction, or none does.",
+  purpose:
+    "The abstract TLA+ specification that every atomic commit protocol must refine: all resource managers commit a transaction, or none does.",
   idea:
-    "There are no messages here. Each database is at work, then prepared, and in the end it has committed or aborted.",
-  surprise: "What a commit protocol must do, without a single message.",
-  promises:
-    "No database commits while another one aborts. None commits before all are prepared. A decision is never taken back.",
-  assumes: "A database can see what all others do. No real one can, and that is what protocols are for.",
-  doesNotPromise: "That anybody decides. And it does not say how to do it.",
-  good: { configuration: "2-rms", title: "Both databases commit", reaches: allCommitted },
+    "There are no messages. Each resource manager is working, then possibly prepared, and finally committed or aborted.",
+  surprise: "Atomic commitment can be specified without a single message.",
+  promises: "No resource manager commits while another aborts, or before all are prepared. A decision never changes.",
+  assumes: "A resource manager can read the states of all others. Real ones cannot, which is why they need a protocol.",
+  doesNotPromise: "It does not require a decision, or say how to reach one.",
+  good: { configuration: "2-rms", title: "Both resource managers commit", reaches: allCommitted },
   state: RM_STATE,
   words: {
     ...RM_WORDS,
@@ -28,21 +28,21 @@ export const transactionCommitPage: ProtocolPage = {
   claims: RM_CLAIMS,
   configurations: {
     ...Object.fromEntries(
-      [1, 2, 3, 4, 5, 6, 7].map((rms) => [`${rms}-rms`, { fails: "Each may abort until all are prepared" }]),
+      [1, 2, 3, 4, 5, 6, 7].map((rms) => [`${rms}-rms`, { fails: "Any resource manager can abort until one commits" }]),
     ),
     "sabotage-commit-alone": {
-      fails: "A database commits without looking at the others",
+      fails: "A resource manager commits without checking the others",
       story: {
         id: "commits-alone",
-        title: "One commits, and another has aborted",
-        why: "A database commits as soon as it is ready itself. It has not looked at the other one.",
+        title: "One resource manager commits, and another aborts",
+        why: "A resource manager commits as soon as it is prepared, regardless of the other.",
         end: "rm1 has committed, and rm2 has aborted.",
-        rule: "Commit only when all are prepared.",
+        rule: "Commit only when all resource managers are prepared.",
       },
     },
   },
   next: {
-    "tla/two-phase": "how databases that have only messages do it",
-    "commit/two-phase-commit": "the same, with crashes",
+    "tla/two-phase": "a protocol that refines it with messages",
+    "commit/two-phase-commit": "an implementation that tolerates crashes",
   },
 }

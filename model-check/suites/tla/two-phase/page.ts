@@ -1,77 +1,82 @@
 /**
- * What the page of the specification of two-phase commit says first.
+ * The text of the specification page for the TLA+ specification of two-phase commit.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
-/** The page of the specification of two-phase commit. */
+/** The page for the TLA+ specification of two-phase commit. */
 export const twoPhasePage: ProtocolPage = {
   group: "specifications",
-  purpose: "Several databases take part in one transaction. Either all of them commit it, or none does.",
+  purpose:
+    "Gray and Lamport's TLA+ specification of two-phase commit: all resource managers commit a transaction, or none does.",
   idea:
-    "A manager waits until all databases say that they are prepared. Then it tells them to commit. Until then it may abort.",
-  surprise: "Messages may be lost or come twice, and no database decides otherwise.",
-  promises: "No database commits while another one aborts, whatever is lost, late or repeated.",
-  assumes: "Nobody forgets anything. A database that is prepared does what the manager says.",
+    "The transaction manager commits once every resource manager has reported that it is prepared. Until then, it can abort.",
+  surprise: "Lost and duplicated messages cannot make two resource managers disagree.",
+  promises: "No resource manager commits while another aborts, despite lost, delayed and duplicated messages.",
+  assumes: "No process loses its state. A prepared resource manager follows the transaction manager's decision.",
   doesNotPromise:
-    "That anybody decides. If the manager crashes, all databases that are prepared wait: that cannot be seen in this specification.",
-  good: { configuration: "3-rms", title: "All three databases commit", reaches: allCommitted },
+    "It does not guarantee a decision. If the transaction manager crashes, prepared resource managers block, which this specification does not model.",
+  good: { configuration: "3-rms", title: "All three resource managers commit", reaches: allCommitted },
   state: {
     ...RM_STATE,
     "the manager": ({ tmState }) => tmState === "init" ? "has not decided" : tmState,
-    "has heard of": ({ tmPrepared }) => tmPrepared.join(", ") || "nobody",
+    "known to be prepared": ({ tmPrepared }) => tmPrepared.join(", ") || "nobody",
   },
   words: {
     ...RM_WORDS,
-    tmRcvPrepared: ({ args }) => `The manager hears that ${args["rm"]} is prepared.`,
+    tmRcvPrepared: ({ args }) => `The manager learns that ${args["rm"]} is prepared.`,
     tmCommit: "The manager decides to commit.",
     tmAbort: ({ before }) =>
-      before.tmState === "committed" ? "The manager changes its mind, and aborts." : "The manager decides to abort.",
+      before.tmState === "committed"
+        ? "The manager reverses its decision, and aborts."
+        : "The manager decides to abort.",
   },
   claims: RM_CLAIMS,
   configurations: {
-    "3-rms": { fails: "Messages are lost, late or repeated" },
-    "5-rms": { fails: "Messages are lost, late or repeated" },
-    "7-rms": { fails: "Messages are lost, late or repeated" },
+    "3-rms": { fails: "Lost, delayed and duplicated messages" },
+    "5-rms": { fails: "Lost, delayed and duplicated messages" },
+    "7-rms": { fails: "Lost, delayed and duplicated messages" },
     "sabotage-one-missing-2-rms": {
-      fails: "The manager commits although one has not answered",
+      fails: "The manager commits with one vote missing",
       story: {
         id: "one-missing",
-        title: "One has not answered, and it has aborted",
-        why: "The manager does not wait for all. The last one may still abort on its own.",
+        title: "The manager commits while a resource manager aborts",
+        why: "The manager does not wait for all votes, and the last resource manager can still abort unilaterally.",
         end: "rm1 has committed, and rm2 has aborted.",
-        rule: "Commit only when all have said that they are prepared.",
+        rule: "Commit only when every resource manager has reported that it is prepared.",
       },
     },
     "sabotage-abort-after-preparing-2-rms": {
-      fails: "A database aborts although it was prepared",
+      fails: "A prepared resource manager aborts unilaterally",
       story: {
         id: "breaks-its-word",
-        title: "One breaks its word, and the data disagree",
-        why: "It has said that it is prepared, and then aborts. The manager has counted on it.",
+        title: "A prepared resource manager aborts, and another commits",
+        why: "It reports that it is prepared, and then aborts. The manager has already counted its vote.",
         end: "rm1 has aborted, and rm2 has committed.",
-        rule: "Once you are prepared, do what the manager says, and nothing else.",
+        rule: "A prepared resource manager only follows the manager's decision.",
       },
     },
     "sabotage-abort-after-committing-2-rms": {
       fails: "The manager aborts after it has committed",
       story: {
         id: "changes-its-mind",
-        title: "The manager changes its mind",
-        why: "It says commit, and then abort. Each database does what arrives first.",
+        title: "The manager reverses its decision",
+        why: "The manager sends commit, and then abort. Each resource manager follows the message that arrives first.",
         end: "rm1 has committed, and rm2 has aborted.",
-        rule: "Decide once.",
+        rule: "A decision never changes.",
       },
     },
-    "sabotage-one-missing-3-rms": { fails: "The same, with three databases" },
-    "sabotage-abort-after-preparing-3-rms": { fails: "The same, with three databases" },
-    "sabotage-abort-after-committing-3-rms": { fails: "The same, with three databases" },
-    "sabotage-misread-abort": { fails: "A database takes “abort” for “commit”" },
+    "sabotage-one-missing-3-rms": { fails: "The manager commits with one of three votes missing" },
+    "sabotage-abort-after-preparing-3-rms": { fails: "One of three prepared resource managers aborts unilaterally" },
+    "sabotage-abort-after-committing-3-rms": {
+      fails: "The manager aborts after it has committed, with three resource managers",
+    },
+    "sabotage-misread-abort": { fails: "A resource manager treats “abort” as “commit”" },
   },
   next: {
-    "commit/two-phase-commit": "the protocol with crashes, and what it is famous for: everybody waits",
-    "tla/paxos-commit": "does not depend on one manager",
+    "commit/two-phase-commit": "an implementation with crashes, which shows the blocking problem",
+    "tla/paxos-commit": "a protocol that does not depend on one transaction manager",
   },
 }

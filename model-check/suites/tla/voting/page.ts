@@ -1,23 +1,24 @@
 /**
- * What the page of voting says first.
+ * The text of the specification page for voting.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
-/** The page of voting. */
+/** The page for voting. */
 export const votingPage: ProtocolPage = {
   group: "specifications",
-  purpose: "Servers choose one value by votes, although none waits for all of them.",
+  purpose:
+    "Lamport's abstract voting algorithm, which Paxos refines: acceptors choose one value with ballots and quorums.",
   idea:
-    "There are numbered ballots. A value is chosen when a majority votes for it in one ballot. A server votes only for a value that no earlier ballot can contradict.",
-  surprise: "Paxos without messages: all that matters is which server votes when.",
-  promises: "At most one value is chosen, and it stays.",
-  assumes: "Any two majorities have a server in common. A server knows what others have voted: here it need not ask.",
-  doesNotPromise: "That a value is chosen. Servers may begin new ballots again and again.",
+    "Ballots are numbered. A value is chosen when a quorum votes for it in one ballot. An acceptor votes only for a value that no lower ballot can contradict.",
+  surprise: "The safety of Paxos depends only on the acceptors' votes, not on messages.",
+  promises: "At most one value is chosen, and it never changes.",
+  assumes: "Any two quorums intersect. An acceptor can read the votes of the others directly.",
+  doesNotPromise: "A value need never be chosen, because acceptors can keep joining higher ballots.",
   good: {
     configuration: "2-ballots",
-    title: "Two of three vote for v1: it is chosen",
+    title: "Two of three acceptors choose v1",
     reaches: ({ votes }) => votes.a1.has({ bal: 0, val: "v1" }) && votes.a2.has({ bal: 0, val: "v1" }),
   },
   state: {
@@ -26,31 +27,31 @@ export const votingPage: ProtocolPage = {
       "none",
   },
   words: {
-    start: "Nobody has voted.",
-    increaseMaxBal: ({ args }) => `${args["a"]} joins ballot ${args["b"]}, and ignores earlier ones.`,
+    start: "No acceptor has voted.",
+    increaseMaxBal: ({ args }) => `${args["a"]} joins ballot ${args["b"]}, and ignores lower ones.`,
     voteFor: ({ args }) => `${args["a"]} votes for ${args["v"]} in ballot ${args["shown"].bal}.`,
   },
   claims: {
     votesSafe: "no vote contradicts an earlier ballot",
-    oneValuePerBallot: "a ballot has one value",
-    chooses: "what is chosen stays",
+    oneValuePerBallot: "all votes in a ballot are for the same value",
+    chooses: "a chosen value never changes",
   },
   configurations: {
     "2-ballots": { fails: "Two ballots" },
     "3-ballots": { fails: "Three ballots" },
     "sabotage-disjoint-quorums": {
-      fails: "One vote is enough",
+      fails: "A single acceptor is a quorum",
       story: {
         id: "no-majority",
-        title: "Without a majority, two values are chosen",
-        why: "One server is enough to choose a value. The two that choose need not have heard of each other.",
+        title: "With disjoint quorums, two values are chosen",
+        why: "One acceptor can choose a value alone, and need not know of the other's vote.",
         end: "a1 has chosen v1, and a2 has chosen v2.",
-        rule: "Any two groups that can choose have a server in common, as majorities do.",
+        rule: "Any two quorums must intersect, as majorities do.",
       },
     },
   },
   next: {
-    "tla/paxos": "how servers find out what others have voted",
-    "tla/consensus": "what it must achieve",
+    "tla/paxos": "an implementation with messages",
+    "tla/consensus": "the specification that it refines",
   },
 }

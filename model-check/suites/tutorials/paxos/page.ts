@@ -1,5 +1,5 @@
 /**
- * What the page of the Paxos of tutorials says first.
+ * The text of the specification page for the Paxos of tutorials.
  *
  * @module
  */
@@ -7,20 +7,19 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const isProposer = (process: string): boolean => process.startsWith("p")
 
-/** The page of what tutorials call Paxos. */
+/** The page for the Paxos of tutorials. */
 export const tutorialConsensusPage: ProtocolPage = {
   group: "tutorials",
-  purpose: "Several servers agree on one value, in one round. Many tutorials call that Paxos.",
-  idea: "A proposer sends its value to all voters. If all of them accept it, it is decided.",
-  surprise: "It is safe, and two proposers are enough to stop it.",
-  promises:
-    "No two proposers decide differently. This holds whatever is lost, late or repeated, and whichever server crashes.",
-  assumes: "A voter writes its vote to the disk before it answers.",
-  doesNotPromise: "That anything is ever decided. One voter that stops is enough, or a second proposer.",
-  costs: "With n voters: 2n messages, in 1 round there and back.",
+  purpose: "The one-round unanimous vote that many tutorials wrongly present as a consensus algorithm.",
+  idea: "A proposer sends its value to all voters. The value is decided if all of them accept it.",
+  surprise: "It is safe, but two proposers are enough to block it forever.",
+  promises: "No two proposers decide differently, despite crashes and lost, delayed or duplicated messages.",
+  assumes: "A voter persists its vote before it responds.",
+  doesNotPromise: "A value need never be decided: one crashed voter or a second proposer can block it.",
+  costs: "With n voters, it needs 2n messages in one round trip.",
   good: {
     configuration: "alone",
-    title: "When nothing fails, and there is one proposer",
+    title: "One proposer and no failures",
     reaches: (s) => s.decided.p1 !== null,
   },
   look: (s, process) =>
@@ -39,70 +38,71 @@ export const tutorialConsensusPage: ProtocolPage = {
     Accept: ({ after, message, process }) =>
       after.state[process].vote === message.value
         ? `${process} votes for ${message.value}.`
-        : `${process} has voted, and refuses ${message.value}.`,
+        : `${process} has already voted, and rejects ${message.value}.`,
     Accepted: ({ after, before, from, process }) =>
       after.decided[process] === before.decided[process]
-        ? `${process} has the vote of ${from}.`
+        ? `${process} receives a vote from ${from}.`
         : `${process} has enough votes: ${after.decided[process]}.`,
-    Refused: ({ from, process }) => `${process} hears that ${from} refuses.`,
-    stop: ({ process }) => `${process} stops for ever.`,
+    Refused: ({ from, process }) => `${process} receives a rejection from ${from}.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
     crash: ({ process }) => `${process} crashes.`,
-    restart: ({ process }) => `${process} is back.`,
+    restart: ({ process }) => `${process} restarts.`,
   },
   claims: {
-    agreement: "all decide alike",
-    validity: "only what was proposed is decided",
-    integrity: "a decision is never taken back",
-    oneChosen: "only one value has enough votes",
-    decidedIsChosen: "what is decided has enough votes",
-    decides: "each proposer decides in the end",
-    isDecided: "something is decided in the end",
+    agreement: "all participants reach the same decision",
+    validity: "only a proposed value is decided",
+    integrity: "a decision is irrevocable",
+    oneChosen: "at most one value has a quorum of votes",
+    decidedIsChosen: "a decided value has a quorum of votes",
+    decides: "every proposer eventually decides",
+    isDecided: "a value is eventually decided",
   },
   configurations: {
-    safe: { fails: "Everything: crashes, and messages lost, late or repeated" },
-    alone: { fails: "Nothing, with one proposer" },
-    "proposer-crashes": { fails: "A proposer crashes, and asks again" },
+    safe: { fails: "Crashes, and lost, delayed and duplicated messages" },
+    alone: { fails: "One proposer, no faults" },
+    "proposer-crashes": { fails: "A proposer crashes, recovers and retries" },
     "voter-stops": {
-      fails: "One voter stops for ever",
+      fails: "One voter crashes permanently",
       story: {
         id: "voter-stops",
-        title: "One voter stops, and nothing is decided",
-        why: "All voters must agree. The proposer waits for the vote of a server that is gone.",
-        end: "Two have voted, and nothing is decided.",
-        rule: "Ask for a majority, and not for all.",
+        title: "One crashed voter blocks the decision",
+        why: "All voters must agree, so the proposer waits for the vote of a crashed server.",
+        end: "Two voters have voted, and no value is decided.",
+        rule: "Require a majority instead of all votes.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
     "two-proposers": {
-      fails: "Two propose at the same time",
+      fails: "Two concurrent proposers",
       story: {
         id: "two-proposers",
-        title: "Two propose, and nothing is ever decided",
-        why: "Each voter accepts the value that comes first, and keeps it. No proposer can have all votes any more.",
-        end: "Each value has one vote, for ever.",
+        title: "Two proposers split the vote forever",
+        why:
+          "Each voter accepts the first value that it receives, and never changes its vote. Neither proposer can get all votes.",
+        end: "Each value has one vote, forever.",
         helps:
-          "[Paxos](consensus/single-decree-paxos) has ballots: a later one learns what an earlier one has proposed.",
+          "[Paxos](consensus/single-decree-paxos) has ballots, and a later ballot learns what an earlier one proposed.",
         troubles: ["Everybody waits: deadlock, blocking"],
       },
     },
-    "majority-stops": { fails: "A majority is enough, and one voter stops for ever" },
-    "majority-safe": { fails: "A majority is enough, and two propose" },
-    "majority-never-learns": { fails: "The same; the second proposer never hears what was decided" },
+    "majority-stops": { fails: "Majority quorums; one voter crashes permanently" },
+    "majority-safe": { fails: "Majority quorums; two proposers" },
+    "majority-never-learns": { fails: "Majority quorums; the second proposer never learns the decision" },
     "votes-change": {
-      fails: "Voters accept each value that comes",
+      fails: "Voters accept every value",
       story: {
         id: "votes-change",
-        title: "Voters change their votes: two values are decided",
-        why: "It seems to help those who are stuck. But the first value may have been decided already.",
-        end: "One has decided v1, and the other v2.",
-        rule: "Before it proposes, a proposer must ask a majority for their votes.",
+        title: "Voters change their votes, and two values are decided",
+        why: "Changing votes resolves a split vote, but the first value may already be decided.",
+        end: "One proposer has decided v1, and the other v2.",
+        rule: "A proposer must collect the votes of a majority before it proposes.",
         troubles: ["There are two leaders: split brain"],
       },
     },
-    "votes-in-memory": { fails: "Voters keep their votes in memory, and crash" },
+    "votes-in-memory": { fails: "Voters do not persist their votes, and crash" },
   },
   next: {
-    "consensus/single-decree-paxos": "the same, with ballots",
-    "consensus/multi-paxos": "agrees on one value after the other",
+    "consensus/single-decree-paxos": "a correct algorithm with ballots",
+    "consensus/multi-paxos": "agrees on a sequence of values",
   },
 }

@@ -1,5 +1,5 @@
 /**
- * What the page of the Redis lock of tutorials says first.
+ * The text of the specification page for the Redis lock of tutorials.
  *
  * @module
  */
@@ -7,19 +7,20 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const SERVER = "server"
 
-/** The page of the Redis lock, as tutorials teach it. */
+/** The page for the Redis lock of tutorials. */
 export const tutorialLockPage: ProtocolPage = {
   group: "tutorials",
-  purpose: "Clients take turns, by a key on a server of Redis. So it stands in many tutorials.",
-  idea: "SET takes the lock, and DEL gives it back. The key ends by itself, in case the client dies.",
-  surprise: "A client deletes the lock of another.",
+  purpose:
+    "The distributed lock that many tutorials build on a single Redis key, with its common bugs and their fixes.",
+  idea: "SET acquires the lock, and DEL releases it. The key has a time to live, in case the client crashes.",
+  surprise: "A client can delete another client's lock.",
   promises:
-    "Only one client believes that it holds the lock, if everything on this page is repaired, and no client sleeps.",
-  assumes: "The work takes less time than the key lasts, and every client looks at the answer.",
-  doesNotPromise: "Anything to a client that sleeps, or takes longer than it thought.",
+    "With every fix on this page, at most one client believes that it holds the lock, provided that no client is paused.",
+  assumes: "The work finishes before the key expires, and every client checks the response to SET.",
+  doesNotPromise: "There is no mutual exclusion if a client is paused, or works for longer than expected.",
   good: {
     configuration: "in-time-2",
-    title: "When nothing fails, and no client sleeps",
+    title: "A run without failures or pauses",
     reaches: (s) =>
       s.owner.server === null && s.state.c1.phase === "idle" && s.state.c2.phase === "idle" &&
       s.foreignRelease.server === false,
@@ -33,55 +34,60 @@ export const tutorialLockPage: ProtocolPage = {
   },
   words: {
     start: "The lock is free.",
-    lock: ({ process }) => `${process} wants the lock.`,
-    Set: ({ from }) => `The server answers the SET of ${from}.`,
-    Ok: ({ process }) => `${process} gets OK, and begins to work.`,
+    lock: ({ process }) => `${process} requests the lock.`,
+    Set: ({ from }) => `The server responds to the SET of ${from}.`,
+    Ok: ({ process }) => `${process} receives OK, and starts its work.`,
     Nil: ({ after, process }) =>
-      after.phase[process] === "holding" ? `${process} ignores the refusal, and works.` : `${process} is refused.`,
+      after.phase[process] === "holding"
+        ? `${process} ignores the rejection, and starts its work.`
+        : `${process} is rejected.`,
     Del: ({ from }) => `The server deletes the key for ${from}.`,
-    timeout: ({ process, timer }) => timer === "expire" ? "The key has ended." : `${process} is done, and sends DEL.`,
+    timeout: ({ process, timer }) => timer === "expire" ? "The key expires." : `${process} is done, and sends DEL.`,
     tick: "Time passes.",
-    pause: ({ process }) => `${process} falls asleep.`,
+    pause: ({ process }) => `${process} is paused.`,
   },
   claims: {
-    exclusive: "only one believes that it holds the lock",
-    onlyTheOwnerReleases: "only its owner deletes the key",
+    exclusive: "at most one client believes that it holds the lock",
+    onlyTheOwnerReleases: "only the owner deletes the key",
   },
   configurations: {
-    "in-time-2": { fails: "All is repaired, and no client sleeps" },
+    "in-time-2": { fails: "All fixes, and no pauses" },
     "set-overwrites": {
       fails: "SET without NX",
       story: {
         id: "set-without-nx",
         title: "SET without NX, and both hold the lock",
-        why: "SET overwrites the key of another client, and answers OK.",
-        end: "Both believe that they hold the lock.",
-        rule: "SET key value NX: only if there is none.",
+        why: "SET overwrites another client's key, and returns OK.",
+        end: "Both clients believe that they hold the lock.",
+        rule: "Use `SET key value NX`, which sets the key only if it does not exist.",
         troubles: ["Two clients hold the lock"],
       },
     },
     "deletes-anothers": {
-      fails: "DEL without a look at the owner",
+      fails: "DEL without checking the owner",
       story: {
         id: "deletes-anothers",
-        title: "A client deletes the lock of another",
-        why: "Its own key has ended, and another client has set it anew. DEL does not ask whose it is.",
-        end: "The key of c2 is gone, while c2 works.",
-        rule: "Delete the key only if it has the value that you have set.",
+        title: "A client deletes another client's lock",
+        why: "The client's key has expired, and another client has set it again. DEL does not check the owner.",
+        end: "The key of c2 is deleted while c2 works.",
+        rule: "Delete the key only if it still has the value that this client set.",
         troubles: ["Two clients hold the lock"],
       },
     },
     "needs-longer": {
-      fails: "The work takes longer than the key lasts",
+      fails: "The work outlasts the key",
       story: {
         id: "needs-longer",
-        title: "The work takes longer than the lock",
-        why: "The key ends in the middle of the work. The server gives the lock to the next client.",
-        end: "Both believe that they hold the lock.",
-        helps: "Use a [lease with a fencing token](lock/fenced-lease), and let the data refuse the old holder.",
+        title: "The work outlasts the lock",
+        why: "The key expires during the work, and the server grants the lock to the next client.",
+        end: "Both clients believe that they hold the lock.",
+        helps: "Use a [lease with a fencing token](lock/fenced-lease), so that the storage rejects the old holder.",
         troubles: ["Two clients hold the lock"],
       },
     },
   },
-  next: { "lock/pessimistic-lock": "the same lock, done right", "lock/fenced-lease": "and with data that are safe" },
+  next: {
+    "lock/pessimistic-lock": "a correct version of this lock",
+    "lock/fenced-lease": "a lock that also protects the data",
+  },
 }

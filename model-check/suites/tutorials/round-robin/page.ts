@@ -1,39 +1,41 @@
 /**
- * What the page of the load balancer of tutorials says first.
+ * The text of the specification page for the load balancer of tutorials.
  *
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { balancerLook, hasHad } from "../../balance/balancer-look.ts"
 
-/** The page of the load balancer, as tutorials teach it. */
+/** The page for the load balancer of tutorials. */
 export const tutorialRoundRobinPage: ProtocolPage = {
   ...balancerLook,
   group: "tutorials",
-  purpose: "Requests are spread over several servers, in a few lines of code. So it stands in many tutorials.",
-  idea: "First dice choose the server, then a counter, and at last a counter among those that are up.",
-  surprise: "What is called round robin throws dice.",
+  purpose:
+    "The round-robin load balancer that many tutorials write in a few lines, with its common bugs and their fixes.",
+  idea:
+    "The first version picks a random server, the second uses a counter, and the third uses a counter over the healthy servers.",
+  surprise: "A tutorial's “round robin” is often random selection.",
   promises:
-    "If everything on this page is repaired, no server gets more than one request more than another. Sick servers get nothing.",
+    "With every fix on this page, the request counts of any two servers differ by at most one. Unhealthy servers receive no requests.",
   assumes: "Requests cost about the same, and the servers are equally fast.",
-  doesNotPromise: "Anything of that before the last repair.",
+  doesNotPromise: "Without the last fix, these guarantees do not hold.",
   good: {
     configuration: "in-turn",
-    title: "When all is repaired: b2 is sick, and passed over",
+    title: "With all fixes, the unhealthy b2 is skipped",
     reaches: (s) =>
       s.status.b1 === "healthy" && s.status.b2 === "unhealthy" && s.balancer.next === 0 && s.load.b3 === 1,
   },
-  state: { "has had": hasHad },
+  state: { "requests received": hasHad },
   configurations: {
-    "in-turn": { fails: "Servers get sick and die, and all is repaired" },
+    "in-turn": { fails: "All fixes; servers become unhealthy and crash" },
     "throws-dice": {
       fails: "`servers[Math.floor(Math.random() * servers.length)]`",
       story: {
         id: "throws-dice",
-        title: "It is called round robin, and throws dice",
-        why: "No server has a turn here. The dice may show the same server twice, and often do.",
-        end: "b1 has had two requests, and b2 none.",
-        rule: "Count: `servers[i++ % servers.length]`.",
+        title: "The “round robin” is random",
+        why: "There is no rotation. A random choice often picks the same server twice in a row.",
+        end: "b1 has received two requests, and b2 none.",
+        rule: "Use a counter: `servers[i++ % servers.length]`.",
         troubles: ["One server gets all the requests"],
       },
     },
@@ -41,10 +43,10 @@ export const tutorialRoundRobinPage: ProtocolPage = {
       fails: "`servers[i++ % servers.length]`",
       story: {
         id: "no-health-check",
-        title: "A server is down, and still gets requests",
-        why: "The counter goes through the whole list. It does not ask which servers are up.",
-        end: "b1 is sick, and has a request.",
-        rule: "Pass over those that are down.",
+        title: "An unhealthy server still receives requests",
+        why: "The counter rotates through the whole list, without checking which servers are healthy.",
+        end: "b1 is unhealthy, and has a request.",
+        rule: "Skip unhealthy servers.",
         troubles: ["Requests go to servers that are down"],
       },
     },
@@ -52,13 +54,16 @@ export const tutorialRoundRobinPage: ProtocolPage = {
       fails: "`up[i++ % up.length]`",
       story: {
         id: "counts-the-living",
-        title: "A server comes back, and another works twice",
-        why: "The counter is for a list that has changed. The same number means another server now.",
-        end: "b2 has had two requests, and b3 none.",
-        rule: "Count through all servers, and pass over those that are down.",
+        title: "A server recovers, and another is chosen twice",
+        why: "The counter indexes a list that has changed, so the same index now selects a different server.",
+        end: "b2 has received two requests, and b3 none.",
+        rule: "Rotate through all servers, and skip the unhealthy ones.",
         troubles: ["One server gets all the requests"],
       },
     },
   },
-  next: { "balance/round-robin": "the same, done right", "balance/uniform-random": "when dice are what you want" },
+  next: {
+    "balance/round-robin": "a correct implementation",
+    "balance/uniform-random": "random selection, where it is intended",
+  },
 }
