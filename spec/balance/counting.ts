@@ -12,6 +12,8 @@ import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts
 
 /**
  * The balancer's connection count for each backend equals that backend's actual load.
+ *
+ * @category Load balancing
  */
 export const accounted = ({ always, backends }: BalancedSystem): Always =>
   always({ backend: backends.map(({ name }) => name) }, (s, { backend }) => {
@@ -26,7 +28,11 @@ const hasLess = (
   other: BalancedSystem["backends"][number],
 ): boolean => (load[one.name] as number) * other.weight < (load[other.name] as number) * one.weight
 
-/** The selected backend had the lowest load per unit of weight among the healthy backends. */
+/**
+ * The selected backend had the lowest load per unit of weight among the healthy backends.
+ *
+ * @category Load balancing
+ */
 export const leastLoaded = ({ backends, step }: BalancedSystem): Step =>
   step(
     { chosen: backends },

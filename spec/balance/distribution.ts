@@ -20,13 +20,19 @@ const together = (outcomes: ReadonlyArray<RoutingOutcome<unknown>>): Fraction =>
     new Fraction(0),
   )
 
-/** The probabilities of the next request's outcomes sum to 1. */
+/**
+ * The probabilities of the next request's outcomes sum to 1.
+ *
+ * @category Fairness
+ */
 export const somethingHappens = ({ always, outcomes }: BalancedSystem): Always =>
   always((s) => together(outcomes(s)).equals(1))
 
 /**
  * A healthy backend receives the next request with probability `w/W`, for its weight `w` and the total weight `W` of
  * the healthy backends.
+ *
+ * @category Fairness
  */
 export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSystem): Always =>
   always((s) => {
@@ -40,6 +46,8 @@ export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSyste
 
 /**
  * Sampling follows the distribution: each outcome is sampled for exactly its share of evenly spaced numbers in [0, 1).
+ *
+ * @category Fairness
  */
 export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
   always((s) => {
@@ -58,6 +66,7 @@ export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
  * fraction of healthy backends with that load.
  *
  * @param most - the greatest `x`.
+ * @category Fairness
  */
 export const fullestAvoided = ({ always, backends, outcomes }: BalancedSystem, most: number): Always => {
   const hasSoMany = (s: Observed, backend: string | null, x: number): boolean =>

@@ -9,7 +9,11 @@ import { Schema } from "effect"
 import { type EnvoyHealthCheck, Health, ProbeResult } from "../../src/balance/index.ts"
 import { implies, type Language, type Model, type Properties, type State, variables } from "../../src/index.ts"
 
-/** The variables of {@link probedByEnvoy}. */
+/**
+ * The variables of {@link probedByEnvoy}.
+ *
+ * @category Health checks
+ */
 export type EnvoyHealthVariables = {
   /** The backend's health state. */
   readonly health: typeof Health
@@ -21,13 +25,21 @@ export type EnvoyHealthVariables = {
   readonly inARow: Schema.Int
 }
 
-/** The thresholds of an {@link touchstone/balance!EnvoyHealthCheck | EnvoyHealthCheck}. */
+/**
+ * The thresholds of an {@link touchstone/balance!EnvoyHealthCheck | EnvoyHealthCheck}.
+ *
+ * @category Health checks
+ */
 export interface EnvoyThresholds {
   readonly unhealthyThreshold: number
   readonly healthyThreshold: number
 }
 
-/** The property constructors and model builder that {@link probedByEnvoy} returns. */
+/**
+ * The property constructors and model builder that {@link probedByEnvoy} returns.
+ *
+ * @category Health checks
+ */
 export interface EnvoyProbedSystem extends Omit<Language<EnvoyHealthVariables>, "model"> {
   readonly thresholds: EnvoyThresholds
   /** Builds the model with these properties. */
@@ -39,6 +51,7 @@ export interface EnvoyProbedSystem extends Omit<Language<EnvoyHealthVariables>, 
  *
  * @param thresholds - the thresholds that the check is expected to have.
  *
+ * @category Health checks
  * @example
  * ```ts
  * import { check } from "touchstone"
@@ -91,6 +104,8 @@ export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThreshol
  * | `obeyed` | it is unhealthy after an unexpected response | `last = unexpected ⇒ ¬healthy` |
  * | `patient` | it becomes unhealthy only on an unexpected response or at the failure threshold, and healthy only on the first probe or at the success threshold | `healthy′ ≠ healthy ⇒ (healthy′ ⇔ last′ = success) ∧ (inARow′ ≥ threshold(last′) ∨ (healthy′ ∧ first′) ∨ last′ = unexpected)` |
  * | `prompt` | its state follows the results once they reach their threshold | `last ≠ null ∧ inARow ≥ threshold(last) ⇒ (healthy ⇔ last = success)` |
+ *
+ * @category Health checks
  */
 export const asProbed = ({ always, step, thresholds }: EnvoyProbedSystem): Properties => {
   const { healthyThreshold, unhealthyThreshold } = thresholds

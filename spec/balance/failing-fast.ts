@@ -26,7 +26,11 @@ import {
   variables,
 } from "../../src/index.ts"
 
-/** The variables of {@link failingFast}. */
+/**
+ * The variables of {@link failingFast}.
+ *
+ * @category Overload
+ */
 export type FailingFastVariables = {
   readonly balancer: Schema.Schema<Membership>
   /** The number of active requests on each backend. */
@@ -36,7 +40,11 @@ export type FailingFastVariables = {
   readonly failed: Schema.Int
 }
 
-/** The property constructors and model builder that {@link failingFast} returns. */
+/**
+ * The property constructors and model builder that {@link failingFast} returns.
+ *
+ * @category Overload
+ */
 export interface FailingFastSystem extends Omit<Language<FailingFastVariables>, "model"> {
   /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<FailingFastVariables>
@@ -50,6 +58,7 @@ export interface FailingFastSystem extends Omit<Language<FailingFastVariables>, 
  * @param definition - the `balancer`; the `backends`, and the name of the `broken` one; `inFlight`: the maximum number
  *   of active requests; `mayFail`: the limit on consecutive failures; an optional `ejection` policy.
  *
+ * @category Overload
  * @example
  * ```ts
  * import { check } from "touchstone"

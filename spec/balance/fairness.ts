@@ -23,6 +23,8 @@ const isHealthy = (s: Observed, backend: string): boolean => s.status[backend] =
  * | `served` | a request is rejected only if no healthy backend has a positive weight | `refused ⇒ ∀ b : weight[b] = 0 ∨ status[b] ≠ healthy` |
  * | `somethingHappens` | the probabilities of a request's outcomes sum to 1 | `Σ o ∈ outcomes : probability(o) = 1` |
  * | `mayServe v` | in some run, the backend `v` receives a request; one property per backend with a positive weight | |
+ *
+ * @category Fairness
  */
 export const chosenWell = (balanced: BalancedSystem): Properties => {
   const { always, backends, reachable, step } = balanced
@@ -49,6 +51,7 @@ export const chosenWell = (balanced: BalancedSystem): Properties => {
  * No backend starves: one with a positive weight that stays healthy receives requests infinitely often, provided that
  * every key is requested infinitely often.
  *
+ * @category Fairness
  * @example
  * ```ts
  * import { check } from "touchstone"
@@ -71,6 +74,8 @@ export const nobodyStarves = ({ backends, infinitelyOften }: BalancedSystem): Li
 
 /**
  * In every window, the request counts of two backends that were candidates throughout differ by at most 1.
+ *
+ * @category Fairness
  */
 export const evenly = ({ always, backends }: BalancedSystem): Always => {
   const names = backends.map(({ name }) => name)
@@ -86,6 +91,8 @@ export const evenly = ({ always, backends }: BalancedSystem): Always => {
 /**
  * In every window of `k` requests, each candidate's count is less than `H(n) = 1 + 1/2 + … + 1/n` from its share
  * `k·w/W`, for `n` candidates with the total weight `W`. Both sides are multiplied by `W` and `n!` to stay in integers.
+ *
+ * @category Fairness
  */
 export const proportionally = ({ always, backends }: BalancedSystem): Always =>
   always(

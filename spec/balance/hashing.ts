@@ -23,6 +23,8 @@ const isHealthy = (s: Observed, backend: string): boolean => s.status[backend] =
 
 /**
  * Minimal disruption: a key moves only if its old backend was removed or its new backend was added.
+ *
+ * @category Hashing
  */
 export const onlyItsKeysMove = ({ backends, keys, outcomes, step }: BalancedSystem): Step => {
   const isChange = (before: Observed, after: Observed): boolean =>
@@ -43,6 +45,8 @@ export const onlyItsKeysMove = ({ backends, keys, outcomes, step }: BalancedSyst
 /**
  * Every healthy backend is the home of at least one key. This covers only the model's few keys; the distribution of
  * many keys is left to a statistical test.
+ *
+ * @category Hashing
  */
 export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
   always((s) => {
@@ -53,6 +57,8 @@ export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedS
 /**
  * The definition of consistent hashing: a key's home is the healthy backend with the first point clockwise from the
  * key. This applies only without a load bound.
+ *
+ * @category Hashing
  */
 export const firstClockwise = ({ always, keys, outcomes }: BalancedSystem): Always =>
   always({ key: keys }, (s, { key }) => {
@@ -65,6 +71,8 @@ export const firstClockwise = ({ always, keys, outcomes }: BalancedSystem): Alwa
 
 /**
  * Each key is served by the healthy backend with the highest score, which mixes the hashes of the key and the backend.
+ *
+ * @category Hashing
  */
 export const highestScore = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
   always({ key: keys }, (s, { key }) => {
@@ -81,6 +89,8 @@ const tableIn = (s: Observed, backends: BalancedSystem["backends"], size: number
 
 /**
  * On a change, at most `most` slots of a Maglev table move between two backends that are not part of the change.
+ *
+ * @category Hashing
  */
 export const fewPlacesMove = ({ backends, step }: BalancedSystem, size: number, most: number): Step =>
   step((before, after) => {
@@ -92,7 +102,11 @@ export const fewPlacesMove = ({ backends, step }: BalancedSystem, size: number, 
     return moved.length <= most
   })
 
-/** The slot counts in the balancer's Maglev table differ by at most 1 among the backends for which it was built. */
+/**
+ * The slot counts in the balancer's Maglev table differ by at most 1 among the backends for which it was built.
+ *
+ * @category Hashing
+ */
 export const evenTable = ({ always }: BalancedSystem): Always =>
   always((s) => {
     const { candidates, table } = s.balancer as typeof MaglevState.Type
@@ -103,6 +117,8 @@ export const evenTable = ({ always }: BalancedSystem): Always =>
 /**
  * The balancer's Maglev table follows section 3.4 of the paper: the backends take turns, and each claims the first free
  * slot in its preference list.
+ *
+ * @category Hashing
  */
 export const takenInTurn = ({ always }: BalancedSystem): Always =>
   always((s) => {
@@ -136,6 +152,8 @@ const requestsOf = (s: Observed, backends: BalancedSystem["backends"]): Readonly
 /**
  * After receiving a request, a backend has at most ⌈`percent`/100 · `m`/`n`⌉, where the `n` healthy backends have `m`
  * in total.
+ *
+ * @category Hashing
  */
 export const givenWithinBound = ({ backends, step }: BalancedSystem, percent: number): Step =>
   step(
@@ -153,6 +171,8 @@ export const givenWithinBound = ({ backends, step }: BalancedSystem, percent: nu
 /**
  * The paper's stronger bound: no healthy backend ever has more than ⌈`percent`/100 · `m`/`n`⌉ requests, even after
  * others have completed.
+ *
+ * @category Hashing
  */
 export const alwaysWithinBound = ({ always, backends }: BalancedSystem, percent: number): Always =>
   always((s) => {

@@ -22,7 +22,11 @@ import {
   variables,
 } from "../../src/index.ts"
 
-/** The variables of {@link oldView}. */
+/**
+ * The variables of {@link oldView}.
+ *
+ * @category Overload
+ */
 export type OldViewVariables = {
   /** The actual load of each backend. */
   readonly load: RecordOf<string, Schema.Int>
@@ -33,10 +37,16 @@ export type OldViewVariables = {
 /**
  * The source of a balancer's view: the actual loads (`fresh`), the last report (`reported`), or only its own requests
  * (`own`).
+ *
+ * @category Overload
  */
 export type View = "fresh" | "reported" | "own"
 
-/** The property constructors and model builder that {@link oldView} returns. */
+/**
+ * The property constructors and model builder that {@link oldView} returns.
+ *
+ * @category Overload
+ */
 export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model"> {
   /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<OldViewVariables>
@@ -49,6 +59,7 @@ export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model">
  *
  * @param definition - the names of the `balancers`; the `backends`; the `view`; the maximum number of `requests`.
  *
+ * @category Overload
  * @example
  * ```ts
  * import { check } from "touchstone"

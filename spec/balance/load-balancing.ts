@@ -33,10 +33,18 @@ import {
 } from "../../src/index.ts"
 import { MILESTONES } from "../../src/model/update.ts"
 
-/** The status of a backend, as the balancer's owner sees it. An `absent` backend is not a member. */
+/**
+ * The status of a backend, as the balancer's owner sees it. An `absent` backend is not a member.
+ *
+ * @category Load balancing
+ */
 export const BackendStatus = Schema.Literals(["absent", "healthy", "unhealthy"])
 
-/** The variables of {@link loadBalancing}. */
+/**
+ * The variables of {@link loadBalancing}.
+ *
+ * @category Load balancing
+ */
 export type LoadBalancingVariables = {
   /** The state of the balancer. */
   readonly balancer: Schema.Schema<Membership>
@@ -52,7 +60,11 @@ export type LoadBalancingVariables = {
   readonly served: RecordOf<string, Schema.NullOr<Schema.Int>>
 }
 
-/** A balancer and its environment. */
+/**
+ * A balancer and its environment.
+ *
+ * @category Load balancing
+ */
 export interface LoadBalancing<S extends Membership, C> {
   readonly balancer: Balancer<S, C>
   /** All backends that can ever exist. */
@@ -77,7 +89,11 @@ export interface LoadBalancing<S extends Membership, C> {
   readonly fairDice?: boolean
 }
 
-/** The property constructors and model builder that {@link loadBalancing} returns. */
+/**
+ * The property constructors and model builder that {@link loadBalancing} returns.
+ *
+ * @category Load balancing
+ */
 export interface BalancedSystem extends Omit<Language<LoadBalancingVariables>, "model"> {
   readonly backends: ReadonlyArray<Backend>
   /** The keys of the requests. */
@@ -105,6 +121,7 @@ const counted = (served: Counts, backends: ReadonlyArray<Backend>, chosen: strin
 /**
  * Models a balancer and its backends.
  *
+ * @category Load balancing
  * @example
  * ```ts
  * import { check } from "touchstone"

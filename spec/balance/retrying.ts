@@ -18,13 +18,21 @@ import {
   variables,
 } from "../../src/index.ts"
 
-/** The variables of {@link retrying}. */
+/**
+ * The variables of {@link retrying}.
+ *
+ * @category Overload
+ */
 export type RetryingVariables = {
   /** The number of each client's requests that the backend is working on. */
   readonly atWork: RecordOf<string, Schema.Int>
 }
 
-/** The property constructors and model builder that {@link retrying} returns. */
+/**
+ * The property constructors and model builder that {@link retrying} returns.
+ *
+ * @category Overload
+ */
 export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model"> {
   /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<RetryingVariables>
@@ -43,6 +51,7 @@ export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model
  * @param definition - the names of the `clients`; the `retries` per client; `cancels`: whether a retry cancels the
  *   previous attempt; `mayRetry`: a budget that decides from the active requests and retries (default: always allow).
  *
+ * @category Overload
  * @example
  * ```ts
  * import { check } from "touchstone"

@@ -33,7 +33,11 @@ import {
 /** The last result of a backend, and how often it came in a row. It is counted up to a threshold. */
 const InARow = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })
 
-/** The variables of {@link withHealthChecks}. */
+/**
+ * The variables of {@link withHealthChecks}.
+ *
+ * @category Health checks
+ */
 export type HealthVariables = {
   readonly balancer: Schema.Schema<Membership>
   /** The number of active requests on each backend. */
@@ -54,7 +58,11 @@ export type HealthVariables = {
 
 type Observed = State<HealthVariables>
 
-/** A balancer, and the health checks of its backends. */
+/**
+ * A balancer, and the health checks of its backends.
+ *
+ * @category Health checks
+ */
 export interface HealthChecked<S extends Membership, C> {
   readonly balancer: Balancer<S, C>
   readonly backends: ReadonlyArray<Backend>
@@ -72,7 +80,11 @@ export interface HealthChecked<S extends Membership, C> {
   readonly panic: number
 }
 
-/** The property constructors and model builder that {@link withHealthChecks} returns. */
+/**
+ * The property constructors and model builder that {@link withHealthChecks} returns.
+ *
+ * @category Health checks
+ */
 export interface HealthCheckedSystem extends Omit<Language<HealthVariables>, "model"> {
   /** The definition that was passed in. */
   readonly definition: HealthChecked<any, any>
@@ -90,6 +102,7 @@ const isAble = (s: Observed, backend: string): boolean =>
 /**
  * Models a balancer whose backends are probed, ejected and readmitted.
  *
+ * @category Health checks
  * @example
  * ```ts
  * import { check } from "touchstone"
@@ -204,6 +217,8 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
  * | `onlyAble` | a request goes only to a healthy backend that is not ejected, except in panic mode | `∀ b : load′[b] > load[b] ⇒ (healthy[b] ∧ b ∉ ejected) ∨ panics` |
  * | `neverRefused` | with a panic threshold, there is always a backend to select | `¬refused` |
  * | `mayPanic`, `mayEject`, `mayRecover` | in some run, a request is routed in panic mode, a backend is ejected, and a backend recovers | |
+ *
+ * @category Health checks
  */
 export const healthy = ({ always, definition, reachable, step }: HealthCheckedSystem): Properties => {
   const { backends, failures, fall, panic, percent, rise } = definition

@@ -29,7 +29,11 @@ import {
   type State,
 } from "../../src/index.ts"
 
-/** The observed state of the participants, the replies to the client, and the faults so far. */
+/**
+ * The observed state of the participants, the replies to the client, and the faults so far.
+ *
+ * @category Atomic commitment
+ */
 export type CommitmentVariables = Pick<CommonVariables<Processes>, "status" | "cut" | "left"> & {
   readonly asked: RecordOf<string, Schema.Schema<boolean>>
   readonly vote: RecordOf<string, Schema.Schema<Vote | "readOnly">>
@@ -37,7 +41,11 @@ export type CommitmentVariables = Pick<CommonVariables<Processes>, "status" | "c
   readonly replies: SetOf<Reply<string, TransactionOutcome>>
 }
 
-/** The parts of a system that the specification needs: its processes and its property constructors. */
+/**
+ * The parts of a system that the specification needs: its processes and its property constructors.
+ *
+ * @category Atomic commitment
+ */
 export interface CommitmentSystem
   extends Pick<Language<CommitmentVariables>, "always" | "deadlockFree" | "reachable" | "step">
 {
@@ -51,7 +59,11 @@ export interface CommitmentSystem
 
 type Observed = State<CommitmentVariables>
 
-/** The names of a system's participants: the processes with an observed field or ghost variable `vote`. */
+/**
+ * The names of a system's participants: the processes with an observed field or ghost variable `vote`.
+ *
+ * @category Atomic commitment
+ */
 export const participantsOf = ({ definition }: CommitmentSystem): ReadonlyArray<string> =>
   definition.processes
     .filter(({ name, process }) =>
@@ -73,6 +85,7 @@ export const participantsOf = ({ definition }: CommitmentSystem): ReadonlyArray<
  * | `mayCommit` | in some run, all participants commit and the client is notified | `(∀ p : decision[p] = committed) ∧ committed ∈ replies` |
  * | `mayAbort` | in some run, all participants abort and the client is notified | `(∀ p : decision[p] = aborted) ∧ aborted ∈ replies` |
  *
+ * @category Atomic commitment
  * @example
  * ```ts
  * import { check, unordered } from "touchstone"
@@ -129,6 +142,7 @@ export const atomicCommitment = (system: CommitmentSystem): Properties => {
  *
  * @param system - a system whose participants are `p1`, `p2`, ….
  * @param participants - the intended number of participants.
+ * @category Atomic commitment
  */
 export const nobodyElseVotes = (system: CommitmentSystem, participants: number): Always => {
   const names = new Set(range(1, participants).map((index) => `p${index}`))
@@ -140,6 +154,8 @@ export const nobodyElseVotes = (system: CommitmentSystem, participants: number):
  * that a process is not up, the network is partitioned, or part of a fault budget is spent. Processes cannot
  * distinguish a premature timeout from a failure, so this holds only for systems without premature timeouts, such as
  * under {@link failStop}.
+ *
+ * @category Atomic commitment
  */
 export const abortsForCause = (system: CommitmentSystem): Always => {
   const Participant = participantsOf(system)
@@ -163,6 +179,8 @@ export const abortsForCause = (system: CommitmentSystem): Always => {
  * since every step then consumes a message, a timer, a vote or a budget. A crashed process can always restart, so
  * waiting for a process that will recover does not count as blocking. Waiting for one that has crashed permanently
  * does.
+ *
+ * @category Atomic commitment
  */
 export const nonBlocking = (system: CommitmentSystem): DeadlockFree => {
   const Participant = participantsOf(system)
@@ -175,6 +193,7 @@ export const nonBlocking = (system: CommitmentSystem): DeadlockFree => {
  * Termination: every participant eventually decides, however often it crashes, unless it crashes permanently or is
  * read-only. No participant holds its locks forever.
  *
+ * @category Atomic commitment
  * @example
  * ```ts
  * import { twoPhaseCommit } from "touchstone/commit"

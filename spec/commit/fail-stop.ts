@@ -24,18 +24,30 @@ import {
 } from "../../src/index.ts"
 import { type Tagged } from "../../src/system/process.ts"
 
-/** The messages in flight. The kind of network determines which of the two variables exists. */
+/**
+ * The messages in flight. The kind of network determines which of the two variables exists.
+ *
+ * @category Timers
+ */
 export type InFlightVariables = {
   readonly channels: RecordOf<string, Schema.Schema<ReadonlyArray<Tagged>>>
   readonly network: BagOf<Envelope>
 }
 
-/** The variables that {@link failStop} reads. */
+/**
+ * The variables that {@link failStop} reads.
+ *
+ * @category Timers
+ */
 export type FailStopVariables = Pick<CommonVariables<Processes>, "status" | "cut"> & InFlightVariables & {
   readonly timers: SetOf<Timer>
 }
 
-/** Whether a message from one process to another is in flight in a state of a system's model. */
+/**
+ * Whether a message from one process to another is in flight in a state of a system's model.
+ *
+ * @category Timers
+ */
 export const isInFlight = (
   { variables }: Model<any>,
   s: Partial<State<InFlightVariables>>,
@@ -46,10 +58,16 @@ export const isInFlight = (
     ? s.channels?.[channelName({ from, to })]?.length !== 0
     : s.network?.some({ _tag: "Envelope", from, to }) === true
 
-/** @deprecated Use {@link isInFlight}. */
+/**
+ * @deprecated Use {@link isInFlight}.
+ * @category Timers
+ */
 export const isOnItsWay = isInFlight
 
-/** @deprecated Use {@link InFlightVariables}. */
+/**
+ * @deprecated Use {@link InFlightVariables}.
+ * @category Timers
+ */
 export type TransitVariables = InFlightVariables
 
 /**
@@ -58,6 +76,8 @@ export type TransitVariables = InFlightVariables
  * the owner. The action `loseUnsent` removes the messages that a failed process had not yet sent.
  *
  * Messages must not stay in flight forever, so this is unsuitable for an unordered network with unbounded duplication.
+ *
+ * @category Timers
  */
 export const failStop = (model: Model<any>): Model<any> => {
   // A timer that is named after no process waits for nobody, so it never fires.

@@ -18,7 +18,11 @@ import type {
   State,
 } from "../../src/index.ts"
 
-/** The leaders' ballots, the acceptors' promises and accepted values, and the votes and decisions. */
+/**
+ * The leaders' ballots, the acceptors' promises and accepted values, and the votes and decisions.
+ *
+ * @category Paxos Commit
+ */
 export type PaxosCommitVariables = {
   readonly ballot: RecordOf<string, Schema.Schema<number>>
   readonly promised: RecordOf<string, Schema.Schema<number>>
@@ -45,6 +49,7 @@ type Observed = State<PaxosCommitVariables>
  *
  * @param language - the property constructors of the system.
  * @param roles - the names of the processes.
+ * @category Paxos Commit
  */
 export const instancesAgree = (
   { always, reachable }: Pick<Language<PaxosCommitVariables>, "always" | "reachable">,
@@ -83,6 +88,7 @@ export const instancesAgree = (
  * @param system - Paxos Commit.
  * @param roles - the names of the processes.
  * @param ballots - the number of ballots.
+ * @category Paxos Commit
  */
 export const decidesEarly = (
   { reachable }: Pick<Language<PaxosCommitVariables>, "reachable">,
@@ -112,6 +118,7 @@ export const decidesEarly = (
  *
  * @param system - Paxos Commit.
  * @param roles - the names of the processes.
+ * @category Paxos Commit
  */
 export const everybodyDecides = (
   { deadlockFree }: Pick<Language<PaxosCommitVariables & Pick<CommonVariables<Processes>, "status">>, "deadlockFree">,

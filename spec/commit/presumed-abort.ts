@@ -40,11 +40,17 @@ const decided = (decision: Decision, { before, reaction: { state } }: Step): Dec
 /**
  * Adds the ghost variables `asked`, `vote` and `decision` to presumed abort, as {@link atomicCommitment} and
  * {@link forgetting} require.
+ *
+ * @category Presumed abort
  */
 export const withDecisions = ({ definition }: Pick<ReturnType<typeof presumedAbort>, "definition">) =>
   system({ ...definition, ghosts: decisionGhosts(participantsAmong(definition.processes)) })
 
-/** The same as {@link withDecisions} for processes that erase their records. */
+/**
+ * The same as {@link withDecisions} for processes that erase their records.
+ *
+ * @category Presumed abort
+ */
 export const withErasedDecisions = ({ definition }: Pick<ReturnType<typeof forgetfulPresumedAbort>, "definition">) =>
   system({ ...definition, ghosts: decisionGhosts(participantsAmong(definition.processes)) })
 
@@ -69,7 +75,11 @@ export const decisionGhosts = <N extends string>(of: ReadonlyArray<N>) => ({
   decision: ghost({ of, schema: Decision, initial: "none", next: decided }),
 })
 
-/** Presumed abort {@link withDecisions}. */
+/**
+ * Presumed abort {@link withDecisions}.
+ *
+ * @category Presumed abort
+ */
 export type RememberedPresumedAbort = ReturnType<typeof withDecisions>
 
 type ParticipantName = Exclude<RememberedPresumedAbort["definition"]["processes"][number]["name"], "coordinator">
@@ -91,6 +101,8 @@ const isUncertain = ({ abortRecord, commitRecord, prepareRecord }: Participant):
  * | `mayForgetCommit` | in some run, a commit completes and every process forgets it | |
  * | `mayForgetAbort` | in some run, every process forgets an abort although a participant voted yes | |
  * | `mayOnlyRead` | in some run, the client is notified of a commit that wrote no log record | |
+ *
+ * @category Presumed abort
  */
 export const forgetting = (system: RememberedPresumedAbort): Properties => {
   const { always, reachable } = system
@@ -136,19 +148,29 @@ export const forgetting = (system: RememberedPresumedAbort): Properties => {
 /**
  * In every terminal state, no live process has the transaction in memory. Like {@link nonBlocking}, this says nothing
  * about infinite runs.
+ *
+ * @category Presumed abort
  */
 export const allForget = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
   deadlockFree((s) =>
     definition.processes.every(({ name }) => s.phase[name] === "forgotten" || s.status[name] !== "up")
   )
 
-/** Eventually, and from then on, no live process has the transaction in memory. This also covers infinite runs. */
+/**
+ * Eventually, and from then on, no live process has the transaction in memory. This also covers infinite runs.
+ *
+ * @category Presumed abort
+ */
 export const forgets = ({ definition, eventuallyAlways }: RememberedPresumedAbort): Liveness =>
   eventuallyAlways((s) =>
     definition.processes.every(({ name }) => s.phase[name] === "forgotten" || s.status[name] !== "up")
   )
 
-/** {@link allForget} for committed transactions only. Use it when participants never request the decision. */
+/**
+ * {@link allForget} for committed transactions only. Use it when participants never request the decision.
+ *
+ * @category Presumed abort
+ */
 export const commitsAreForgotten = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
   deadlockFree((s) =>
     s.state.coordinator.commitRecord === null ||
@@ -158,6 +180,8 @@ export const commitsAreForgotten = ({ deadlockFree, definition }: RememberedPres
 /**
  * In every terminal state, each live process has forgotten the transaction or has used all its retries. With unbounded
  * retries this equals {@link allForget}.
+ *
+ * @category Presumed abort
  */
 export const nobodyGivesUp = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
   deadlockFree((s) =>
@@ -174,6 +198,8 @@ export const nobodyGivesUp = ({ deadlockFree, definition }: RememberedPresumedAb
  * | `erasesOnlyDecided` | a participant erases its records only if it has decided or is read-only | `∀ p : life[p] = forgotten ⇒ decision[p] ≠ none ∨ vote[p] = readOnly` |
  * | `allErase` | eventually, and from then on, no process has the transaction open | |
  * | `mayEraseCommit` | in some run, the transaction commits and no process keeps a record of it | |
+ *
+ * @category Presumed abort
  */
 export const erasing = (system: ReturnType<typeof withErasedDecisions>): Properties => {
   const { always, definition, eventuallyAlways, reachable } = system

@@ -46,7 +46,11 @@ const VALUES: ReadonlyArray<Value> = ["prepared", "aborted"]
 const saysSomething = (command: Command): command is Command & { readonly message: Message } =>
   command._tag === "Send" && !["Prepare", "DecisionRequest"].includes(command.message._tag)
 
-/** A ghost variable with every message about ballots, values and decisions that each process has sent. */
+/**
+ * A ghost variable with every message about ballots, values and decisions that each process has sent.
+ *
+ * @category Paxos Commit
+ */
 export const messagesSaid = (processes: ReadonlyArray<string>) =>
   ghost({
     of: processes,
@@ -63,11 +67,17 @@ export const messagesSaid = (processes: ReadonlyArray<string>) =>
 /**
  * Adds the history of sent messages to Paxos Commit, as {@link decidedIsChosen}, {@link instanceVotes} and
  * {@link asSpecified} require.
+ *
+ * @category Paxos Commit
  */
 export const withMessages = ({ definition }: Pick<ReturnType<typeof paxosCommit>, "definition">) =>
   system({ ...definition, ghosts: { said: messagesSaid(definition.processes.map(({ name }) => name)) } })
 
-/** The observed state of the processes, and the messages that they have sent. */
+/**
+ * The observed state of the processes, and the messages that they have sent.
+ *
+ * @category Paxos Commit
+ */
 export type SaidVariables = {
   readonly said: RecordOf<string, Schema.Schema<ReadonlyArray<Message>>>
   readonly promised: RecordOf<string, Schema.Schema<number>>
@@ -92,6 +102,7 @@ const votesOf = (s: Observed, acceptor: string, instance: string) =>
  *
  * @param language - the property constructors of a system built by {@link withMessages}.
  * @param roles - the names of the processes.
+ * @category Paxos Commit
  */
 export const decidedIsChosen = (
   { always }: Pick<Language<SaidVariables>, "always">,
@@ -118,6 +129,7 @@ export const decidedIsChosen = (
  * @param language - the property constructors of a system built by {@link withMessages}.
  * @param roles - the names of the processes.
  * @param ballots - the number of ballots.
+ * @category Paxos Commit
  */
 export const instanceVotes = (
   { refines }: Pick<Language<SaidVariables>, "refines">,
@@ -170,6 +182,7 @@ const specified = (from: string, message: Message, participant: string, ins: str
  * @param language - the property constructors of a system built by {@link withMessages}.
  * @param roles - the names of the processes, with one participant.
  * @param ballots - the number of ballots.
+ * @category Paxos Commit
  */
 export const asSpecified = (
   { refines }: Pick<Language<SaidVariables>, "refines">,

@@ -12,7 +12,11 @@ import type { TransactionOutcome } from "../../src/commit/index.ts"
 import type { DeadlockFree, Language, Properties, Reachable, RecordOf, State } from "../../src/index.ts"
 import { type CommitmentSystem, type CommitmentVariables, participantsOf } from "./atomic-commitment.ts"
 
-/** The observed state of the participants and the coordinator, including which of them recovered undecided. */
+/**
+ * The observed state of the participants and the coordinator, including which of them recovered undecided.
+ *
+ * @category Three-phase commit
+ */
 export type RecoveryVariables = CommitmentVariables & {
   readonly recovering: RecordOf<string, Schema.Schema<boolean>>
   readonly phase: RecordOf<string, Schema.Schema<"voting" | "preCommitted" | "recovering">>
@@ -20,7 +24,11 @@ export type RecoveryVariables = CommitmentVariables & {
 
 type Observed = State<RecoveryVariables>
 
-/** A system of three-phase commit. */
+/**
+ * A system of three-phase commit.
+ *
+ * @category Three-phase commit
+ */
 export type ThreePhaseCommitSystem = CommitmentSystem & Pick<Language<RecoveryVariables>, "reachable" | "deadlockFree">
 
 const OUTCOMES: ReadonlyArray<TransactionOutcome> = ["committed", "aborted"]
@@ -30,6 +38,7 @@ const OUTCOMES: ReadonlyArray<TransactionOutcome> = ["committed", "aborted"]
  * as `mayLearn committed p1`. The coordinator must also reply to the client.
  *
  * @param system - three-phase commit.
+ * @category Three-phase commit
  */
 export const learnsAfterRecovery = (system: ThreePhaseCommitSystem, coordinator: string): Properties =>
   Object.fromEntries(
@@ -55,6 +64,7 @@ const isAsking = (s: Observed, coordinator: string, name: string): boolean =>
  * fails is thus enough. Like {@link nonBlocking}, this says nothing about infinite runs.
  *
  * @param system - three-phase commit.
+ * @category Three-phase commit
  */
 export const blocksOnlyAfterTotalFailure = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
   const Participant = participantsOf(system)
@@ -69,6 +79,7 @@ export const blocksOnlyAfterTotalFailure = (system: ThreePhaseCommitSystem, coor
  * In every terminal state in which a live process has decided, the client has received a reply.
  *
  * @param system - three-phase commit, whose coordinator recovers from crashes.
+ * @category Three-phase commit
  */
 export const clientIsTold = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
   const all = [coordinator, ...participantsOf(system)]
@@ -83,6 +94,7 @@ export const clientIsTold = (system: ThreePhaseCommitSystem, coordinator: string
  *
  * @param system - three-phase commit in which recovering processes request the decision, and early requests stay
  *   pending.
+ * @category Three-phase commit
  */
 export const allDecideOnceBack = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
   const all = [coordinator, ...participantsOf(system)]
@@ -97,6 +109,7 @@ export const allDecideOnceBack = (system: ThreePhaseCommitSystem, coordinator: s
  * decision.
  *
  * @param system - three-phase commit.
+ * @category Three-phase commit
  */
 export const mayBlockAfterTotalFailure = (system: ThreePhaseCommitSystem, coordinator: string): Reachable => {
   const all = [coordinator, ...participantsOf(system)]

@@ -25,6 +25,7 @@ import { type CommitmentSystem, participantsOf } from "./atomic-commitment.ts"
  * @param system - one of these protocols.
  * @param waitsFor - the name of the coordinator, or of the first leader.
  * @param maxDecisionRequests - the limit on each participant's decision requests.
+ * @category Timers
  */
 export const participantsWait = (
   system: CommitmentSystem & TimerLanguage,
@@ -44,6 +45,7 @@ export const participantsWait = (
  * The coordinator of two-phase commit has a timer for exactly those participants whose vote is outstanding.
  *
  * @param system - two-phase commit.
+ * @category Timers
  */
 export const coordinatorWaits = (system: TimerLanguage, coordinator: string): Always =>
   waits(system, [coordinator], ({ awaited }: StateOf<ReturnType<typeof twoPhaseCoordinator>>) => awaited)
@@ -55,6 +57,7 @@ export const coordinatorWaits = (system: TimerLanguage, coordinator: string): Al
  * @param system - Paxos Commit.
  * @param roles - the names of the processes.
  * @param ballots - the number of ballots.
+ * @category Timers
  */
 export const leadersWait = (system: TimerLanguage, { leaders }: PaxosCommitRoles, ballots: number): Always =>
   waits(system, leaders, ({ ballot, decision }: StateOf<ReturnType<typeof paxosCommitLeader>>, name, { timers }) => {
@@ -72,6 +75,7 @@ export const leadersWait = (system: TimerLanguage, { leaders }: PaxosCommitRoles
  *
  * @param system - three-phase commit.
  * @param maxDecisionRequests - the limit on a recovered process's decision requests. Default: no limit.
+ * @category Timers
  */
 export const lineWaits = (
   system: CommitmentSystem & TimerLanguage,
@@ -104,6 +108,7 @@ export const lineWaits = (
  * @param system - a protocol on an unordered network, in which no process sends requests both before and after a crash.
  * @param asks - for each requesting process, one of its receivers.
  * @param maxDecisionRequests - the limit.
+ * @category Timers
  */
 export const asksSoOften = (
   { always, reachable }: Pick<Language<{ readonly network: BagOf<Envelope> }>, "always" | "reachable">,

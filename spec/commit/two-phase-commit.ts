@@ -13,6 +13,8 @@ import { type InFlightVariables, isInFlight } from "./fail-stop.ts"
 /**
  * A witness of blocking. In some run, all participants are up and uncertain (they voted yes and have not decided), and
  * `stopped`, the only process that could inform them, has crashed permanently with no message in flight to them.
+ *
+ * @category Two-phase commit
  */
 export const mayBlock = (
   system: CommitmentSystem & Pick<Language<CommitmentVariables & InFlightVariables>, "reachable">,
@@ -35,6 +37,8 @@ const isUncertain = (s: State<CommitmentVariables>, p: string): boolean =>
  * Participants block only if no live process knows the decision. In every terminal state, each live participant has
  * decided, unless the coordinator is not up and all live participants are uncertain. Like {@link nonBlocking}, this
  * says nothing about infinite runs.
+ *
+ * @category Two-phase commit
  */
 export const blocksOnlyIfUncertain = (system: CommitmentSystem, coordinator: string): DeadlockFree => {
   const Participant = participantsOf(system)
@@ -50,6 +54,7 @@ export const blocksOnlyIfUncertain = (system: CommitmentSystem, coordinator: str
  * client has received a reply if the coordinator is up.
  *
  * @param system - two-phase commit in which every crashed process recovers.
+ * @category Two-phase commit
  */
 export const everybodyIsTold = (system: CommitmentSystem, coordinator: string): DeadlockFree => {
   const Participant = participantsOf(system)

@@ -26,13 +26,21 @@ import type {
   State,
 } from "../../src/index.ts"
 
-/** A vote, as recorded for {@link agreement}. */
+/**
+ * A vote, as recorded for {@link agreement}.
+ *
+ * @category Consensus
+ */
 export interface CastVote {
   readonly ballot: number
   readonly value: string
 }
 
-/** The parameters of the system that {@link agreement} checks. */
+/**
+ * The parameters of the system that {@link agreement} checks.
+ *
+ * @category Consensus
+ */
 export interface Decree {
   /** The processes that decide. */
   readonly deciders: ReadonlyArray<string>
@@ -43,7 +51,11 @@ export interface Decree {
   readonly quorums: ReadonlyArray<ReadonlyArray<string>>
 }
 
-/** The variables that the properties read: the decisions, and each acceptor's history of votes. */
+/**
+ * The variables that the properties read: the decisions, and each acceptor's history of votes.
+ *
+ * @category Consensus
+ */
 export type DecreeVariables = {
   readonly decided: RecordOf<string, Schema.Schema<string | null>>
   readonly votes: RecordOf<string, Schema.Schema<ReadonlyArray<CastVote>>>
@@ -51,7 +63,11 @@ export type DecreeVariables = {
 
 type Observed = State<DecreeVariables>
 
-/** Whether a quorum has voted for a value in a ballot. */
+/**
+ * Whether a quorum has voted for a value in a ballot.
+ *
+ * @category Consensus
+ */
 export const isChosenBy = (
   { votes }: Pick<Observed, "votes">,
   quorum: ReadonlyArray<string>,
@@ -75,6 +91,7 @@ export const isChosenBy = (
  * where `Chosen(v) ≜ ∃ b, Q : ∀ a ∈ Q : ⟨b, v⟩ ∈ votes[a]`.
  *
  * @param language - the property constructors of a system that observes `decided` and has the ghost `votes`.
+ * @category Consensus
  */
 export const agreement = (
   { always, reachable, step }: Pick<Language<DecreeVariables>, "always" | "reachable" | "step">,
@@ -116,7 +133,11 @@ export const agreement = (
   }
 }
 
-/** The decisions, the status of each process, and the replies. */
+/**
+ * The decisions, the status of each process, and the replies.
+ *
+ * @category Consensus
+ */
 export type DecisionVariables = Pick<CommonVariables<Processes>, "status"> & Pick<DecreeVariables, "decided"> & {
   readonly replies: SetOf<Reply<string, typeof PaxosDecided.Type>>
 }
@@ -130,6 +151,8 @@ const hasReplied = ({ decided, replies }: State<DecisionVariables>, p: string): 
 /**
  * Decisions are reported: in every terminal state, each live process that has decided has replied with its decision,
  * even if it crashed in between.
+ *
+ * @category Consensus
  */
 export const decisionReplied = (
   { deadlockFree }: Pick<Language<DecisionVariables>, "deadlockFree">,
@@ -140,6 +163,8 @@ export const decisionReplied = (
 /**
  * In every terminal state, each live process has decided and replied. This holds only if proposers do not preempt each
  * other. It says nothing about infinite runs; see {@link decides}.
+ *
+ * @category Consensus
  */
 export const termination = (
   { deadlockFree }: Pick<Language<DecisionVariables>, "deadlockFree">,
@@ -149,6 +174,7 @@ export const termination = (
 /**
  * Every process eventually decides and replies, unless it crashes permanently.
  *
+ * @category Consensus
  * @example Two proposers with one ballot each. One can preempt the other, which only its budget prevents from retrying.
  * ```ts
  * import { majority, singleDecreePaxos } from "touchstone/consensus"

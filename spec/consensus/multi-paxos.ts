@@ -28,6 +28,8 @@ import { type LogVariables, replicatedLog } from "./replicated-log.ts"
 /**
  * A counter. An operation adds one, or subtracts one (`"decrement"`), and returns the sum, which reveals any operation
  * that is applied twice.
+ *
+ * @category Multi-Paxos
  */
 export const counter: SequentialObject<number, string, number> = {
   initial: 0,
@@ -44,6 +46,7 @@ export const counter: SequentialObject<number, string, number> = {
  *
  * @param language - the property constructors of a service that records {@link askedAndReplied}.
  * @param definition - the definition of the service. The requests of every client must be bounded.
+ * @category Multi-Paxos
  */
 export const multiDecree = (
   language: Pick<Language<LogVariables>, "always" | "reachable" | "step">,
@@ -76,7 +79,11 @@ export const multiDecree = (
   }
 }
 
-/** Every waiting client eventually receives a response. Use it only if clients do not crash. */
+/**
+ * Every waiting client eventually receives a response. Use it only if clients do not crash.
+ *
+ * @category Multi-Paxos
+ */
 export const everybodyIsAnswered = (
   { leadsTo }: Pick<Language<KeptVariables>, "leadsTo">,
   clients: ReadonlyArray<string>,
@@ -86,7 +93,11 @@ export const everybodyIsAnswered = (
   return leadsTo({ c: clients }, (s, { c }) => isWaiting(s, c), (s, { c }) => !isWaiting(s, c))
 }
 
-/** The variable that the properties read: the local states. */
+/**
+ * The variable that the properties read: the local states.
+ *
+ * @category Multi-Paxos
+ */
 export type KeptVariables = Pick<CommonVariables<Processes>, "state">
 
 type Server = StateOf<ReturnType<typeof multiPaxosServer>>
@@ -103,6 +114,7 @@ const isDistinct = (values: ReadonlyArray<unknown>): boolean => new Set(values).
  * | `heardOnce` | each server's promise or vote is counted once | `∀ s : distinct(promised[s]) ∧ ∀ p ∈ proposals[s] : distinct(p.accepted)` |
  *
  * @param language - the property constructors of the service.
+ * @category Multi-Paxos
  */
 export const keptOnce = (
   { always }: Pick<Language<KeptVariables>, "always">,
@@ -125,7 +137,11 @@ export const keptOnce = (
   }),
 })
 
-/** The variables that the properties read: the servers' states, logs and status, and the clients' history. */
+/**
+ * The variables that the properties read: the servers' states, logs and status, and the clients' history.
+ *
+ * @category Multi-Paxos
+ */
 export type LedVariables = Pick<CommonVariables<Processes>, "status" | "state"> & LogVariables & {
   readonly promised: RecordOf<string, Schema.Schema<number>>
 }
@@ -152,6 +168,7 @@ const leaderOf = (s: State<LedVariables>, servers: ReadonlyArray<string>): strin
  * They hold only if a quorum of each phase is eventually up.
  *
  * @param language - the property constructors of a service that records {@link askedAndReplied}.
+ * @category Multi-Paxos
  */
 export const whileLed = (
   { deadlockFree }: Pick<Language<LedVariables>, "deadlockFree">,
@@ -177,6 +194,7 @@ export const whileLed = (
  * @param language - the property constructors of the service.
  * @param definition - the definition of the service.
  *
+ * @category Multi-Paxos
  * @example
  * ```ts
  * import { check, unordered } from "touchstone"
@@ -212,13 +230,19 @@ export const electsLeader = (
     })
   })
 
-/** The clients' history and their replies. */
+/**
+ * The clients' history and their replies.
+ *
+ * @category Multi-Paxos
+ */
 export type ToldVariables = Pick<LogVariables, "history"> & {
   readonly replies: SetOf<Reply<string, Schema.Json>>
 }
 
 /**
  * A client that retries after a crash may report a result to its application twice, but it is always the same result.
+ *
+ * @category Multi-Paxos
  */
 export const toldAlike = (
   { always }: Pick<Language<ToldVariables>, "always">,

@@ -27,7 +27,11 @@ import {
 } from "../../src/index.ts"
 import type { CastVote } from "./agreement.ts"
 
-/** The variables that the properties read: each proposer's ballots and nacks, the messages in flight, and all votes. */
+/**
+ * The variables that the properties read: each proposer's ballots and nacks, the messages in flight, and all votes.
+ *
+ * @category Nacks
+ */
 export type NackVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly begun: RecordOf<string, Schema.Schema<number>>
   readonly highest: RecordOf<string, Schema.Schema<number>>
@@ -41,6 +45,8 @@ type Observed = State<NackVariables>
 /**
  * A ghost variable with the highest ballot that each proposer has received in a nack, initially -1. It is independent
  * of how the proposer handles the nack.
+ *
+ * @category Nacks
  */
 export const ballotTold = (proposers: ReadonlyArray<string>) =>
   ghost({
@@ -63,6 +69,7 @@ export const ballotTold = (proposers: ReadonlyArray<string>) =>
  *
  * @param language - the property constructors of a system built by `withVotes`, on a network that retains messages.
  * @param roles - the names of the proposers and of the acceptors.
+ * @category Nacks
  */
 export const nacks = (
   { deadlockFree, step }: Pick<Language<NackVariables>, "deadlockFree" | "step">,
@@ -105,13 +112,23 @@ export const nacks = (
   }
 }
 
-/** @deprecated Use {@link nacks}. */
+/**
+ * @deprecated Use {@link nacks}.
+ * @category Nacks
+ */
 export const negativeAnswers = nacks
 
-/** @deprecated Use {@link NackVariables}. */
+/**
+ * @deprecated Use {@link NackVariables}.
+ * @category Nacks
+ */
 export type NegativeAnswerVariables = NackVariables
 
-/** The variables that the properties read: the servers' states and status, and the messages in flight. */
+/**
+ * The variables that the properties read: the servers' states and status, and the messages in flight.
+ *
+ * @category Nacks
+ */
 export type LogAnswerVariables = Pick<CommonVariables<Processes>, "status" | "state"> & {
   readonly network: BagOf<Envelope<typeof LogMessage.Type>>
 }
@@ -126,6 +143,7 @@ export type LogAnswerVariables = Pick<CommonVariables<Processes>, "status" | "st
  * | `promisesNoMore` | a promise carries no votes for slots whose outcome the candidate knew | `∀ Promise(b, votes), Prepare(b, slot) ∈ network : ∀ v ∈ votes : v.slot ≥ slot` |
  *
  * @param language - the property constructors of the service, on a network that retains messages.
+ * @category Nacks
  */
 export const logAnswers = (
   { always, deadlockFree, each }: Pick<Language<LogAnswerVariables>, "always" | "deadlockFree" | "each">,

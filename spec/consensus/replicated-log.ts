@@ -24,7 +24,11 @@ import {
   type SequentialObject,
 } from "../../src/index.ts"
 
-/** Records a history in which an operation starts with a client's input `ask`, and ends with the client's reply. */
+/**
+ * Records a history in which an operation starts with a client's input `ask`, and ends with the client's reply.
+ *
+ * @category Multi-Paxos
+ */
 export const askedAndReplied: Recording = {
   invocation: (seen) =>
     seen._tag === "Chosen" && seen.input === "ask"
@@ -37,7 +41,11 @@ export const askedAndReplied: Recording = {
       : undefined,
 }
 
-/** The servers' logs, and the history. */
+/**
+ * The servers' logs, and the history.
+ *
+ * @category Multi-Paxos
+ */
 export type LogVariables = {
   readonly log: RecordOf<string, Schema.Schema<ReadonlyArray<LogEntry>>>
   readonly history: Schema.Schema<History>
@@ -72,6 +80,7 @@ const askedBy = (client: string, { abandoned = [], completed, pending }: ClientH
  *
  * @param language - the property constructors of a system that records {@link askedAndReplied}.
  * @param requests - the total number of requests.
+ * @category Multi-Paxos
  */
 export const replicatedLog = (
   { always, reachable, step }: Pick<Language<LogVariables>, "always" | "reachable" | "step">,
@@ -111,6 +120,7 @@ export const replicatedLog = (
  *
  * @param language - the property constructors of a service that records {@link askedAndReplied}.
  * @param requests - the total number of requests.
+ * @category Multi-Paxos
  */
 export const answers = (
   { deadlockFree }: Pick<Language<Pick<LogVariables, "history">>, "deadlockFree">,

@@ -6,7 +6,11 @@
 import { hasQuorum, type Quorum, type QuorumSystem } from "../../src/consensus/index.ts"
 import { range, subsets } from "../../src/index.ts"
 
-/** The number of members that may be down together: `any` in the worst case, and `some` in the best case. */
+/**
+ * The number of members that may be down together: `any` in the worst case, and `some` in the best case.
+ *
+ * @category Consensus
+ */
 export interface Survivable {
   readonly any: number
   readonly some: number
@@ -17,6 +21,7 @@ export interface Survivable {
  * needs a phase 2 quorum. `changes` allows a leader change, which needs a quorum of each phase. This enumerates all
  * subsets of the members, so use it only for small systems.
  *
+ * @category Consensus
  * @example
  * ```ts
  * import { grid } from "touchstone/consensus"

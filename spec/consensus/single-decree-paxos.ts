@@ -37,13 +37,19 @@ import { ballotTold } from "./nack.ts"
  * The sets of acceptors whose promises a proposer can hold when it starts phase 2. Each contains a quorum, and would
  * not without its last promise. Such a set can include acceptors outside the quorum, whose votes also count, so
  * {@link Voting} uses the whole set as the quorum that shows a value to be safe.
+ *
+ * @category Single-decree Paxos
  */
 export const audiences = ({ members, phase1 }: QuorumSystem): ReadonlyArray<ReadonlyArray<string>> =>
   range(1, members.length).flatMap((size) => subsets(members, size)).filter((heard) =>
     hasQuorum(phase1, heard) && heard.some((last) => !hasQuorum(phase1, heard.filter((name) => name !== last)))
   )
 
-/** A ghost variable with each acceptor's history of votes. The acceptor itself stores only the last one. */
+/**
+ * A ghost variable with each acceptor's history of votes. The acceptor itself stores only the last one.
+ *
+ * @category Single-decree Paxos
+ */
 export const votesCast = (acceptors: ReadonlyArray<string>) =>
   ghost({
     of: acceptors,
@@ -56,6 +62,8 @@ export const votesCast = (acceptors: ReadonlyArray<string>) =>
 /**
  * Adds ghost variables to single-decree Paxos: the history of votes for {@link singleDecree}, and the received nacks
  * for {@link nacks}.
+ *
+ * @category Single-decree Paxos
  */
 export const withVotes = (
   { definition }: Pick<ReturnType<typeof singleDecreePaxos>, "definition">,
@@ -78,6 +86,7 @@ type PaxosVariables = Pick<CommonVariables<Processes>, "state"> & DecreeVariable
  * @param language - the property constructors of a system built by {@link withVotes}.
  * @param definition - the proposals and the quorums of the system. Every proposer's rounds must be bounded.
  *
+ * @category Single-decree Paxos
  * @example
  * ```ts
  * import { check, unordered } from "touchstone"

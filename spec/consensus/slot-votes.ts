@@ -34,6 +34,8 @@ import { audiences } from "./single-decree-paxos.ts"
 /**
  * A ghost variable with each server's history of votes, by slot and ballot. The server itself stores only the last vote
  * of each slot.
+ *
+ * @category Multi-Paxos
  */
 export const slotVotesCast = (servers: ReadonlyArray<string>) =>
   ghost({
@@ -48,13 +50,21 @@ export const slotVotesCast = (servers: ReadonlyArray<string>) =>
     },
   })
 
-/** Adds the history of votes to Multi-Paxos, as {@link slotVotes} requires. */
+/**
+ * Adds the history of votes to Multi-Paxos, as {@link slotVotes} requires.
+ *
+ * @category Multi-Paxos
+ */
 export const withSlotVotes = <R extends Parameters<typeof multiPaxos>[0]["recording"]>(
   { definition }: Pick<ReturnType<typeof multiPaxos<R>>, "definition">,
   { quorums }: { readonly quorums: QuorumSystem },
 ) => system({ ...definition, ghosts: { cast: slotVotesCast(quorums.members) } })
 
-/** The observed state of the servers, and their history of votes. */
+/**
+ * The observed state of the servers, and their history of votes.
+ *
+ * @category Multi-Paxos
+ */
 export type SlotVoteVariables = {
   readonly log: RecordOf<string, Schema.Schema<ReadonlyArray<LogEntry>>>
   readonly promised: RecordOf<string, Schema.Schema<number>>
@@ -80,6 +90,7 @@ const sum = (budgets: ReadonlyArray<Budget>): number =>
  * @param language - the property constructors of a service built by {@link withSlotVotes}.
  * @param definition - the definition of the service. The requests of every client and the candidacies of every server
  *   must be bounded.
+ * @category Multi-Paxos
  */
 export const slotVotes = (
   { always, refines }: Pick<Language<SlotVoteVariables>, "always" | "refines">,

@@ -21,6 +21,7 @@ const isBelow = (count: number, limit: Budget): boolean => limit === "unbounded"
  *
  * @param language - the property constructors of the service.
  * @param definition - `rounds`: the maximum candidacies of each server; the names of the `clients`.
+ * @category Timers
  */
 export const logWaits = (
   language: TimerLanguage,
@@ -49,6 +50,7 @@ export const logWaits = (
  *
  * @param language - the property constructors of the system.
  * @param rounds - the maximum number of ballots of each proposer.
+ * @category Timers
  */
 export const proposersWait = (language: TimerLanguage, rounds: { readonly [proposer: string]: Budget }): Always =>
   waits(

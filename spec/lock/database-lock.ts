@@ -24,6 +24,7 @@ type DatabaseLocked = ReturnType<typeof databaseLock<Network<"connections">>>
  *
  * @param system - the clients and their database.
  * @param entries - the number of acquisitions per client.
+ * @category Database locks
  */
 export const databaseUpdates = (system: DatabaseLocked, entries: number): Properties => {
   const { always, reachable, step } = system

@@ -14,7 +14,11 @@ import type { fencedLeaseClient, fencedLeaseServer, resource } from "../../src/l
 import { lockServersOf, type OwnerVariables } from "./mutual-exclusion.ts"
 import { resourcesOf } from "./resource.ts"
 
-/** The observed owners and tokens. */
+/**
+ * The observed owners and tokens.
+ *
+ * @category Leases
+ */
 export type TokenVariables = OwnerVariables & { readonly token: RecordOf<string, Schema.Int> }
 
 /**
@@ -24,6 +28,8 @@ export type TokenVariables = OwnerVariables & { readonly token: RecordOf<string,
  * |---|---|---|
  * | `tokensIncrease` | each new owner gets a higher token than all earlier ones | `∀ s : owner′[s] ∉ {null, owner[s]} ⇒ token′[s] > token[s]` |
  * | `tokensAreRemembered` | a resource never forgets a token that it has seen | `∀ r : token′[r] ≥ token[r]` |
+ *
+ * @category Leases
  */
 export const fencingTokens = (
   system: Pick<Language<TokenVariables>, "step"> & { readonly definition: { readonly processes: Processes } },
@@ -38,7 +44,11 @@ export const fencingTokens = (
   ),
 })
 
-/** The variable that the properties read: the local states. */
+/**
+ * The variable that the properties read: the local states.
+ *
+ * @category Leases
+ */
 export type GrantVariables = Pick<CommonVariables<Processes>, "state">
 
 /**
@@ -53,6 +63,7 @@ export type GrantVariables = Pick<CommonVariables<Processes>, "state">
  *
  * @param language - the property constructors of the system.
  * @param requests - the number of requests per client.
+ * @category Leases
  */
 export const tokensGranted = (
   { always, reachable }: Pick<Language<GrantVariables>, "always" | "reachable">,

@@ -19,7 +19,11 @@ import type {
 } from "../../src/index.ts"
 import type { leaderElectionCandidate, leaderElectionStore } from "../../src/lock/index.ts"
 
-/** The variables that the properties read: the states and status of the candidates and the store. */
+/**
+ * The variables that the properties read: the states and status of the candidates and the store.
+ *
+ * @category Leader election
+ */
 export type ElectionVariables = Pick<CommonVariables<Processes>, "state" | "status">
 
 /**
@@ -34,6 +38,7 @@ export type ElectionVariables = Pick<CommonVariables<Processes>, "state" | "stat
  *
  * @param language - the property constructors of the system.
  * @param updates - the total number of updates allowed, over all candidates and all their restarts.
+ * @category Leader election
  */
 export const electionGoesOn = (
   { always, reachable, step }: Pick<Language<ElectionVariables>, "always" | "reachable" | "step">,
@@ -59,6 +64,8 @@ export const electionGoesOn = (
 /**
  * Failover: once `gone` has crashed permanently and all its messages have arrived, `next` eventually leads, provided
  * that it has not yet attempted an update. (Its updates are bounded, and earlier conflicts may have used them up.)
+ *
+ * @category Leader election
  */
 export const electsAgain = (
   { leadsTo }: Pick<Language<ElectionVariables & { readonly network: BagOf<Envelope> }>, "leadsTo">,
@@ -79,6 +86,7 @@ export const electsAgain = (
  * is longer than a renewal takes.
  *
  * @param updates - the maximum number of updates per candidate.
+ * @category Leader election
  */
 export const leadsOn = (
   { step }: Pick<Language<ElectionVariables>, "step">,

@@ -21,6 +21,7 @@ type Maekawa = ReturnType<typeof maekawa<Network<"fifo">>>
  * | `nextNumber` | `∀ p : phase[p] = idle ∧ phase′[p] = waiting ⇒ highest′[p] = highest[p] + 1` |
  *
  * @param requestSets - the request set of each node, as passed to the system.
+ * @category Locks without a server
  */
 export const requestSetLeave = (
   { always, definition, step }: Maekawa,
@@ -53,6 +54,8 @@ export const requestSetLeave = (
 /**
  * A witness that a permission can be returned: in some run, a `Relinquish` is in flight. This never happens between two
  * nodes whose request sets share a single member, and such a system cannot deadlock.
+ *
+ * @category Locks without a server
  */
 export const mayRelinquish = ({ definition, reachable }: Maekawa): Reachable => {
   const Node = definition.processes.map(({ name }) => name)

@@ -30,12 +30,20 @@ import {
 import type { LockPhase, QueueLockPhase } from "../../src/lock/index.ts"
 import { withGhost } from "../with-ghost.ts"
 
-/** The observed state of the clients. */
+/**
+ * The observed state of the clients.
+ *
+ * @category Mutual exclusion
+ */
 export type LockVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly phase: RecordOf<string, Schema.Schema<LockPhase | QueueLockPhase>>
 }
 
-/** The parts of a system that the specification needs: its processes and its property constructors. */
+/**
+ * The parts of a system that the specification needs: its processes and its property constructors.
+ *
+ * @category Mutual exclusion
+ */
 export interface LockSystem extends Pick<Language<LockVariables>, "always" | "deadlockFree" | "reachable"> {
   readonly definition: { readonly processes: Processes }
 }
@@ -47,11 +55,19 @@ const observing = ({ definition }: Pick<LockSystem, "definition">, field: string
     .filter(({ process }) => (process.observed as ReadonlyArray<string>).includes(field))
     .map(({ name }) => name)
 
-/** The names of a system's clients: the processes that observe `phase`. */
+/**
+ * The names of a system's clients: the processes that observe `phase`.
+ *
+ * @category Mutual exclusion
+ */
 export const lockClientsOf = (system: Pick<LockSystem, "definition">): ReadonlyArray<string> =>
   observing(system, "phase")
 
-/** The names of a system's servers: the processes that observe `owner`. There can be several, or none. */
+/**
+ * The names of a system's servers: the processes that observe `owner`. There can be several, or none.
+ *
+ * @category Mutual exclusion
+ */
 export const lockServersOf = (system: Pick<LockSystem, "definition">): ReadonlyArray<string> =>
   observing(system, "owner")
 
@@ -67,6 +83,7 @@ const believes = (s: Observed, client: string): boolean =>
  * | `exclusive` | no two clients believe that they hold the lock | `∀ c ≠ d : ¬(Holds(c) ∧ Holds(d))`, where `Holds(c) ≜ phase[c] = holding ∧ status[c] ∈ {up, paused}` |
  * | `c1MayHold`, … | in some run, this client holds the lock | |
  *
+ * @category Mutual exclusion
  * @example
  * ```ts
  * import { check, unordered } from "touchstone"
@@ -97,6 +114,8 @@ export const mutualExclusion = (
 /**
  * The assumption that no client is paused while it holds the lock, for a model's `constraint`. A client that is paused
  * before it gets the lock must still notice the delay when it resumes.
+ *
+ * @category Mutual exclusion
  */
 export const noHolderPaused = (system: Pick<LockSystem, "definition">): (s: Observed) => boolean => {
   const Client = lockClientsOf(system)
@@ -106,6 +125,8 @@ export const noHolderPaused = (system: Pick<LockSystem, "definition">): (s: Obse
 /**
  * Deadlock freedom: in every terminal state, no live client is waiting for, holding or releasing the lock. This is
  * vacuous if clients lock repeatedly, so that there is no terminal state.
+ *
+ * @category Mutual exclusion
  */
 export const noDeadlock = (system: LockSystem): DeadlockFree => {
   const Client = lockClientsOf(system)
@@ -117,6 +138,7 @@ export const noDeadlock = (system: LockSystem): DeadlockFree => {
  *
  * It assumes that every holder releases the lock, which the protocols declare with `due`.
  *
+ * @category Mutual exclusion
  * @example Two nodes request the lock, and both get it.
  * ```ts
  * import { check, unordered } from "touchstone"
@@ -141,12 +163,18 @@ export const starvationFree = (
     (s, { client }) => s.phase[client] === "holding" || s.status[client] !== "up",
   )
 
-/** The observed state of the servers. */
+/**
+ * The observed state of the servers.
+ *
+ * @category Mutual exclusion
+ */
 export type OwnerVariables = { readonly owner: RecordOf<string, Schema.Schema<string | null>> }
 
 /**
  * A client that believes that it holds the lock is the owner on all its servers, so it never overlaps with the next
  * owner.
+ *
+ * @category Mutual exclusion
  */
 export const holdersOwn = (
   system: Pick<LockSystem, "definition"> & Pick<Language<LockVariables & OwnerVariables>, "always">,
@@ -161,6 +189,8 @@ export const holdersOwn = (
 /**
  * The lock becomes free: in every terminal state it has no owner, even if an owner crashed. This is vacuous if clients
  * lock repeatedly, so that there is no terminal state.
+ *
+ * @category Mutual exclusion
  */
 export const becomesFree = (
   system: Pick<LockSystem, "definition"> & Pick<Language<OwnerVariables>, "deadlockFree">,
@@ -188,6 +218,8 @@ const isForeign = ({ before, event, reaction }: OwnedStep): boolean =>
 /**
  * Adds the ghost variable that {@link onlyTheOwnerReleases} needs: whether a client other than the owner has ever
  * released the lock. The servers must respond to each release.
+ *
+ * @category Mutual exclusion
  */
 export const withReleases = withGhost("foreignRelease", lockServersOf, {
   schema: Schema.Boolean,
@@ -195,11 +227,17 @@ export const withReleases = withGhost("foreignRelease", lockServersOf, {
   next: (foreign, step: OwnedStep) => foreign || isForeign(step),
 })
 
-/** The ghost variable of {@link withReleases}. */
+/**
+ * The ghost variable of {@link withReleases}.
+ *
+ * @category Mutual exclusion
+ */
 export type ReleaseVariables = { readonly foreignRelease: RecordOf<string, typeof Schema.Boolean> }
 
 /**
  * Only the owner releases the lock: no message from another client frees it. Expiry and restarts are not constrained.
+ *
+ * @category Mutual exclusion
  */
 export const onlyTheOwnerReleases = (
   system: Pick<LockSystem, "definition"> & Pick<Language<ReleaseVariables>, "always">,

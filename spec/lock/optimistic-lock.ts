@@ -38,6 +38,7 @@ const sums = ([first, ...rest]: ReadonlyArray<number>): ReadonlyArray<number> =>
  * applied writes, so `refusedForCause` says that each rejection needs another write.
  *
  * @param updates - the number that each client adds, as passed to the system.
+ * @category Database locks
  */
 export const optimisticUpdates = ({ always, reachable }: OptimisticLock, updates: Updates): Properties => {
   const clients = clientsOf(updates)
@@ -72,6 +73,7 @@ export const optimisticUpdates = ({ always, reachable }: OptimisticLock, updates
  * | `mayStarve` | in some run, one client gives up while all others update the record |
  *
  * @param updates - the number that each client adds, as passed to the system.
+ * @category Database locks
  */
 export const conflicts = ({ reachable }: OptimisticLock, updates: Updates): Properties => {
   const names = clientsOf(updates).map(({ name }) => name)
@@ -89,6 +91,7 @@ export const conflicts = ({ reachable }: OptimisticLock, updates: Updates): Prop
  * messages are lost.
  *
  * @param updates - the number that each client adds, as passed to the system.
+ * @category Database locks
  */
 export const updatesEnd = ({ deadlockFree }: OptimisticLock, updates: Updates): DeadlockFree =>
   deadlockFree((s) =>

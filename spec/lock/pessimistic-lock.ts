@@ -17,6 +17,8 @@ interface Owned {
 
 /**
  * Adds the ghost variable that {@link extensionsKeepTheOwner} needs: whether an extension has ever changed the owner.
+ *
+ * @category Leases
  */
 export const withExtensions = withGhost("revived", lockServersOf, {
   schema: Schema.Boolean,
@@ -26,12 +28,18 @@ export const withExtensions = withGhost("revived", lockServersOf, {
     (event._tag === "Message" && event.message._tag === "Extend" && reaction.state.owner !== before.owner),
 })
 
-/** The ghost variable of {@link withExtensions}. */
+/**
+ * The ghost variable of {@link withExtensions}.
+ *
+ * @category Leases
+ */
 export type ExtensionVariables = { readonly revived: RecordOf<string, typeof Schema.Boolean> }
 
 /**
  * An extension never changes the owner. One that arrives after the lease has expired neither revives the lock nor takes
  * it from another client.
+ *
+ * @category Leases
  */
 export const extensionsKeepTheOwner = (
   system: Pick<Language<ExtensionVariables>, "always"> & { readonly definition: { readonly processes: Processes } },

@@ -19,6 +19,8 @@ type PooledLock = ReturnType<typeof pooledLock<Network<"unordered">>>
  * |---|---|
  * | `heldBySession` | `∀ c : phase[c] = holding ⇒ ∃ s : kept(c) = s ∧ owner = s` |
  * | `mayWaitInQueue` | `queue ≠ ∅` in some run |
+ *
+ * @category Database locks
  */
 export const sessionOfLock = (system: PooledLock): Properties => {
   const { always, reachable } = system
@@ -35,14 +37,22 @@ export const sessionOfLock = (system: PooledLock): Properties => {
   }
 }
 
-/** A lock that a session has acquired n times is free after n unlocks, and not before. */
+/**
+ * A lock that a session has acquired n times is free after n unlocks, and not before.
+ *
+ * @category Database locks
+ */
 export const freedByAsManyUnlocks = ({ step }: PooledLock): Step =>
   step((before, after) => {
     const { database: owner } = before.owner
     return owner === null || after.owner.database === owner || before.state.database.holds === 1
   })
 
-/** Nothing leaks: in every terminal state, no session owns the lock, waits for it, or is kept by a client. */
+/**
+ * Nothing leaks: in every terminal state, no session owns the lock, waits for it, or is kept by a client.
+ *
+ * @category Database locks
+ */
 export const poolIsFree = ({ deadlockFree }: PooledLock): DeadlockFree =>
   deadlockFree((s) =>
     s.owner.database === null && s.state.database.queue.length === 0 && s.state.database.kept.length === 0

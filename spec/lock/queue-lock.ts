@@ -27,6 +27,8 @@ type QueueLock = ReturnType<typeof queueLock<Network<"connections">>>
  *
  * If two clients believe that they hold the lock because one's session has expired, the other therefore has the higher
  * number.
+ *
+ * @category Queue lock
  */
 export const queueOrder = (system: QueueLock): Properties => {
   const { always, reachable, step } = system

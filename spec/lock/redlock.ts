@@ -21,7 +21,11 @@ import type {
 import type { LockPhase, redlockClient } from "../../src/lock/index.ts"
 import { lockClientsOf, lockServersOf, type LockSystem } from "./mutual-exclusion.ts"
 
-/** The variables that the properties read: the clients' states, and the messages in flight. */
+/**
+ * The variables that the properties read: the clients' states, and the messages in flight.
+ *
+ * @category Leases
+ */
 export type RedlockVariables = Pick<CommonVariables<Processes>, "state" | "status"> & {
   readonly phase: RecordOf<string, Schema.Schema<LockPhase>>
   readonly network: BagOf<Envelope>
@@ -33,6 +37,8 @@ const requestOf = (state: unknown): StateOf<ReturnType<typeof redlockClient>> =>
 /**
  * A failed attempt releases its keys immediately. In the step in which a client gives up, it sends `Del` to every node
  * that it contacted, including those that did not respond. Other clients need not wait for the keys to expire.
+ *
+ * @category Leases
  */
 export const failuresGiveBack = (
   system: Pick<LockSystem, "definition"> & Pick<Language<RedlockVariables>, "step">,
@@ -56,6 +62,8 @@ export const failuresGiveBack = (
 /**
  * A witness that a live majority suffices: in some run, a client holds the lock on attempt number `request` while this
  * node is down.
+ *
+ * @category Leases
  */
 export const heldWithout = (
   system: Pick<LockSystem, "definition"> & Pick<Language<Omit<RedlockVariables, "network">>, "reachable">,

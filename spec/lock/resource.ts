@@ -25,7 +25,11 @@ type Step = GhostStep<Resource>
 const answered = ({ reaction: { commands } }: Step, answer: "Value" | "Written"): string | undefined =>
   commands.flatMap((command) => command._tag === "Send" && command.message._tag === answer ? [command.to] : [])[0]
 
-/** The names of a system's resources: the processes that observe `value`. */
+/**
+ * The names of a system's resources: the processes that observe `value`.
+ *
+ * @category Leases
+ */
 export const resourcesOf = ({ definition }: { readonly definition: { readonly processes: Processes } }) =>
   definition.processes
     .filter(({ process }) => (process.observed as ReadonlyArray<string>).includes("value"))
@@ -37,7 +41,11 @@ export const resourcesOf = ({ definition }: { readonly definition: { readonly pr
  */
 const Sections = Schema.Struct({ last: Schema.NullOr(Schema.String), interleaved: Schema.Boolean })
 
-/** Adds the ghost variable that {@link exclusiveAtResource} needs: the current user of each resource. */
+/**
+ * Adds the ghost variable that {@link exclusiveAtResource} needs: the current user of each resource.
+ *
+ * @category Leases
+ */
 export const withSections = withGhost("sections", resourcesOf, {
   schema: Sections,
   initial: { last: null, interleaved: false },
@@ -50,12 +58,18 @@ export const withSections = withGhost("sections", resourcesOf, {
   },
 })
 
-/** The ghost variable of {@link withSections}. */
+/**
+ * The ghost variable of {@link withSections}.
+ *
+ * @category Leases
+ */
 export type SectionVariables = { readonly sections: RecordOf<string, typeof Sections> }
 
 /**
  * Mutual exclusion at the resource: the operations of different users never interleave. A client's use starts with its
  * read, and lasts until another client reads. After that, the earlier client's write is never accepted.
+ *
+ * @category Leases
  */
 export const exclusiveAtResource = (
   system: Pick<Language<SectionVariables>, "always"> & { readonly definition: { readonly processes: Processes } },
@@ -65,7 +79,11 @@ export const exclusiveAtResource = (
 /** What is remembered of a resource: who has read what is there now, and whether it was ever written by who had not. */
 const Readers = Schema.Struct({ readers: Schema.Array(Schema.String), lost: Schema.Boolean })
 
-/** Adds the ghost variable that {@link noLostUpdate} needs: the readers of each resource's current value. */
+/**
+ * Adds the ghost variable that {@link noLostUpdate} needs: the readers of each resource's current value.
+ *
+ * @category Leases
+ */
 export const withReaders = withGhost("readers", resourcesOf, {
   schema: Readers,
   initial: { readers: [], lost: false },
@@ -79,13 +97,19 @@ export const withReaders = withGhost("readers", resourcesOf, {
   },
 })
 
-/** The ghost variable of {@link withReaders}. */
+/**
+ * The ghost variable of {@link withReaders}.
+ *
+ * @category Leases
+ */
 export type ReaderVariables = { readonly readers: RecordOf<string, typeof Readers> }
 
 /**
  * No update is lost: a client has read the value that it overwrites. Other clients may read it too, as long as they do
  * not write, so this also applies to version checks without a lock. It follows from {@link exclusiveAtResource} if
  * every client reads before it writes.
+ *
+ * @category Leases
  */
 export const noLostUpdate = (
   system: Pick<Language<ReaderVariables>, "always"> & { readonly definition: { readonly processes: Processes } },

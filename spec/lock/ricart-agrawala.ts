@@ -23,6 +23,8 @@ type RicartAgrawala = ReturnType<typeof ricartAgrawala<Network<"unordered">>>
  *
  * Together these give bounded waiting. By the first two, another node overtakes a request with the number *n* at most
  * *n* times. By the third, it does so at most once after receiving the request, since its next number is higher.
+ *
+ * @category Locks without a server
  */
 export const requestOrder = ({ always, definition, step }: RicartAgrawala): Properties => {
   const Node = definition.processes.map(({ name }) => name)

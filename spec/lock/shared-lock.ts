@@ -43,6 +43,7 @@ const believes = (s: Pick<Observed, "phase" | "status">, client: string): boolea
  * | `mayShare` | `Cardinality(Holders) = permits` in some run |
  *
  * @param permits - the number of permits, as passed to the system.
+ * @category Shared locks
  */
 export const permitsHeld = (system: Semaphore, permits: number): Properties => {
   const Client = lockClientsOf(system)
@@ -63,6 +64,8 @@ export const permitsHeld = (system: Semaphore, permits: number): Properties => {
  * | `noReaderWithWriter` | `Writers = ∅ ∨ Readers = ∅` |
  * | `mayRead` | `Readers ≠ ∅` in some run |
  * | `mayWrite` | `Writers ≠ ∅` in some run |
+ *
+ * @category Shared locks
  */
 export const readersAndWriters = (system: ReaderWriterLock): Properties => {
   const { always, reachable } = system
@@ -79,7 +82,11 @@ export const readersAndWriters = (system: ReaderWriterLock): Properties => {
   }
 }
 
-/** A witness of concurrent reads: in some run, two readers believe that they hold the lock. */
+/**
+ * A witness of concurrent reads: in some run, two readers believe that they hold the lock.
+ *
+ * @category Shared locks
+ */
 export const mayReadTogether = (system: ReaderWriterLock): Reachable => {
   const Reader = lockClientsOf(system).filter((client) => client.startsWith("r"))
   return system.reachable((s) => Reader.filter((reader) => believes(s, reader)).length > 1)
@@ -92,6 +99,8 @@ export const mayReadTogether = (system: ReaderWriterLock): Reachable => {
  * In each step, the requests that stay queued are a suffix of the old queue and a prefix of the new one. While any
  * request stays queued, no request from outside the queue is served. A client that restarts and sends a new request
  * withdraws its old one, wherever that is in the queue.
+ *
+ * @category Shared locks
  */
 export const notOvertaken = ({ step }: Pick<Language<QueueVariables>, "step">): Step =>
   step((before, after) => {

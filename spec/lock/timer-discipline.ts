@@ -26,10 +26,18 @@ import type {
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { lockClientsOf, lockServersOf, type LockSystem } from "./mutual-exclusion.ts"
 
-/** A lock system whose processes have timers. */
+/**
+ * A lock system whose processes have timers.
+ *
+ * @category Timers
+ */
 export type WaitingLock = Pick<LockSystem, "definition"> & TimerLanguage
 
-/** The variables that the property reads: the clients' phases, and the messages in flight. */
+/**
+ * The variables that the property reads: the clients' phases, and the messages in flight.
+ *
+ * @category Timers
+ */
 export type AnswerVariables = {
   readonly phase: RecordOf<string, Schema.Schema<LockPhase>>
   readonly network: BagOf<Envelope>
@@ -37,6 +45,8 @@ export type AnswerVariables = {
 
 /**
  * Every waiting client has a request or a response in flight. This holds if no message is lost and no process crashes.
+ *
+ * @category Timers
  */
 export const answersAreDue = (
   system: Pick<LockSystem, "definition"> & Pick<Language<AnswerVariables>, "always">,
@@ -51,6 +61,8 @@ export const answersAreDue = (
 /**
  * The server of a `fencedLease` has its expiry timer set exactly while the lock has an owner. A client has its term
  * timer set from its request until it is done.
+ *
+ * @category Timers
  */
 export const fencedLeaseWaits = (system: WaitingLock): Properties => ({
   serverWaits: waits(
@@ -68,6 +80,8 @@ export const fencedLeaseWaits = (system: WaitingLock): Properties => ({
 /**
  * The server of a `pessimisticLock` has its expiry timer set exactly while the lock has an owner. A client has timers
  * for the lease that it relies on and for the one that it has requested.
+ *
+ * @category Timers
  */
 export const pessimisticLockWaits = (system: WaitingLock): Properties => ({
   serverWaits: waits(
@@ -91,6 +105,8 @@ export const pessimisticLockWaits = (system: WaitingLock): Properties => ({
  * A `redlock` node has its expiry timer set exactly while it holds a key, and its rejoin timer while it stays out after
  * a restart. A client has its term timer set from its request until it is done, and a timer for the current node until
  * it holds the lock.
+ *
+ * @category Timers
  */
 export const redlockWaits = (system: WaitingLock): Properties => ({
   nodesWait: waits(
@@ -114,6 +130,8 @@ export const redlockWaits = (system: WaitingLock): Properties => ({
 /**
  * The server of a `semaphore` or a `readerWriterLock` has a timer for each current lease. A client has its term timer
  * set exactly while it holds the lock.
+ *
+ * @category Timers
  */
 export const sharedLockWaits = (system: WaitingLock): Properties => ({
   serverWaits: waits(
@@ -128,7 +146,11 @@ export const sharedLockWaits = (system: WaitingLock): Properties => ({
   ),
 })
 
-/** The replica and the clients of a `replicatedLock` monitor the primary until they suspect it. */
+/**
+ * The replica and the clients of a `replicatedLock` monitor the primary until they suspect it.
+ *
+ * @category Timers
+ */
 export const replicatedLockWaits = (system: WaitingLock): Properties => ({
   replicaWaits: waits(
     system,
@@ -142,7 +164,11 @@ export const replicatedLockWaits = (system: WaitingLock): Properties => ({
   ),
 })
 
-/** The ensemble of a `queueLock` monitors each client until its session expires. */
+/**
+ * The ensemble of a `queueLock` monitors each client until its session expires.
+ *
+ * @category Timers
+ */
 export const queueLockWaits = (system: WaitingLock): Properties => ({
   ensembleWaits: waits(
     system,
@@ -155,6 +181,8 @@ export const queueLockWaits = (system: WaitingLock): Properties => ({
 /**
  * A candidate of a `leaderElection` has an expiry timer from the last change that it saw, and a deadline timer while it
  * leads. Its polling timer is always set, for any interval.
+ *
+ * @category Timers
  */
 export const leaderElectionWaits = (system: WaitingLock): Properties => ({
   candidatesWait: waits(

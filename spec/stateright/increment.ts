@@ -10,14 +10,26 @@
 import { Schema } from "effect"
 import { type Model, names, range, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** The program counter of a thread: about to read, about to write, or done. */
+/**
+ * The program counter of a thread: about to read, about to write, or done.
+ *
+ * @category Counters
+ */
 export const IncrementPc = Schema.Literals(["read", "write", "done"])
-/** The program counter of a thread that uses a lock. */
+/**
+ * The program counter of a thread that uses a lock.
+ *
+ * @category Counters
+ */
 export const LockedPc = Schema.Literals(["lock", "read", "write", "release", "done"])
 
 type Counter = Schema.Literals<ReadonlyArray<number>>
 
-/** The variables of {@link increment}. */
+/**
+ * The variables of {@link increment}.
+ *
+ * @category Counters
+ */
 export type Increment = {
   readonly counter: Counter
   readonly local: RecordOf<`t${number}`, Counter>
@@ -33,6 +45,7 @@ export type Increment = {
  * | `mayLose` | some behaviour leads to `(∀ t : pc[t] = done) ∧ counter < ‖threads‖`, if there are two threads or more |
  *
  * @param constants - `threads`: the number of threads.
+ * @category Counters
  */
 export const increment = ({ threads }: { readonly threads: number }): Model<Increment> => {
   const Thread = names("t", threads)
@@ -64,7 +77,11 @@ export const increment = ({ threads }: { readonly threads: number }): Model<Incr
   })
 }
 
-/** The variables of {@link incrementLock}. */
+/**
+ * The variables of {@link incrementLock}.
+ *
+ * @category Counters
+ */
 export type IncrementLock = {
   readonly counter: Counter
   readonly locked: Schema.Boolean
@@ -82,6 +99,7 @@ export type IncrementLock = {
  * | `ends` | in every terminal state, all threads are done |
  *
  * @param constants - `threads`: the number of threads.
+ * @category Counters
  */
 export const incrementLock = ({ threads }: { readonly threads: number }): Model<IncrementLock> => {
   const Thread = names("t", threads)

@@ -37,7 +37,11 @@ const AckQuery = Schema.TaggedStruct("AckQuery", { request: Schema.String, known
 const Record = Schema.TaggedStruct("Record", { request: Schema.String, known: Sequenced })
 const AckRecord = Schema.TaggedStruct("AckRecord", { request: Schema.String })
 
-/** The messages between clients and servers, and among servers. */
+/**
+ * The messages between clients and servers, and among servers.
+ *
+ * @category Registers
+ */
 export const AbdServerMessage = Schema.Union([Put, Get, PutOk, GetOk, Query, AckQuery, Record, AckRecord])
 
 const isLater = ({ sequencer: one }: Sequenced, { sequencer: other }: Sequenced): boolean =>
@@ -63,7 +67,11 @@ const Phase = Schema.TaggedUnion({
 
 const server = machine({ volatile: { known: Sequenced, phase: Phase }, messages: AbdServerMessage })
 
-/** A server of {@link linearizableRegister}. */
+/**
+ * A server of {@link linearizableRegister}.
+ *
+ * @category Registers
+ */
 export const linearizableRegisterServer = (self: string, servers: ReadonlyArray<string>) => {
   const peers = servers.filter((name) => name !== self)
   const majority = Math.floor(servers.length / 2) + 1
@@ -132,6 +140,7 @@ export const linearizableRegisterServer = (self: string, servers: ReadonlyArray<
  *
  * @param constants - the numbers of `clients` and `servers`, and the `order` of messages between two processes.
  * @param serverOf - replaces the server, for example to seed a bug.
+ * @category Registers
  */
 export const linearizableRegister = (
   { clients, order, servers }: {

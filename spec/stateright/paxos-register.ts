@@ -33,7 +33,11 @@ const Accept = Schema.TaggedStruct("Accept", { ballot: Ballot, proposal: Proposa
 const Accepted = Schema.TaggedStruct("Accepted", { ballot: Ballot })
 const Decided = Schema.TaggedStruct("Decided", { ballot: Ballot, proposal: Proposal })
 
-/** The messages between clients and servers, and among servers. */
+/**
+ * The messages between clients and servers, and among servers.
+ *
+ * @category Registers
+ */
 export const RegisterMessage = Schema.Union([
   Put,
   Get,
@@ -69,7 +73,11 @@ const server = machine({
   messages: RegisterMessage,
 })
 
-/** A server of {@link paxosRegister}. */
+/**
+ * A server of {@link paxosRegister}.
+ *
+ * @category Registers
+ */
 export const registerServer = (self: (typeof SERVERS)[number]) => {
   const peers = SERVERS.filter((name) => name !== self)
   const leader = SERVERS.indexOf(self)
@@ -152,6 +160,7 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
  *
  * @param constants - `clients`: the number of clients.
  * @param serverOf - replaces the server, for example to seed a bug.
+ * @category Registers
  */
 export const paxosRegister = (
   { clients }: { readonly clients: number },

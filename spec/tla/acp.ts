@@ -24,7 +24,11 @@ const Sent = Schema.Literals(["notsent", "commit", "abort"])
 
 type Participant = `p${number}`
 
-/** The variables of {@link ACP_SB} and {@link ACP_NB}. */
+/**
+ * The variables of {@link ACP_SB} and {@link ACP_NB}.
+ *
+ * @category Atomic commitment
+ */
 export type ACP = {
   readonly vote: RecordOf<Participant, typeof Vote>
   readonly alive: RecordOf<Participant, Schema.Boolean>
@@ -41,7 +45,11 @@ export type ACP = {
   }>
 }
 
-/** The number of participants. */
+/**
+ * The number of participants.
+ *
+ * @category Atomic commitment
+ */
 export interface ACPConstants {
   readonly participants: number
 }
@@ -205,6 +213,8 @@ const protocol = ({ participants }: ACPConstants) => {
  * | `AC3_1` | a participant aborts only if one voted no or a process has crashed |
  * | `AC4` | a decision never changes |
  * | `AC3_2` | eventually all participants have decided, or a process has crashed |
+ *
+ * @category Atomic commitment
  */
 export const ACP_SB = (constants: ACPConstants): Model<ACP> => {
   const { actions, decide, initial, language: { model }, properties } = protocol(constants)
@@ -218,6 +228,8 @@ export const ACP_SB = (constants: ACPConstants): Model<ACP> => {
  * | property | formula |
  * |---|---|
  * | `AC5` | `◇ ∀ i : decision[i] ≠ undecided ∨ ¬alive[i]` |
+ *
+ * @category Atomic commitment
  */
 export const ACP_NB = (constants: ACPConstants): Model<ACP> => {
   const { AC5, P, abortOnTimeout, actions, initial, language: { action, model }, properties } = protocol(constants)
@@ -266,6 +278,8 @@ export const ACP_NB = (constants: ACPConstants): Model<ACP> => {
 
 /**
  * A common mistake with a reliable broadcast: a participant decides first and forwards the decision afterwards.
+ *
+ * @category Atomic commitment
  */
 export const ACP_NB_WRONG = (constants: ACPConstants): Model<ACP> => {
   const { P, abortOnTimeout, actions, decide, initial, language: { action, model }, properties } = protocol(constants)

@@ -9,10 +9,18 @@
 import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** The program counter of a process of {@link Barrier}: before the barrier (`b0`), or waiting at it (`b1`). */
+/**
+ * The program counter of a process of {@link Barrier}: before the barrier (`b0`), or waiting at it (`b1`).
+ *
+ * @category Concurrency
+ */
 export const BarrierPc = Schema.Literals(["b0", "b1"])
 
-/** The variables of {@link Barrier}. */
+/**
+ * The variables of {@link Barrier}.
+ *
+ * @category Concurrency
+ */
 export type Barrier = { readonly pc: RecordOf<number, typeof BarrierPc> }
 
 /**
@@ -21,6 +29,8 @@ export type Barrier = { readonly pc: RecordOf<number, typeof BarrierPc> }
  * | property | formula |
  * |---|---|
  * | `BarrierProperty` | `∀ p, q : pc[p] = b0 ∧ pc[q] = b1 ⇒ pc′[q] = b1` |
+ *
+ * @category Concurrency
  */
 export const Barrier = ({ processes }: { readonly processes: number }): Model<Barrier> => {
   const P = range(1, processes)

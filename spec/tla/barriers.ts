@@ -13,13 +13,21 @@ import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
 import { Barrier } from "./barrier.ts"
 
-/** The program counter of a process of {@link Barriers}, with the labels of the TLA+ specification. */
+/**
+ * The program counter of a process of {@link Barriers}, with the labels of the TLA+ specification.
+ *
+ * @category Concurrency
+ */
 export const BarriersPc = Schema.Literals([
   ...["a0", "a1", "a2", "a3", "a4", "a5", "a6"] as const,
   ...["a7", "a8", "a9", "a10", "a11", "a12"] as const,
 ])
 
-/** The variables of {@link Barriers}. */
+/**
+ * The variables of {@link Barriers}.
+ *
+ * @category Concurrency
+ */
 export type Barriers = {
   readonly pc: RecordOf<number, typeof BarriersPc>
   /** Whether the lock is free. */
@@ -38,6 +46,8 @@ export type Barriers = {
  * |---|---|
  * | `LockInv` | at most one process is at `a2` to `a5` or `a8` to `a11`, and none if `free` |
  * | `BSpec` | `Barriers ⇒ Barrier`, with `pc[p]` mapped to `b0` at `a0`, and at `a11` and `a12` while the second gate is open; else to `b1` |
+ *
+ * @category Concurrency
  */
 export const Barriers = ({ processes }: { readonly processes: number }): Model<Barriers> => {
   const N = processes

@@ -39,7 +39,11 @@ const Response = Schema.Union([Schema.Struct({ id: ReadIds, v: Values }), Schema
 type Request = typeof Request.Type
 type Response = typeof Response.Type
 
-/** The constants of {@link CR} and {@link SS}: the numbers of servers, values, reads and writes. */
+/**
+ * The constants of {@link CR} and {@link SS}: the numbers of servers, values, reads and writes.
+ *
+ * @category Replication
+ */
 export interface CRConstants {
   readonly servers: number
   readonly values: number
@@ -49,7 +53,11 @@ export interface CRConstants {
 
 const isWrite = (request: Request): request is Extract<Request, { readonly v: Value }> => "v" in request
 
-/** The variables of {@link SS}. */
+/**
+ * The variables of {@link SS}.
+ *
+ * @category Replication
+ */
 export type SS = {
   readonly reqs: SetOf<Request>
   readonly val: ReadonlyArray<Value>
@@ -62,6 +70,7 @@ export type SS = {
  * A single server. Requests can be lost, and none is answered twice.
  *
  * @param constants - those of {@link CR}, without the number of servers.
+ * @category Replication
  */
 export const SS = ({ reads, values, writes }: Omit<CRConstants, "servers">): Model<SS> => {
   const [RID, WID, VALS] = [names("r", reads), names("w", writes), names("v", values)]
@@ -92,7 +101,11 @@ export const SS = ({ reads, values, writes }: Omit<CRConstants, "servers">): Mod
   })
 }
 
-/** The variables of {@link CR}. */
+/**
+ * The variables of {@link CR}.
+ *
+ * @category Replication
+ */
 export type CR = {
   readonly srvVals: RecordOf<number, ReadonlyArray<Value>>
   /** Each server's queue of requests, oldest first. */
@@ -113,6 +126,8 @@ const LIMIT = 2
  * | property | formula |
  * |---|---|
  * | `oneServer` | `CR ⇒ SS`, with the value and the accepted requests of the tail |
+ *
+ * @category Replication
  */
 export const CR = ({ reads, servers, values, writes }: CRConstants): Model<CR> => {
   const [RID, WID, VALS] = [names("r", reads), names("w", writes), names("v", values)]

@@ -12,7 +12,11 @@
  */
 import { type Model, names, set, type SetOf, variables } from "../../src/index.ts"
 
-/** The variables of {@link Consensus}. */
+/**
+ * The variables of {@link Consensus}.
+ *
+ * @category Consensus
+ */
 export type Consensus = { readonly chosen: SetOf<`v${number}`> }
 
 /**
@@ -23,6 +27,7 @@ export type Consensus = { readonly chosen: SetOf<`v${number}`> }
  * | `atMostOne` | `‖chosen‖ ≤ 1` |
  *
  * @param constants - `values`: the number of values that can be chosen.
+ * @category Consensus
  */
 export const Consensus = ({ values }: { readonly values: number }): Model<Consensus> => {
   const Value = names("v", values)

@@ -14,12 +14,18 @@
 import { Schema } from "effect"
 import { fair, type Model, range, record, type RecordOf, struct, type StructOf, variables } from "../../src/index.ts"
 
-/** The program counter of a philosopher of {@link DiningPhilosophers}. */
+/**
+ * The program counter of a philosopher of {@link DiningPhilosophers}.
+ *
+ * @category Concurrency
+ */
 export const PhilosopherPc = Schema.Literals(["Loop", "Think", "Eat"])
 
 /**
  * The variables of {@link DiningPhilosophers}. Philosophers and forks are numbered from 1; fork `p` is on the left of
  * philosopher `p`.
+ *
+ * @category Concurrency
  */
 export type DiningPhilosophers = {
   readonly forks: RecordOf<number, StructOf<{ readonly holder: Schema.Schema<number>; readonly clean: Schema.Boolean }>>
@@ -34,6 +40,8 @@ export type DiningPhilosophers = {
  * |---|---|
  * | `ExclusiveAccess` | neighbours never eat at the same time |
  * | `NobodyStarves` | `∀ p : □◇ ¬hungry[p]` |
+ *
+ * @category Concurrency
  */
 export const DiningPhilosophers = (
   { philosophers }: { readonly philosophers: number },

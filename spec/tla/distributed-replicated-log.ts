@@ -26,7 +26,11 @@ import {
 type Server = `n${number}`
 type Log = ReadonlyArray<`v${number}`>
 
-/** The variables of {@link DistributedReplicatedLog}. */
+/**
+ * The variables of {@link DistributedReplicatedLog}.
+ *
+ * @category Replication
+ */
 export type DistributedReplicatedLog = {
   /** Each log, without the common prefix. */
   readonly cLogs: RecordOf<Server, ListOf<`v${number}`>>
@@ -34,7 +38,11 @@ export type DistributedReplicatedLog = {
   readonly turn: RecordOf<Server, Schema.Boolean>
 }
 
-/** The constants of {@link DistributedReplicatedLog}. */
+/**
+ * The constants of {@link DistributedReplicatedLog}.
+ *
+ * @category Replication
+ */
 export interface DistributedReplicatedLogConstants {
   readonly servers: number
   readonly values: number
@@ -54,6 +62,8 @@ const logsUpTo = (values: Log, most: number): ReadonlyArray<Log> =>
  * | `BoundedLag` | `∀ i, j : Len(cLogs[i]) − Len(cLogs[j]) ≤ Lag` |
  * | `AllExtending` | `∀ i : □◇ ⟨cLogs[i]` is extended`⟩`, that is, `turn[i]` changes infinitely often |
  * | `InSync` | `∀ i, j : □◇ cLogs[i] = cLogs[j]`, which is violated |
+ *
+ * @category Replication
  */
 export const DistributedReplicatedLog = (
   { lag, servers, values }: DistributedReplicatedLogConstants,

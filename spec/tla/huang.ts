@@ -29,7 +29,11 @@ import {
 
 type Process = "leader" | `p${number}`
 
-/** The variables of {@link Huang}. */
+/**
+ * The variables of {@link Huang}.
+ *
+ * @category Liveness
+ */
 export type Huang = {
   readonly active: RecordOf<Process, Schema.Boolean>
   /** In units of the smallest weight; see {@link Huang}. */
@@ -54,6 +58,7 @@ export type Huang = {
  *
  * @param constants - `processes`: the number of processes besides the leader; `parts`: the number of parts into which
  *   the weight is divided, a power of 2.
+ * @category Liveness
  */
 export const Huang = (
   { parts, processes }: { readonly processes: number; readonly parts: number },

@@ -9,7 +9,11 @@
 import { Schema } from "effect"
 import { fair, type Model, range, variables } from "../../src/index.ts"
 
-/** The variables of {@link LiveHourClock}. */
+/**
+ * The variables of {@link LiveHourClock}.
+ *
+ * @category Liveness
+ */
 export type LiveHourClock = { readonly hr: Schema.Schema<number> }
 
 /**
@@ -19,6 +23,8 @@ export type LiveHourClock = { readonly hr: Schema.Schema<number> }
  * |---|---|
  * | `AlwaysTick` | `□◇ ⟨HCnxt⟩`, that is: `∀ n : □◇ hr ≠ n` |
  * | `AllTimes` | `∀ n : □◇ hr = n` |
+ *
+ * @category Liveness
  */
 export const LiveHourClock = (): Model<LiveHourClock> => {
   const hours = range(1, 12)

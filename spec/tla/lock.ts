@@ -12,16 +12,26 @@
 import { Schema } from "effect"
 import { type Model, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** The two processes. */
+/**
+ * The two processes.
+ *
+ * @category Concurrency
+ */
 export const PROCESSES = [1, 2] as const
 
 /**
  * The program counter of a process of {@link Lock}: outside, about to lock, in the critical section, or about to
  * unlock.
+ *
+ * @category Concurrency
  */
 export const LockPc = Schema.Literals(["outside", "locking", "critical", "unlocking"])
 
-/** The variables of {@link Lock}. */
+/**
+ * The variables of {@link Lock}.
+ *
+ * @category Concurrency
+ */
 export type Lock = { readonly pc: RecordOf<1 | 2, typeof LockPc>; readonly free: Schema.Boolean }
 
 /**
@@ -31,6 +41,8 @@ export type Lock = { readonly pc: RecordOf<1 | 2, typeof LockPc>; readonly free:
  * |---|---|
  * | `mutualExclusion` | `¬(pc[1] ∈ {critical, unlocking} ∧ pc[2] ∈ {critical, unlocking})` |
  * | `deadlockFree` | some action is always enabled |
+ *
+ * @category Concurrency
  */
 export const Lock = (): Model<Lock> => {
   const { action, always, deadlockFree, model } = variables({ pc: record(PROCESSES, LockPc), free: Schema.Boolean })

@@ -36,14 +36,30 @@ import {
 import { RmState, TCommit } from "./transaction-commit.ts"
 import { Abort, Commit } from "./two-phase.ts"
 
-/** The vote of an RM. */
+/**
+ * The vote of an RM.
+ *
+ * @category Atomic commitment
+ */
 export const Val = Schema.Literals(["prepared", "aborted"])
-/** The value that an acceptor has voted for, if any. */
+/**
+ * The value that an acceptor has voted for, if any.
+ *
+ * @category Atomic commitment
+ */
 export const ValOrNone = Schema.Literals(["prepared", "aborted", "none"])
 
-/** A leader starts ballot `bal` in instance `ins`. */
+/**
+ * A leader starts ballot `bal` in instance `ins`.
+ *
+ * @category Atomic commitment
+ */
 export const Phase1a = Schema.TaggedStruct("Phase1a", { ins: Schema.String, bal: Schema.Int })
-/** An acceptor promises to take part in no ballot below `mbal`, and reports its latest vote. */
+/**
+ * An acceptor promises to take part in no ballot below `mbal`, and reports its latest vote.
+ *
+ * @category Atomic commitment
+ */
 export const Phase1b = Schema.TaggedStruct("Phase1b", {
   ins: Schema.String,
   acc: Schema.String,
@@ -51,19 +67,35 @@ export const Phase1b = Schema.TaggedStruct("Phase1b", {
   bal: Schema.Int,
   val: ValOrNone,
 })
-/** The leader of a ballot proposes a value. */
+/**
+ * The leader of a ballot proposes a value.
+ *
+ * @category Atomic commitment
+ */
 export const Phase2a = Schema.TaggedStruct("Phase2a", { ins: Schema.String, bal: Schema.Int, val: Val })
-/** An acceptor votes for the proposed value. */
+/**
+ * An acceptor votes for the proposed value.
+ *
+ * @category Atomic commitment
+ */
 export const Phase2b = Schema.TaggedStruct("Phase2b", {
   ins: Schema.String,
   acc: Schema.String,
   bal: Schema.Int,
   val: Val,
 })
-/** The messages of Paxos Commit. */
+/**
+ * The messages of Paxos Commit.
+ *
+ * @category Atomic commitment
+ */
 export const PaxosCommitMsg = Schema.Union([Phase1a, Phase1b, Phase2a, Phase2b, Commit, Abort])
 
-/** The variables of {@link PaxosCommit}. */
+/**
+ * The variables of {@link PaxosCommit}.
+ *
+ * @category Atomic commitment
+ */
 export type PaxosCommit = {
   readonly rmState: RecordOf<`rm${number}`, typeof RmState>
   readonly aState: RecordOf<
@@ -93,6 +125,7 @@ export type PaxosCommit = {
  * | `mayCommit` | some behaviour leads to `∀ rm : rmState[rm] = committed` |
  *
  * @param constants - `rms` resource managers, `acceptors` acceptors, `ballots` ballots numbered from 0.
+ * @category Atomic commitment
  */
 export const PaxosCommit = ({ acceptors, ballots, rms }: {
   readonly rms: number

@@ -35,11 +35,17 @@ const AcceptorName = Schema.TemplateLiteral(["a", Schema.Number])
 const ValueName = Schema.TemplateLiteral(["v", Schema.Number])
 const ValueOrNone = Schema.Union([ValueName, Schema.Literal("none")])
 
-/** The leader of ballot `bal` asks the acceptors to join it. */
+/**
+ * The leader of ballot `bal` asks the acceptors to join it.
+ *
+ * @category Consensus
+ */
 export const Paxos1a = Schema.TaggedStruct("1a", { bal: Schema.Int })
 /**
  * An acceptor has joined ballot `bal`; its latest vote was for `mval` in ballot `mbal` (−1 and none if it has not
  * voted).
+ *
+ * @category Consensus
  */
 export const Paxos1b = Schema.TaggedStruct("1b", {
   acc: AcceptorName,
@@ -47,14 +53,30 @@ export const Paxos1b = Schema.TaggedStruct("1b", {
   mbal: Schema.Int,
   mval: ValueOrNone,
 })
-/** The leader of ballot `bal` proposes a value. */
+/**
+ * The leader of ballot `bal` proposes a value.
+ *
+ * @category Consensus
+ */
 export const Paxos2a = Schema.TaggedStruct("2a", { bal: Schema.Int, val: ValueName })
-/** An acceptor has voted for a value in ballot `bal`. */
+/**
+ * An acceptor has voted for a value in ballot `bal`.
+ *
+ * @category Consensus
+ */
 export const Paxos2b = Schema.TaggedStruct("2b", { acc: AcceptorName, bal: Schema.Int, val: ValueName })
-/** The messages of Paxos. */
+/**
+ * The messages of Paxos.
+ *
+ * @category Consensus
+ */
 export const PaxosMsg = Schema.Union([Paxos1a, Paxos1b, Paxos2a, Paxos2b])
 
-/** The variables of {@link Paxos}. */
+/**
+ * The variables of {@link Paxos}.
+ *
+ * @category Consensus
+ */
 export type Paxos = {
   readonly maxBal: RecordOf<`a${number}`, Schema.Literals<ReadonlyArray<number>>>
   readonly maxVBal: RecordOf<`a${number}`, Schema.Literals<ReadonlyArray<number>>>
@@ -65,6 +87,7 @@ export type Paxos = {
 /**
  * The promises that the members of a quorum have sent for a ballot.
  *
+ * @category Consensus
  * @example
  * ```ts
  * import { check, variant } from "touchstone"
@@ -107,6 +130,7 @@ export const promises = (
  *
  * @param constants - `acceptors`, `values`, `ballots` (numbered from 0).
  * @param quorums - the quorums. Default: majorities.
+ * @category Consensus
  */
 export const Paxos = (
   { acceptors, ballots, values }: ConsensusConstants,

@@ -14,17 +14,29 @@ import { Schema } from "effect"
 import { type Model, record, type RecordOf, variables } from "../../src/index.ts"
 import { Lock, PROCESSES } from "./lock.ts"
 
-/** The program counter of a process of {@link Peterson}, with the labels of the TLA+ specification. */
+/**
+ * The program counter of a process of {@link Peterson}, with the labels of the TLA+ specification.
+ *
+ * @category Concurrency
+ */
 export const PetersonPc = Schema.Literals(["a0", "a1", "a2", "a3", "cs", "a4"])
 
-/** The variables of {@link Peterson}. */
+/**
+ * The variables of {@link Peterson}.
+ *
+ * @category Concurrency
+ */
 export type Peterson = {
   readonly pc: RecordOf<1 | 2, typeof PetersonPc>
   readonly flag: RecordOf<1 | 2, Schema.Boolean>
   readonly turn: Schema.Literals<readonly [1, 2]>
 }
 
-/** The other process. */
+/**
+ * The other process.
+ *
+ * @category Concurrency
+ */
 export const other = (p: 1 | 2): 1 | 2 => (p === 1 ? 2 : 1)
 
 /**
@@ -39,6 +51,8 @@ export const other = (p: 1 | 2): 1 | 2 => (p === 1 ? 2 : 1)
  * | `deadlockFree` | some action is always enabled |
  *
  * `flagged` and `entitled` make `mutualExclusion` inductive.
+ *
+ * @category Concurrency
  */
 export const Peterson = (): Model<Peterson> => {
   const { action, always, deadlockFree, model, refines } = variables({

@@ -16,7 +16,11 @@
 import { Schema } from "effect"
 import { fair, type Model, names, range, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** The variables of {@link Prisoners}. */
+/**
+ * The variables of {@link Prisoners}.
+ *
+ * @category Liveness
+ */
 export type Prisoners = {
   readonly switchAUp: Schema.Boolean
   readonly switchBUp: Schema.Boolean
@@ -33,6 +37,8 @@ export type Prisoners = {
  * | `Liveness` | `◇ done` |
  *
  * where `done ≜ count = 2 · (prisoners − 1)`.
+ *
+ * @category Liveness
  */
 export const Prisoners = ({ prisoners }: { readonly prisoners: number }): Model<Prisoners> => {
   const others = names("p", prisoners - 1)

@@ -44,7 +44,7 @@ const ends = { term: Schema.Int, source: Schema.String, dest: Schema.String }
 /**
  * The messages of {@link StandardRaft}.
  *
- * @category Raft
+ * @category Replication
  */
 export const StandardRaftMessage = Schema.TaggedUnion({
   RequestVoteRequest: { ...ends, lastLogTerm: Schema.Int, lastLogIndex: Schema.Int },
@@ -64,7 +64,7 @@ type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
 /**
  * The variables of {@link StandardRaft}.
  *
- * @category Raft
+ * @category Replication
  */
 export type StandardRaft = {
   readonly currentTerm: RecordOf<Server, Schema.Int>
@@ -92,7 +92,7 @@ export type StandardRaft = {
  * The specification, with the original names of its actions and invariants.
  *
  * @param constants - the numbers of `servers` and `values`; the maximum numbers of `elections` and `restarts`.
- * @category Raft
+ * @category Replication
  */
 export const StandardRaft = ({ elections, restarts, servers, values }: {
   readonly servers: number

@@ -28,7 +28,11 @@ import {
   variables,
 } from "../../src/index.ts"
 
-/** The variables of {@link SimpleAllocator}. */
+/**
+ * The variables of {@link SimpleAllocator}.
+ *
+ * @category Concurrency
+ */
 export type SimpleAllocator = {
   /** The resources that each client still waits for. */
   readonly unsat: RecordOf<`c${number}`, SetOf<`r${number}`>>
@@ -45,6 +49,8 @@ export type SimpleAllocator = {
  * | `ClientsWillReturn` | `∀ c : unsat[c] = ∅ ⤳ alloc[c] = ∅` |
  * | `ClientsWillObtain` | `∀ c, r : r ∈ unsat[c] ⤳ r ∈ alloc[c]` |
  * | `InfOftenSatisfied` | `∀ c : □◇ unsat[c] = ∅` |
+ *
+ * @category Concurrency
  */
 export const SimpleAllocator = (
   { clients, resources }: { readonly clients: number; readonly resources: number },

@@ -16,10 +16,18 @@
 import { Schema } from "effect"
 import { type Model, names, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** The states of a resource manager. */
+/**
+ * The states of a resource manager.
+ *
+ * @category Atomic commitment
+ */
 export const RmState = Schema.Literals(["working", "prepared", "committed", "aborted"])
 
-/** The variables of {@link TCommit}. */
+/**
+ * The variables of {@link TCommit}.
+ *
+ * @category Atomic commitment
+ */
 export type TCommit = { readonly rmState: RecordOf<`rm${number}`, typeof RmState> }
 
 /**
@@ -33,6 +41,7 @@ export type TCommit = { readonly rmState: RecordOf<`rm${number}`, typeof RmState
  * | `mayAbort` | some behaviour leads to `∀ rm : rmState[rm] = aborted` |
  *
  * @param constants - `rms`: the number of resource managers.
+ * @category Atomic commitment
  */
 export const TCommit = ({ rms }: { readonly rms: number }): Model<TCommit> => {
   const RM = names("rm", rms)

@@ -14,12 +14,24 @@
 import { Schema } from "effect"
 import { type Model, names, record, type RecordOf, variables } from "../../src/index.ts"
 
-/** The states of a resource manager. */
+/**
+ * The states of a resource manager.
+ *
+ * @category Atomic commitment
+ */
 export const BackupRmState = Schema.Literals(["working", "prepared", "committed", "aborted", "failed"])
-/** The decision, as the RMs see it. */
+/**
+ * The decision, as the RMs see it.
+ *
+ * @category Atomic commitment
+ */
 export const BackupTmState = Schema.Literals(["init", "commit", "abort", "hidden"])
 
-/** The variables of {@link TwoPCwithBTM}. */
+/**
+ * The variables of {@link TwoPCwithBTM}.
+ *
+ * @category Atomic commitment
+ */
 export type TwoPCwithBTM = {
   readonly rmState: RecordOf<`rm${number}`, typeof BackupRmState>
   readonly tmState: typeof BackupTmState
@@ -28,7 +40,11 @@ export type TwoPCwithBTM = {
   readonly btmPc: Schema.Literals<readonly ["BTS", "BTC", "BTA", "Done"]>
 }
 
-/** The constants of {@link TwoPCwithBTM}. */
+/**
+ * The constants of {@link TwoPCwithBTM}.
+ *
+ * @category Atomic commitment
+ */
 export interface TwoPCwithBTMConstants {
   readonly rms: number
   /** Whether one RM may fail. */
@@ -44,6 +60,8 @@ export interface TwoPCwithBTMConstants {
  * |---|---|
  * | `consistent` | `∀ rm1, rm2 ∈ RM : ¬(rmState[rm1] = aborted ∧ rmState[rm2] = committed)` |
  * | `mayCommit` | some behaviour leads to `∀ rm : rmState[rm] = committed` |
+ *
+ * @category Atomic commitment
  */
 export const TwoPCwithBTM = ({ rmMayFail, rms, tmMayFail }: TwoPCwithBTMConstants): Model<TwoPCwithBTM> => {
   const RM = names("rm", rms)

@@ -20,19 +20,43 @@ import { Schema } from "effect"
 import { add, type Model, names, record, type RecordOf, set, type SetOf, variables } from "../../src/index.ts"
 import { RmState, TCommit } from "./transaction-commit.ts"
 
-/** The states of the transaction manager. */
+/**
+ * The states of the transaction manager.
+ *
+ * @category Atomic commitment
+ */
 export const TmState = Schema.Literals(["init", "committed", "aborted"])
 
-/** An RM tells the TM that it is prepared. */
+/**
+ * An RM tells the TM that it is prepared.
+ *
+ * @category Atomic commitment
+ */
 export const Prepared = Schema.TaggedStruct("Prepared", { rm: Schema.String })
-/** The TM tells the RMs to commit. */
+/**
+ * The TM tells the RMs to commit.
+ *
+ * @category Atomic commitment
+ */
 export const Commit = Schema.TaggedStruct("Commit", {})
-/** The TM tells the RMs to abort. */
+/**
+ * The TM tells the RMs to abort.
+ *
+ * @category Atomic commitment
+ */
 export const Abort = Schema.TaggedStruct("Abort", {})
-/** The messages of two-phase commit. */
+/**
+ * The messages of two-phase commit.
+ *
+ * @category Atomic commitment
+ */
 export const TwoPhaseMsg = Schema.Union([Prepared, Commit, Abort])
 
-/** The variables of {@link TwoPhase}. */
+/**
+ * The variables of {@link TwoPhase}.
+ *
+ * @category Atomic commitment
+ */
 export type TwoPhase = {
   readonly rmState: RecordOf<`rm${number}`, typeof RmState>
   readonly tmState: typeof TmState
@@ -51,6 +75,7 @@ export type TwoPhase = {
  *
  * @param constants - `rms`: the number of resource managers.
  *
+ * @category Atomic commitment
  * @example
  * ```ts
  * import { check } from "touchstone"

@@ -51,6 +51,8 @@ type DoViewChange = typeof Message.cases.DoViewChange.Type
 /**
  * The constants of {@link VR_INC_RESEND}: the numbers of replicas and values, and the maximum number of view changes
  * that timers start.
+ *
+ * @category Replication
  */
 export interface VRConstants {
   readonly replicas: number
@@ -58,7 +60,11 @@ export interface VRConstants {
   readonly startViewOnTimerLimit: number
 }
 
-/** The variables of {@link VR_INC_RESEND}. */
+/**
+ * The variables of {@link VR_INC_RESEND}.
+ *
+ * @category Replication
+ */
 export type VR_INC_RESEND = {
   readonly messages: BagOf<Message>
   readonly sent: SetOf<Message>
@@ -103,6 +109,8 @@ const receiving = (message: Message, ...answers: ReadonlyArray<Message>) => ({
  * | `NoReplicaMoreThanOneViewAheadOfMajority` | for no replica `r` is a majority of the others in views before `view[r] − 1` |
  * | `ConvergenceToView` | infinitely often, all replicas are in the same view with status normal |
  * | `OpEventuallyAllOrNothing` | every requested value is eventually on all replicas or on none |
+ *
+ * @category Replication
  */
 export const VR_INC_RESEND = (
   { replicas, startViewOnTimerLimit, values }: VRConstants,

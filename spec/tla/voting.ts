@@ -28,19 +28,31 @@ import {
 } from "../../src/index.ts"
 import { Consensus } from "./consensus.ts"
 
-/** A vote for a value in a ballot. */
+/**
+ * A vote for a value in a ballot.
+ *
+ * @category Consensus
+ */
 export interface BallotVote {
   readonly bal: number
   readonly val: `v${number}`
 }
 
-/** The variables of {@link Voting}. */
+/**
+ * The variables of {@link Voting}.
+ *
+ * @category Consensus
+ */
 export type Voting = {
   readonly votes: RecordOf<`a${number}`, SetOf<BallotVote>>
   readonly maxBal: RecordOf<`a${number}`, Schema.Literals<ReadonlyArray<number>>>
 }
 
-/** The constants of {@link Voting} and of {@link Paxos}. */
+/**
+ * The constants of {@link Voting} and of {@link Paxos}.
+ *
+ * @category Consensus
+ */
 export interface ConsensusConstants {
   readonly acceptors: number
   readonly values: number
@@ -48,12 +60,17 @@ export interface ConsensusConstants {
   readonly ballots: number
 }
 
-/** A set of acceptors. Any two quorums intersect. */
+/**
+ * A set of acceptors. Any two quorums intersect.
+ *
+ * @category Consensus
+ */
 export type AcceptorQuorum = ReadonlyArray<`a${number}`>
 
 /**
  * Whether an acceptor has voted for a value in a ballot.
  *
+ * @category Consensus
  * @example
  * ```ts
  * import { check, variant } from "touchstone"
@@ -74,6 +91,7 @@ export const votedFor = (s: State<Voting>, a: `a${number}`, bal: number, val: `v
  * Whether the promises and votes of a quorum show that a value is safe at a ballot:
  * `(∀ a ∈ Q : maxBal[a] ≥ b) ∧ ∃ c ∈ −1 ‥ b−1 : (c ≠ −1 ⇒ ∃ a ∈ Q : VotedFor(a, c, v)) ∧ ∀ d ∈ c+1 ‥ b−1, a ∈ Q : DidNotVoteAt(a, d)`.
  *
+ * @category Consensus
  * @example
  * ```ts
  * import { check, variant } from "touchstone"
@@ -129,6 +147,7 @@ const showsSafeBy = (
  * @param constants - `acceptors`, `values`, `ballots` (numbered from 0).
  * @param quorums - the quorums. Default: majorities. They are not checked for intersection, so you can see what happens
  *   without it.
+ * @category Consensus
  */
 export const Voting = (
   { acceptors, ballots, values }: ConsensusConstants,

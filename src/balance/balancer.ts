@@ -16,14 +16,22 @@
  */
 import { Data, type Schema } from "effect"
 
-/** A server that can be selected. */
+/**
+ * A server that can be selected.
+ *
+ * @category Balancers
+ */
 export interface Backend {
   readonly name: string
   /** Its relative share of the requests: a non-negative integer. */
   readonly weight: number
 }
 
-/** A request to route. */
+/**
+ * A request to route.
+ *
+ * @category Balancers
+ */
 export interface RoutedRequest {
   /** The key that hashing balancers use for affinity: an address, a user, or the name of a resource. */
   readonly key: string
@@ -31,30 +39,50 @@ export interface RoutedRequest {
   readonly candidates: ReadonlyArray<Backend>
 }
 
-/** A probability, as a fraction of integers. */
+/**
+ * A probability, as a fraction of integers.
+ *
+ * @category Balancers
+ */
 export interface Probability {
   readonly numerator: number
   readonly denominator: number
 }
 
-/** One possible random choice, with its probability. */
+/**
+ * One possible random choice, with its probability.
+ *
+ * @category Balancers
+ */
 export interface Chance<C> {
   readonly choice: C
   readonly probability: Probability
 }
 
-/** The result of routing a request: the next state, and the selected backend, or `null` if there is no candidate. */
+/**
+ * The result of routing a request: the next state, and the selected backend, or `null` if there is no candidate.
+ *
+ * @category Balancers
+ */
 export interface Chosen<S> {
   readonly state: S
   readonly backend: string | null
 }
 
-/** The state that every balancer has: its members, in the order in which they joined. */
+/**
+ * The state that every balancer has: its members, in the order in which they joined.
+ *
+ * @category Balancers
+ */
 export interface Membership {
   readonly members: ReadonlyArray<string>
 }
 
-/** The definition of an algorithm. {@link balancer} adds the behaviour that all algorithms share. */
+/**
+ * The definition of an algorithm. {@link balancer} adds the behaviour that all algorithms share.
+ *
+ * @category Balancers
+ */
 export interface Algorithm<S extends Membership, C> {
   readonly name: string
   readonly state: Schema.Schema<S>
@@ -76,6 +104,8 @@ export interface Algorithm<S extends Membership, C> {
 
 /**
  * A balancer, created by {@link balancer}. It has the functions of an {@link Algorithm}, and validates their arguments.
+ *
+ * @category Balancers
  */
 export interface Balancer<S extends Membership, C> extends Omit<Algorithm<S, C>, "start"> {
   /**
@@ -87,14 +117,22 @@ export interface Balancer<S extends Membership, C> extends Omit<Algorithm<S, C>,
   readonly start: (backends: ReadonlyArray<Backend>) => S
 }
 
-/** The backends given to a balancer are invalid. */
+/**
+ * The backends given to a balancer are invalid.
+ *
+ * @category Errors
+ */
 export class InvalidBackends extends Data.TaggedError("InvalidBackends")<{ readonly reason: string }> {
   override get message(): string {
     return this.reason
   }
 }
 
-/** The single, certain choice of a deterministic algorithm. */
+/**
+ * The single, certain choice of a deterministic algorithm.
+ *
+ * @category Balancers
+ */
 export const CERTAIN: ReadonlyArray<Chance<null>> = [{ choice: null, probability: { numerator: 1, denominator: 1 } }]
 
 const refuse = (reason: string): never => {
@@ -117,6 +155,7 @@ const validate = (backends: ReadonlyArray<Backend>): void => {
  *
  * @param weights - the weights by name.
  *
+ * @category Balancers
  * @example
  * ```ts
  * import { backends } from "touchstone/balance"
@@ -141,6 +180,7 @@ export const backends = (weights: { readonly [name: string]: number }): Readonly
  *
  * A request without candidates is valid: the choice is ignored, and no backend is selected.
  *
+ * @category Balancers
  * @example
  * ```ts
  * import { backends, balancer } from "touchstone/balance"
@@ -215,6 +255,7 @@ export const balancer = <S extends Membership, C = null>(
 /**
  * A warning that the balancer ignores the differing weights of these backends, or `null` if there is none.
  *
+ * @category Balancers
  * @example
  * ```ts
  * import { backends, ignoredWeights, roundRobin, smoothWeightedRoundRobin } from "touchstone/balance"
@@ -240,6 +281,7 @@ export const ignoredWeights = (
 /**
  * Assigns equal probability to each choice.
  *
+ * @category Balancers
  * @example
  * ```ts
  * import { equallyLikely } from "touchstone/balance"
@@ -256,6 +298,7 @@ export const equallyLikely = <C>(choices: ReadonlyArray<C>): ReadonlyArray<Chanc
  * @param chances - the possible choices; at least one.
  * @param random - a number in [0, 1), as returned by `Math.random`.
  *
+ * @category Balancers
  * @example
  * ```ts
  * import { backends, thrown, uniformRandom } from "touchstone/balance"
@@ -276,7 +319,11 @@ export const thrown = <C>(chances: ReadonlyArray<Chance<C>>, random: number): C 
   return (chances.at(-1) as Chance<C>).choice
 }
 
-/** One possible result of routing a request, with its probability. */
+/**
+ * One possible result of routing a request, with its probability.
+ *
+ * @category Balancers
+ */
 export interface RoutingOutcome<S> extends Chosen<S> {
   readonly probability: Probability
 }
@@ -285,6 +332,7 @@ export interface RoutingOutcome<S> extends Chosen<S> {
  * Lists all possible results of routing a request, with their probabilities. Without a candidate, the only result
  * selects no backend.
  *
+ * @category Balancers
  * @example
  * ```ts
  * import { backends, outcomes, roundRobin } from "touchstone/balance"

@@ -13,13 +13,25 @@
 import { Schema } from "effect"
 import { InvalidBackends } from "./balancer.ts"
 
-/** The active requests of each member, and of each former member that is still draining. */
+/**
+ * The active requests of each member, and of each former member that is still draining.
+ *
+ * @category Balancers
+ */
 export const Connections = Schema.Record(Schema.String, Schema.Int)
 
-/** The members of a balancer, and their active requests. */
+/**
+ * The members of a balancer, and their active requests.
+ *
+ * @category Balancers
+ */
 export const CountingState = Schema.Struct({ members: Schema.Array(Schema.String), connections: Connections })
 
-/** The state of a balancer that counts connections. */
+/**
+ * The state of a balancer that counts connections.
+ *
+ * @category Balancers
+ */
 export type CountingState = typeof CountingState.Type
 
 /** The initial state, with no active requests. */

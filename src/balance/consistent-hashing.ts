@@ -41,7 +41,11 @@ import { hashOf } from "./hash.ts"
 /** A place on the circle, and whose it is. */
 const Point = Schema.Struct({ at: Schema.Int, backend: Schema.String })
 
-/** The members, their active requests, and the ring: the points of all members, clockwise. */
+/**
+ * The members, their active requests, and the ring: the points of all members, clockwise.
+ *
+ * @category Hashing
+ */
 export const ConsistentHashingState = Schema.Struct({
   members: Schema.Array(Schema.String),
   connections: Connections,
@@ -53,6 +57,7 @@ type State = typeof ConsistentHashingState.Type
 /**
  * The maximum requests per candidate: ⌈`percent`/100 · `requests`/`candidates`⌉.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { capacity } from "touchstone/balance"
@@ -70,6 +75,7 @@ export const capacity = (percent: number, requests: number, candidates: number):
  *   integer percentage of at least 100 (default: no bound).
  * @throws InvalidDefinition when an option is out of range or not an integer.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { backends, consistentHashing } from "touchstone/balance"

@@ -33,13 +33,23 @@ import { type Health, healthCheck, validThresholds } from "./health-check.ts"
 /**
  * The result of a probe: a `success`; a `failure` that may be transient, such as a timeout; or an `unexpected`
  * response, with which the backend declines requests.
+ *
+ * @category Health checks
  */
 export const ProbeResult = Schema.Literals(["success", "failure", "unexpected"])
 
-/** The type of {@link ProbeResult}. */
+/**
+ * The type of {@link ProbeResult}.
+ *
+ * @category Health checks
+ */
 export type ProbeResult = typeof ProbeResult.Type
 
-/** A health check, created by {@link envoyHealthCheck}. */
+/**
+ * A health check, created by {@link envoyHealthCheck}.
+ *
+ * @category Health checks
+ */
 export interface EnvoyHealthCheck {
   /** The health of a backend before its first probe. */
   readonly start: Health
@@ -54,6 +64,7 @@ export interface EnvoyHealthCheck {
  *   the consecutive successes that make it healthy. Envoy has no defaults for them.
  * @throws InvalidDefinition when a threshold is not a positive integer.
  *
+ * @category Health checks
  * @example
  * ```ts
  * import { envoyHealthCheck } from "touchstone/balance"

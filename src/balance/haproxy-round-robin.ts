@@ -33,7 +33,11 @@
 import { Schema } from "effect"
 import { type Backend, type Balancer, balancer, type RoutedRequest } from "./balancer.ts"
 
-/** The members, their due times, and the position in the round. */
+/**
+ * The members, their due times, and the position in the round.
+ *
+ * @category Round robin
+ */
 export const HaproxyRoundRobinState = Schema.Struct({
   members: Schema.Array(Schema.String),
   /** The number of requests per unit of weight in a round. */
@@ -101,6 +105,7 @@ const withRound = (state: State, { candidates }: RoutedRequest): State =>
  *
  * @param scale - the number of requests per unit of weight in a round.
  *
+ * @category Round robin
  * @example
  * ```ts
  * import { backends, haproxyRounds } from "touchstone/balance"
@@ -166,6 +171,7 @@ export const haproxyRounds = (scale: number): Balancer<State, null> =>
 /**
  * HAProxy's round robin.
  *
+ * @category Round robin
  * @example
  * ```ts
  * import { backends, haproxyRoundRobin as inTurn } from "touchstone/balance"

@@ -15,6 +15,7 @@ const encoder = new TextEncoder()
 /**
  * The 32-bit FNV-1a hash of a text.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { fnv1a } from "touchstone/balance"
@@ -31,6 +32,7 @@ export const fnv1a = (text: string): number => {
 /**
  * The 32-bit finaliser of MurmurHash3, which is a bijection.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { mixed } from "touchstone/balance"
@@ -50,6 +52,7 @@ export const mixed = (number: number): number => {
  *
  * @param seed - selects a different hash function.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { hashOf } from "touchstone/balance"

@@ -26,13 +26,25 @@
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 
-/** A backend's health state, and the number of consecutive results that contradict it. */
+/**
+ * A backend's health state, and the number of consecutive results that contradict it.
+ *
+ * @category Health checks
+ */
 export const Health = Schema.Struct({ healthy: Schema.Boolean, against: Schema.Int })
 
-/** A backend's health state, and the number of consecutive results that contradict it. */
+/**
+ * A backend's health state, and the number of consecutive results that contradict it.
+ *
+ * @category Health checks
+ */
 export type Health = typeof Health.Type
 
-/** A function from a backend's health and a probe result to its new health. */
+/**
+ * A function from a backend's health and a probe result to its new health.
+ *
+ * @category Health checks
+ */
 export type HealthCheck = (health: Health, succeeded: boolean) => Health
 
 /**
@@ -56,6 +68,7 @@ export const validThresholds = <T extends { readonly [name: string]: number }>(t
  *   that make it healthy.
  * @throws InvalidDefinition when a threshold is not a positive integer.
  *
+ * @category Health checks
  * @example
  * ```ts
  * import { healthCheck } from "touchstone/balance"

@@ -46,6 +46,7 @@ const MULTIPLIER = 2862933555777941757n
  * @returns an integer from 0 to `buckets - 1`.
  * @throws {@link InvalidBackends} when there is no bucket.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { jumpHash } from "touchstone/balance"
@@ -71,6 +72,7 @@ export const jumpHash = (key: bigint, buckets: number): number => {
 /**
  * Jump hash among the members, in the order in which they joined.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { backends, jumpHashing } from "touchstone/balance"

@@ -33,6 +33,7 @@ import { CountingState, countJoin, countLeave, countRelease, countRequest, idle 
 /**
  * Least connections. The choice is the name of one of the least loaded candidates.
  *
+ * @category Least load
  * @example
  * ```ts
  * import { backends, leastConnections } from "touchstone/balance"

@@ -41,7 +41,11 @@ import { InvalidDefinition } from "../model/errors.ts"
 import { type Balancer, balancer, InvalidBackends } from "./balancer.ts"
 import { hashOf } from "./hash.ts"
 
-/** The members, the sorted candidates for which the table was built, and the table with each slot's owner. */
+/**
+ * The members, the sorted candidates for which the table was built, and the table with each slot's owner.
+ *
+ * @category Hashing
+ */
 export const MaglevState = Schema.Struct({
   members: Schema.Array(Schema.String),
   candidates: Schema.Array(Schema.String),
@@ -56,7 +60,11 @@ const isPrime = (number: number): boolean => {
   return true
 }
 
-/** A backend's preference order over the slots of a Maglev table: starting at `offset`, in steps of `skip`. */
+/**
+ * A backend's preference order over the slots of a Maglev table: starting at `offset`, in steps of `skip`.
+ *
+ * @category Hashing
+ */
 export interface MaglevPreference {
   readonly name: string
   /** At least 0, and less than the table size. */
@@ -76,6 +84,7 @@ export interface MaglevPreference {
  * @throws {@link InvalidBackends} when there are no backends or more backends than slots, a weight is not a positive
  *   integer, or a backend never reaches a free slot because the size is not prime.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { filledMaglevTable } from "touchstone/balance"
@@ -139,6 +148,7 @@ export const filledMaglevTable = (
  * @param size - the number of slots: a prime.
  * @throws {@link InvalidBackends} when there are no backends, or more backends than slots.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { maglevTable } from "touchstone/balance"
@@ -163,6 +173,7 @@ export const maglevTable = (names: ReadonlyArray<string>, size: number): Readonl
  * @param size - the number of slots: a prime. Default: 65,537.
  * @throws InvalidDefinition when the size is not prime.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { backends, maglev } from "touchstone/balance"

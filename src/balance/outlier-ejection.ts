@@ -30,16 +30,28 @@
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 
-/** The consecutive failures of each member, and the names of the ejected members. */
+/**
+ * The consecutive failures of each member, and the names of the ejected members.
+ *
+ * @category Health checks
+ */
 export const Ejections = Schema.Struct({
   failures: Schema.Record(Schema.String, Schema.Int),
   ejected: Schema.Array(Schema.String),
 })
 
-/** The consecutive failures of each member, and the names of the ejected members. */
+/**
+ * The consecutive failures of each member, and the names of the ejected members.
+ *
+ * @category Health checks
+ */
 export type Ejections = typeof Ejections.Type
 
-/** An ejection policy, created by {@link outlierEjection}. */
+/**
+ * An ejection policy, created by {@link outlierEjection}.
+ *
+ * @category Health checks
+ */
 export interface OutlierEjection {
   /** The initial state, with no failures. */
   readonly start: (members: ReadonlyArray<string>) => Ejections
@@ -58,6 +70,7 @@ export interface OutlierEjection {
  *   percentage of ejected members, from 0 to 100.
  * @throws InvalidDefinition when an option is out of range or not an integer.
  *
+ * @category Health checks
  * @example
  * ```ts
  * import { outlierEjection } from "touchstone/balance"

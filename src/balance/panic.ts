@@ -28,6 +28,7 @@ import type { Backend } from "./balancer.ts"
  * @param percent - the percentage of members that must be healthy, from 0 (never panic) to 100.
  * @throws InvalidDefinition when `percent` is out of range or not an integer.
  *
+ * @category Health checks
  * @example
  * ```ts
  * import { backends, panicBelow } from "touchstone/balance"

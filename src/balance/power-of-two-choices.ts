@@ -34,6 +34,7 @@ import { CountingState, countJoin, countLeave, countRelease, countRequest, idle 
 /**
  * The power of two choices. The choice is the pair of sampled backends.
  *
+ * @category Least load
  * @example
  * ```ts
  * import { backends, powerOfTwoChoices as two } from "touchstone/balance"

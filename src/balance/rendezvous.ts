@@ -36,6 +36,7 @@ const score = (key: number, backend: string): number => mixed(key ^ hashOf(backe
 /**
  * Rendezvous hashing.
  *
+ * @category Hashing
  * @example
  * ```ts
  * import { backends, rendezvous } from "touchstone/balance"

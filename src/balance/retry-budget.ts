@@ -32,6 +32,7 @@ import { InvalidDefinition } from "../model/errors.ts"
  * @returns a function of the numbers of active `requests` and `retries`, excluding this one.
  * @throws InvalidDefinition when a number is not a non-negative integer.
  *
+ * @category Retries
  * @example
  * ```ts
  * import { retryBudget } from "touchstone/balance"

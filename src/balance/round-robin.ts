@@ -25,7 +25,11 @@
 import { Schema } from "effect"
 import { balancer, type RoutedRequest } from "./balancer.ts"
 
-/** The members in order, and the index of the next one. */
+/**
+ * The members in order, and the index of the next one.
+ *
+ * @category Round robin
+ */
 export const RoundRobinState = Schema.Struct({ members: Schema.Array(Schema.String), next: Schema.Int })
 
 type State = typeof RoundRobinState.Type
@@ -36,6 +40,7 @@ const isCandidate = ({ candidates }: RoutedRequest, member: string): boolean =>
 /**
  * Round robin.
  *
+ * @category Round robin
  * @example
  * ```ts
  * import { backends, roundRobin } from "touchstone/balance"

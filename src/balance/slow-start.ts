@@ -25,6 +25,7 @@ import type { Backend } from "./balancer.ts"
  * @param options - `window`: the number of steps until it has its full weight; `minimum`: the step at which it starts.
  * @throws InvalidDefinition unless both are integers with 1 ≤ `minimum` ≤ `window`.
  *
+ * @category Balancers
  * @example
  * ```ts
  * import { slowStart } from "touchstone/balance"

@@ -40,7 +40,11 @@
 import { Schema } from "effect"
 import { balancer } from "./balancer.ts"
 
-/** The members, and the current weight of each. */
+/**
+ * The members, and the current weight of each.
+ *
+ * @category Round robin
+ */
 export const SmoothWeightedState = Schema.Struct({
   members: Schema.Array(Schema.String),
   current: Schema.Record(Schema.String, Schema.Int),
@@ -51,6 +55,7 @@ type State = typeof SmoothWeightedState.Type
 /**
  * Smooth weighted round robin.
  *
+ * @category Round robin
  * @example
  * ```ts
  * import { backends, smoothWeightedRoundRobin as smooth } from "touchstone/balance"

@@ -25,12 +25,17 @@
 import { Schema } from "effect"
 import { balancer, equallyLikely, type Membership } from "./balancer.ts"
 
-/** The state of a balancer that tracks only its members. */
+/**
+ * The state of a balancer that tracks only its members.
+ *
+ * @category Random selection
+ */
 export const MembersOnly = Schema.Struct({ members: Schema.Array(Schema.String) })
 
 /**
  * Uniform random. The choice is the name of a candidate.
  *
+ * @category Random selection
  * @example
  * ```ts
  * import { backends, uniformRandom } from "touchstone/balance"

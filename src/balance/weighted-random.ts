@@ -27,6 +27,7 @@ import { MembersOnly } from "./uniform-random.ts"
 /**
  * Weighted random. The choice is the name of a candidate.
  *
+ * @category Random selection
  * @example
  * ```ts
  * import { backends, weightedRandom } from "touchstone/balance"

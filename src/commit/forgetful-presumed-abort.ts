@@ -33,6 +33,7 @@ const isDone = ({ phase }: { readonly phase: string }): boolean => phase === "fo
  *
  * @param definition - the same as for {@link presumedAbort}.
  *
+ * @category Presumed abort
  * @example
  * ```ts
  * import { unordered } from "touchstone"

@@ -95,6 +95,7 @@ export { paxosCommitParticipant } from "./paxos-commit/participant.ts"
  *   may be down; `ballots`: the number of ballots, including ballot 0; `maxDecisionRequests`: the limit on each
  *   participant's decision requests; the `network`; optional `faults` and `detector`.
  *
+ * @category Paxos Commit
  * @example
  * ```ts
  * import { paxosCommit } from "touchstone/commit"

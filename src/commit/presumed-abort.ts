@@ -110,6 +110,7 @@ export const presumedAbortProcesses = <N extends string>(
  * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on each participant's decision
  *   requests; `maxAnnouncements`: the limit on repeated commit announcements; the `network`; optional `faults`.
  *
+ * @category Presumed abort
  * @example
  * ```ts
  * import { unordered } from "touchstone"

@@ -98,6 +98,7 @@ export const threePhaseCommitProcesses = <N extends string>(
  * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on a recovered process's decision
  *   requests (default: none); the `network`; optional `faults` and `detector`.
  *
+ * @category Three-phase commit
  * @example
  * ```ts
  * import { fifo } from "touchstone"

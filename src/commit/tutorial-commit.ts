@@ -41,7 +41,11 @@ import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { Decision, TransactionOutcome, Vote } from "./decision.ts"
 
-/** The calls of the tutorials' two-phase commit, and their results. */
+/**
+ * The calls of the tutorials' two-phase commit, and their results.
+ *
+ * @category Tutorial variants
+ */
 export const TutorialCommitMessage = Schema.TaggedUnion({
   /** A participant is asked whether it can commit. */
   Prepare: {},
@@ -53,7 +57,11 @@ export const TutorialCommitMessage = Schema.TaggedUnion({
   Rollback: {},
 })
 
-/** The fixes to apply to the tutorials' two-phase commit. Each rule defaults to its fixed form. */
+/**
+ * The fixes to apply to the tutorials' two-phase commit. Each rule defaults to its fixed form.
+ *
+ * @category Tutorial variants
+ */
 export interface TutorialCommitRules {
   /** The coordinator's action when all participants have voted yes. */
   readonly commit?: "never" | "notAwaited" | "asksAgain" | "tells"
@@ -86,6 +94,7 @@ const coordinator = machine({
  * function's result, `committed` or `aborted`, and does not reply if the function throws. It has no log, so it does
  * nothing after a crash.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -156,6 +165,7 @@ const participant = machine({
  * A participant of the tutorials' two-phase commit. It prepares for one transaction and rejects all others. After
  * `Prepare`, the application responds through the input `answer`. It has no log.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -204,6 +214,7 @@ export const tutorialParticipant = ({ commit, identifier }: TutorialCommitRules 
  * @param definition - `participants`: their number; `coordinators`: the number of concurrent transactions (default: 1);
  *   `rules`: the fixes to apply (default: all); the `network`; optional `faults`.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { fifo } from "touchstone"

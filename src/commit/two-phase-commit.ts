@@ -70,7 +70,11 @@ import { TransactionOutcome } from "./decision.ts"
 import { announcement, commitmentMessages } from "./message.ts"
 import { participantBehaviour, participantLog, participantMemory } from "./participant.ts"
 
-/** The messages of two-phase commit. */
+/**
+ * The messages of two-phase commit.
+ *
+ * @category Two-phase commit
+ */
 export const TwoPhaseCommitMessage = Schema.TaggedUnion({
   ...commitmentMessages,
   /** A participant votes. */
@@ -84,6 +88,7 @@ export const TwoPhaseCommitMessage = Schema.TaggedUnion({
  * Its log holds only the commit record, `committed`. It replies `committed` or `aborted` to the client, and repeats the
  * reply after a recovery.
  *
+ * @category Two-phase commit
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -159,6 +164,7 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
  * @param maxDecisionRequests - the maximum number of decision requests. Default: no limit. With `unbounded`, requests
  *   are not counted, which keeps the state space finite.
  *
+ * @category Two-phase commit
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -221,6 +227,7 @@ export const twoPhaseCommitProcesses = <N extends string>(
  * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on each participant's decision
  *   requests; the `network`; optional `faults`.
  *
+ * @category Two-phase commit
  * @example
  * ```ts
  * import { twoPhaseCommit } from "touchstone/commit"

@@ -99,6 +99,7 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  *   that each client sends to (default: all); `negativeAnswers`: whether servers send nacks (default: true); the
  *   `network`; optional `faults`; an optional `recording` of the history.
  *
+ * @category Multi-Paxos
  * @example
  * ```ts
  * import { majority, multiPaxos } from "touchstone/consensus"

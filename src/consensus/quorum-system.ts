@@ -27,12 +27,18 @@ import { subsets } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { groupBy } from "../model/runtime-support.ts"
 
-/** A set of acceptors that suffices for a phase. */
+/**
+ * A set of acceptors that suffices for a phase.
+ *
+ * @category Quorums
+ */
 export type Quorum = ReadonlyArray<string>
 
 /**
  * The quorums of both phases. Create one with {@link quorumSystem}, {@link majority}, {@link flexible}, {@link grid} or
  * {@link unanimous}.
+ *
+ * @category Quorums
  */
 export interface QuorumSystem {
   readonly members: ReadonlyArray<string>
@@ -40,7 +46,11 @@ export interface QuorumSystem {
   readonly phase2: ReadonlyArray<Quorum>
 }
 
-/** A quorum of phase 1 and a quorum of phase 2 have no member in common. */
+/**
+ * A quorum of phase 1 and a quorum of phase 2 have no member in common.
+ *
+ * @category Errors
+ */
 export class QuorumsDoNotIntersect extends Data.TaggedError("QuorumsDoNotIntersect")<{
   readonly phase1: Quorum
   readonly phase2: Quorum
@@ -60,6 +70,7 @@ export class QuorumsDoNotIntersect extends Data.TaggedError("QuorumsDoNotInterse
  * @throws {@link QuorumsDoNotIntersect}
  * @throws InvalidDefinition when a phase has no quorum, or a quorum has a name that is not a member.
  *
+ * @category Quorums
  * @example
  * ```ts
  * import { quorumSystem } from "touchstone/consensus"
@@ -99,6 +110,7 @@ export const quorumSystem = ({ mayBeDisjoint = false, members, phase1, phase2 = 
  *
  * @throws {@link QuorumsDoNotIntersect} when `phase1 + phase2` does not exceed the number of acceptors.
  *
+ * @category Quorums
  * @example
  * ```ts
  * import { flexible } from "touchstone/consensus"
@@ -114,6 +126,7 @@ export const flexible = (
 /**
  * Majority quorums: more than half of the acceptors, in both phases.
  *
+ * @category Quorums
  * @example
  * ```ts
  * import { majority } from "touchstone/consensus"
@@ -129,6 +142,7 @@ export const majority = (members: ReadonlyArray<string>): QuorumSystem => {
 /**
  * Unanimous quorums: all acceptors, in both phases. This is safe, but makes no progress while one acceptor is down.
  *
+ * @category Quorums
  * @example
  * ```ts
  * import { unanimous } from "touchstone/consensus"
@@ -144,6 +158,7 @@ export const unanimous = (members: ReadonlyArray<string>): QuorumSystem => quoru
  * @param rows - the acceptors row by row, all rows equally long.
  * @throws {@link QuorumsDoNotIntersect} when a row is too short to meet every column.
  *
+ * @category Quorums
  * @example
  * ```ts
  * import { grid } from "touchstone/consensus"
@@ -162,6 +177,7 @@ export const grid = (rows: ReadonlyArray<ReadonlyArray<string>>): QuorumSystem =
  *
  * @param quorums - the quorums of one phase.
  *
+ * @category Quorums
  * @example
  * ```ts
  * import { hasQuorum, majority } from "touchstone/consensus"
@@ -176,6 +192,7 @@ export const hasQuorum = (quorums: ReadonlyArray<Quorum>, acceptors: ReadonlyArr
  * Groups the members that can be exchanged without changing the quorums, for a system's `alike` (symmetry reduction).
  * All members of a majority system are interchangeable; those of a grid are not.
  *
+ * @category Quorums
  * @example
  * ```ts
  * import { interchangeable, majority, quorumSystem } from "touchstone/consensus"

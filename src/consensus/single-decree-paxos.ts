@@ -67,12 +67,24 @@ import { ignore, type Next } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { hasQuorum, interchangeable, type QuorumSystem } from "./quorum-system.ts"
 
-/** A vote for a value in a ballot. */
+/**
+ * A vote for a value in a ballot.
+ *
+ * @category Single-decree Paxos
+ */
 export const PaxosVote = Schema.Struct({ ballot: Schema.Int, value: Schema.String })
-/** The type of {@link PaxosVote}. */
+/**
+ * The type of {@link PaxosVote}.
+ *
+ * @category Single-decree Paxos
+ */
 export type PaxosVote = typeof PaxosVote.Type
 
-/** The messages of single-decree Paxos. */
+/**
+ * The messages of single-decree Paxos.
+ *
+ * @category Single-decree Paxos
+ */
 export const PaxosMessage = Schema.TaggedUnion({
   /** Phase 1a: the leader of a ballot asks an acceptor to reject lower ballots. */
   Prepare: { ballot: Schema.Int },
@@ -86,7 +98,11 @@ export const PaxosMessage = Schema.TaggedUnion({
   Preempted: { ballot: Schema.Int },
 })
 
-/** The reply of a proposer that has decided. */
+/**
+ * The reply of a proposer that has decided.
+ *
+ * @category Single-decree Paxos
+ */
 export const PaxosDecided = Schema.TaggedStruct("Decided", { value: Schema.String })
 
 /** What a proposer is at: nothing, or phase 1 or 2 of a ballot. */
@@ -142,6 +158,7 @@ const proposer = machine({
  * @param definition - `negativeAnswers`: whether it rejects a low ballot with a nack that carries its promise (default:
  *   true).
  *
+ * @category Single-decree Paxos
  * @example
  * ```ts
  * import { paxosAcceptor } from "touchstone/consensus"
@@ -186,6 +203,7 @@ export const paxosAcceptor = ({ negativeAnswers = true }: { readonly negativeAns
  *   (default: unbounded).
  * @throws InvalidBudget
  *
+ * @category Single-decree Paxos
  * @example
  * ```ts
  * import { majority, paxosProposer } from "touchstone/consensus"
@@ -293,6 +311,7 @@ export const singleDecreePaxosProcesses = <P extends string, A extends string>(
  * @param definition - `proposals`: each proposer's value, and the maximum number of ballots that it leads; the
  *   `quorums`; the `network`; optional `faults`.
  *
+ * @category Single-decree Paxos
  * @example
  * ```ts
  * import { majority, singleDecreePaxos } from "touchstone/consensus"

@@ -35,7 +35,11 @@ import { system } from "../system/system.ts"
 import { hasQuorum, interchangeable, type QuorumSystem } from "./quorum-system.ts"
 import { PaxosDecided } from "./single-decree-paxos.ts"
 
-/** The messages of consensus in one round. */
+/**
+ * The messages of consensus in one round.
+ *
+ * @category Tutorial variants
+ */
 export const TutorialConsensusMessage = Schema.TaggedUnion({
   /** A proposer asks a voter to accept its value. */
   Accept: { value: Schema.String },
@@ -58,6 +62,7 @@ const voter = machine({
  *
  * @param changes - whether it accepts further values after the first. Default: false.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -97,6 +102,7 @@ const proposer = machine({
  *
  * @param quorums - the voters that must accept its value. Only the phase 2 quorums are used, since there is no phase 1.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { tutorialProposer, unanimous } from "touchstone/consensus"
@@ -134,6 +140,7 @@ export const tutorialProposer = (value: string, { members, phase2 }: QuorumSyste
  * @param definition - the proposed `values`, one per proposer; the `quorums`; `changes`: whether voters accept further
  *   values after the first; the `network`; optional `faults`.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { unordered } from "touchstone"

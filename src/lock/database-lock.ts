@@ -57,12 +57,24 @@ import { andThen, ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
-/** The way in which the database stores a lock. */
+/**
+ * The way in which the database stores a lock.
+ *
+ * @category Database locks
+ */
 export const DatabaseLock = Schema.Literals(["row", "uniqueRow", "none"])
-/** The type of {@link DatabaseLock}. */
+/**
+ * The type of {@link DatabaseLock}.
+ *
+ * @category Database locks
+ */
 export type DatabaseLock = typeof DatabaseLock.Type
 
-/** The messages between a client and a database. */
+/**
+ * The messages between a client and a database.
+ *
+ * @category Database locks
+ */
 export const DatabaseLockMessage = Schema.TaggedUnion({
   /** Waits for the lock, and reads the number. */
   LockAndRead: {},
@@ -79,6 +91,7 @@ export const DatabaseLockMessage = Schema.TaggedUnion({
  *
  * @param lock - the way in which it stores the lock.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -140,6 +153,7 @@ export const lockingDatabase = (lock: DatabaseLock) => {
  *
  * @param entries - the number of times that it acquires the lock.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -204,6 +218,7 @@ export const databaseLockClient = (database: string, entries: number) => {
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients` or `entries` is not a positive
  *   integer.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { connections } from "touchstone"

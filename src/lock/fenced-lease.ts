@@ -72,6 +72,7 @@ export const fencedLeaseProcesses = <N extends string>(
  *   optional `faults`.
  * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { unordered } from "touchstone"

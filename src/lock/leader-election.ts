@@ -59,7 +59,11 @@ export { leaderElectionCandidate, type LeaderLease } from "./leader-election/can
 export { LeaderElectionMessage } from "./leader-election/message.ts"
 export { leaderElectionStore } from "./leader-election/store.ts"
 
-/** The lease is so short that another candidate can take over before the leader has stepped down. */
+/**
+ * The lease is so short that another candidate can take over before the leader has stepped down.
+ *
+ * @category Errors
+ */
 export class NoTimeToStepDown extends Data.TaggedError("NoTimeToStepDown")<{
   readonly duration: number
   readonly renewDeadline: number
@@ -76,7 +80,11 @@ export class NoTimeToStepDown extends Data.TaggedError("NoTimeToStepDown")<{
   }
 }
 
-/** The `renewDeadline` is too short for a renewal, so a leader steps down although nothing has failed. */
+/**
+ * The `renewDeadline` is too short for a renewal, so a leader steps down although nothing has failed.
+ *
+ * @category Errors
+ */
 export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
   readonly renewDeadline: number
   readonly retryPeriod: number
@@ -98,6 +106,7 @@ export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
  * @param lease - `retryPeriod` defaults to the `renewDeadline`, which is more than client-go allows.
  * @param delay - the message delay, in ticks of the global clock.
  *
+ * @category Leader election
  * @example
  * ```ts
  * import { leastDuration } from "touchstone/lock"
@@ -130,6 +139,7 @@ export const leastDuration = (
  *   in the report.
  * @throws {@link NoTimeToStepDown}; {@link NoTimeToRenew} if it is `strict`.
  *
+ * @category Leader election
  * @example
  * ```ts
  * import { unordered } from "touchstone"

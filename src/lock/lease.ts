@@ -14,7 +14,11 @@ import { range } from "../model/domain.ts"
 import { type Clock, clock as clockOf } from "../system/clock.ts"
 import { wholeTicks } from "../system/ticks.ts"
 
-/** The duration of a lease at the server, and the term for which a client relies on it. */
+/**
+ * The duration of a lease at the server, and the term for which a client relies on it.
+ *
+ * @category Leases
+ */
 export interface Lease {
   /** In ticks of the client's clock, from sending the request. */
   readonly term: number
@@ -24,7 +28,11 @@ export interface Lease {
   readonly mayOverlap?: boolean
 }
 
-/** A lease can expire at the server while a client still relies on it. */
+/**
+ * A lease can expire at the server while a client still relies on it.
+ *
+ * @category Errors
+ */
 export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
   readonly term: number
   readonly lease: number
@@ -53,6 +61,7 @@ export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
  *
  * @param term - how long the client relies on the lease, in ticks of its own clock.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { leastLease } from "touchstone/lock"
@@ -81,6 +90,7 @@ export const leastLease = (term: number, clock: Clock): number => {
  * @throws {@link LeaseTooShort} when it is too short and `mayOverlap` is not set; InvalidDefinition when a time is not
  *   a positive integer, or the clock is invalid.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { longEnough } from "touchstone/lock"

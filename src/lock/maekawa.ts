@@ -56,7 +56,11 @@ import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
-/** The messages of Maekawa's algorithm. */
+/**
+ * The messages of Maekawa's algorithm.
+ *
+ * @category Locks without a server
+ */
 export const MaekawaMessage = Schema.TaggedUnion({
   Request: { number: Schema.Int },
   /** A member grants its permission. */
@@ -70,9 +74,17 @@ export const MaekawaMessage = Schema.TaggedUnion({
   Release: {},
 })
 
-/** A request, as the members of a request set store it. */
+/**
+ * A request, as the members of a request set store it.
+ *
+ * @category Locks without a server
+ */
 export const MaekawaRequest = Schema.Struct({ number: Schema.Int, from: Schema.String })
-/** The type of {@link MaekawaRequest}. */
+/**
+ * The type of {@link MaekawaRequest}.
+ *
+ * @category Locks without a server
+ */
 export type MaekawaRequest = typeof MaekawaRequest.Type
 
 const isEarlier = (one: MaekawaRequest, other: MaekawaRequest): boolean =>
@@ -88,6 +100,7 @@ const inOrder = (requests: ReadonlyArray<MaekawaRequest>): ReadonlyArray<Maekawa
  * @param requestSet - the nodes whose permission it needs, which may include itself.
  * @param entries - the number of times that it requests the lock.
  *
+ * @category Locks without a server
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -209,7 +222,11 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
   })
 }
 
-/** Two request sets have no member in common. */
+/**
+ * Two request sets have no member in common.
+ *
+ * @category Errors
+ */
 export class RequestSetsDoNotIntersect extends Data.TaggedError("RequestSetsDoNotIntersect")<{
   readonly one: ReadonlyArray<string>
   readonly other: ReadonlyArray<string>
@@ -228,6 +245,7 @@ export class RequestSetsDoNotIntersect extends Data.TaggedError("RequestSetsDoNo
  *
  * @param differences - the difference set.
  *
+ * @category Locks without a server
  * @example
  * ```ts
  * import { lines } from "touchstone/lock"
@@ -250,6 +268,7 @@ export const lines = (
  *   {@link touchstone!InvalidDefinition | InvalidDefinition} when there are fewer than two, when one has a duplicate or
  *   unknown node, or when no node has any entries.
  *
+ * @category Locks without a server
  * @example
  * ```ts
  * import { fifo, names } from "touchstone"

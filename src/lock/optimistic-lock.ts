@@ -52,12 +52,24 @@ import type { Network } from "../system/network.ts"
 import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 
-/** The part of the record that a store compares before it writes. */
+/**
+ * The part of the record that a store compares before it writes.
+ *
+ * @category Database locks
+ */
 export const OptimisticComparison = Schema.Literals(["version", "value", "nothing"])
-/** The type of {@link OptimisticComparison}. */
+/**
+ * The type of {@link OptimisticComparison}.
+ *
+ * @category Database locks
+ */
 export type OptimisticComparison = typeof OptimisticComparison.Type
 
-/** The messages of an optimistic lock. */
+/**
+ * The messages of an optimistic lock.
+ *
+ * @category Database locks
+ */
 export const OptimisticLockMessage = Schema.TaggedUnion({
   Read: {},
   /** The current content of the record. */
@@ -79,6 +91,7 @@ export const OptimisticLockMessage = Schema.TaggedUnion({
  *
  * @param compares - the part of the record that must be unchanged since the client read it.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -116,9 +129,15 @@ export const optimisticStore = (compares: OptimisticComparison) => {
 /**
  * The phase of a client: `reading`, then `writing` until it receives a response. It ends as `updated`, or as `givenUp`
  * if all its writes were rejected. After a crash, the outcome is `unknown`.
+ *
+ * @category Database locks
  */
 export const OptimisticPhase = Schema.Literals(["reading", "writing", "updated", "givenUp", "unknown"])
-/** The type of {@link OptimisticPhase}. */
+/**
+ * The type of {@link OptimisticPhase}.
+ *
+ * @category Database locks
+ */
 export type OptimisticPhase = typeof OptimisticPhase.Type
 
 /**
@@ -127,6 +146,7 @@ export type OptimisticPhase = typeof OptimisticPhase.Type
  * @param update - the number to add.
  * @param maxAttempts - the maximum number of writes before it gives up.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -192,6 +212,7 @@ export const optimisticLockProcesses = <N extends string>(
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there is no client, an update is 0 or not an
  *   integer, or `maxAttempts` is not a positive integer.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { unordered } from "touchstone"

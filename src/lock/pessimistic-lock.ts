@@ -80,6 +80,7 @@ export const pessimisticLockProcesses = <N extends string>(
  *   per client, and `extensions` per request; the `network`; the `clock`; optional `faults`.
  * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { unordered } from "touchstone"

@@ -11,7 +11,13 @@ import { Schema } from "effect"
  *
  * A client that is `holding` only *believes* that it holds the lock. Most lock bugs are cases in which the server
  * disagrees.
+ *
+ * @category Shared definitions
  */
 export const LockPhase = Schema.Literals(["idle", "waiting", "holding", "releasing"])
-/** The type of {@link LockPhase}. */
+/**
+ * The type of {@link LockPhase}.
+ *
+ * @category Shared definitions
+ */
 export type LockPhase = typeof LockPhase.Type

@@ -54,17 +54,37 @@ import { andThen, defer, ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
-/** The pooling mode: how long a client keeps its assigned session. */
+/**
+ * The pooling mode: how long a client keeps its assigned session.
+ *
+ * @category Database locks
+ */
 export const Pooling = Schema.Literals(["statement", "transaction", "session"])
-/** The type of {@link Pooling}. */
+/**
+ * The type of {@link Pooling}.
+ *
+ * @category Database locks
+ */
 export type Pooling = typeof Pooling.Type
 
-/** The scope of an advisory lock. */
+/**
+ * The scope of an advisory lock.
+ *
+ * @category Database locks
+ */
 export const AdvisoryLock = Schema.Literals(["session", "transaction"])
-/** The type of {@link AdvisoryLock}. */
+/**
+ * The type of {@link AdvisoryLock}.
+ *
+ * @category Database locks
+ */
 export type AdvisoryLock = typeof AdvisoryLock.Type
 
-/** The messages between a client and a database behind a pool. */
+/**
+ * The messages between a client and a database behind a pool.
+ *
+ * @category Database locks
+ */
 export const PooledLockMessage = Schema.TaggedUnion({
   /** `pg_advisory_lock`, or the start of a transaction with `pg_advisory_xact_lock`. */
   Lock: {},
@@ -75,7 +95,11 @@ export const PooledLockMessage = Schema.TaggedUnion({
   Unlocked: { wasLocked: Schema.Boolean },
 })
 
-/** The free session that a pool assigns next: the one freed first, or the one freed last. */
+/**
+ * The free session that a pool assigns next: the one freed first, or the one freed last.
+ *
+ * @category Database locks
+ */
 export type PoolReuse = "first" | "last"
 
 /** A client and the session that it has been given. */
@@ -90,6 +114,7 @@ type Given = typeof Given.Type
  * @param sessions - the number of sessions, named `s1`, `s2`, ….
  * @param reuse - the free session to assign next. Default: the one freed first.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -187,6 +212,7 @@ export const pooledDatabase = (
  *
  * @param entries - the number of times that it acquires the lock.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -239,6 +265,7 @@ export const pooledClient = (database: string, entries: number) => {
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients`, `sessions` or `entries` is not a
  *   positive integer.
  *
+ * @category Database locks
  * @example
  * ```ts
  * import { unordered } from "touchstone"

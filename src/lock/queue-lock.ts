@@ -61,17 +61,35 @@ import { LockPhase } from "./phase.ts"
 /**
  * The phase of a queue lock client: a {@link LockPhase}, or `suspended` if it held the lock and is no longer certain of
  * it.
+ *
+ * @category Queue lock
  */
 export const QueueLockPhase = Schema.Literals([...LockPhase.literals, "suspended"])
-/** The type of {@link QueueLockPhase}. */
+/**
+ * The type of {@link QueueLockPhase}.
+ *
+ * @category Queue lock
+ */
 export type QueueLockPhase = typeof QueueLockPhase.Type
 
-/** A node in the lock's directory: its sequence number, and the identifier that its client put in its name. */
+/**
+ * A node in the lock's directory: its sequence number, and the identifier that its client put in its name.
+ *
+ * @category Queue lock
+ */
 export const QueueNode = Schema.Struct({ number: Schema.Int, identifier: Schema.String })
-/** The type of {@link QueueNode}. */
+/**
+ * The type of {@link QueueNode}.
+ *
+ * @category Queue lock
+ */
 export type QueueNode = typeof QueueNode.Type
 
-/** The messages of a queue lock: ZooKeeper's requests and responses. */
+/**
+ * The messages of a queue lock: ZooKeeper's requests and responses.
+ *
+ * @category Queue lock
+ */
 export const QueueLockMessage = Schema.TaggedUnion({
   /** Creates an ephemeral sequential node. */
   Create: { identifier: Schema.String },
@@ -94,6 +112,7 @@ export const QueueLockMessage = Schema.TaggedUnion({
  * The ensemble that stores the lock's directory. Each client has a session from the start, which expires when the timer
  * with the client's name fires.
  *
+ * @category Queue lock
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -196,6 +215,7 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
  * @param options - `entries`: the number of times that it requests the lock; `identifies`: whether it puts an
  *   identifier in the names of its nodes.
  *
+ * @category Queue lock
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -283,6 +303,7 @@ export const queueClient = (
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients` or `entries` is not a positive
  *   integer.
  *
+ * @category Queue lock
  * @example
  * ```ts
  * import { connections } from "touchstone"

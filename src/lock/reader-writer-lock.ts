@@ -43,6 +43,7 @@ import { type Admission, sharedLockServer } from "./semaphore/server.ts"
 /**
  * The admission rule of a reader–writer lock: readers share the lock, and a writer holds it alone.
  *
+ * @category Shared locks
  * @example
  * ```ts
  * import { admitsReadersOrWriter } from "touchstone/lock"
@@ -62,6 +63,7 @@ export const admitsReadersOrWriter: Admission = (held, mode) =>
  * @throws LeaseTooShort when the lease can expire at the server while a client still relies on it, and
  *   InvalidDefinition when there is no client or `requests` is not a positive integer.
  *
+ * @category Shared locks
  * @example
  * ```ts
  * import { readerWriterLock } from "touchstone/lock"

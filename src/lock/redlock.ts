@@ -56,7 +56,11 @@ export { redlockClient } from "./redlock/client.ts"
 export { RedlockMessage } from "./redlock/message.ts"
 export { redlockNode, type RedlockPersistence } from "./redlock/node.ts"
 
-/** The quorum is so small that two clients can each have one. */
+/**
+ * The quorum is so small that two clients can each have one.
+ *
+ * @category Errors
+ */
 export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")<{
   readonly nodes: number
   readonly quorum: number
@@ -79,6 +83,7 @@ export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")
  * @throws {@link DisjointNodeQuorums}; LeaseTooShort when, with these clocks, the lease can expire at a node while a
  *   client still relies on it.
  *
+ * @category Replicated locks
  * @example
  * ```ts
  * import { unordered } from "touchstone"

@@ -55,6 +55,7 @@ export { type ReplicatedLockAnswers, replicatedLockServer } from "./replicated-l
  * @param definition - `clients`: their number; `answers`: when the primary responds; `requests` per client; the
  *   `detector` of the primary's failure; optional `faults`.
  *
+ * @category Replicated locks
  * @example
  * ```ts
  * import { replicatedLock } from "touchstone/lock"

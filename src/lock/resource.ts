@@ -11,7 +11,11 @@
 import { Schema } from "effect"
 import { machine } from "../system/machine.ts"
 
-/** The messages between a resource and its users, by tag. Each response carries the token of its request. */
+/**
+ * The messages between a resource and its users, by tag. Each response carries the token of its request.
+ *
+ * @category Leases
+ */
 export const resourceMessages = {
   /** A user reads the number, with its fencing token. */
   Read: { token: Schema.Int },
@@ -25,10 +29,18 @@ export const resourceMessages = {
   Stale: { token: Schema.Int },
 } as const
 
-/** The messages between a resource and its users. */
+/**
+ * The messages between a resource and its users.
+ *
+ * @category Leases
+ */
 export const ResourceMessage = Schema.TaggedUnion(resourceMessages)
 
-/** The requests whose tokens a resource checks: none, only writes, or all. */
+/**
+ * The requests whose tokens a resource checks: none, only writes, or all.
+ *
+ * @category Leases
+ */
 export type Fencing = "none" | "writes" | "all"
 
 /**
@@ -38,6 +50,7 @@ export type Fencing = "none" | "writes" | "all"
  * ignores the tokens of reads, and so learns of a new holder only at that holder's first write. With `"none"`, it
  * executes every request.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { react } from "touchstone"

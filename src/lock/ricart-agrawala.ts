@@ -51,7 +51,11 @@ import { ignore } from "../system/process.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
-/** The messages of Ricart and Agrawala's algorithm. */
+/**
+ * The messages of Ricart and Agrawala's algorithm.
+ *
+ * @category Locks without a server
+ */
 export const RicartAgrawalaMessage = Schema.TaggedUnion({
   /** A node requests permission to enter. */
   Request: { number: Schema.Int },
@@ -66,6 +70,7 @@ export const RicartAgrawalaMessage = Schema.TaggedUnion({
  * @param others - the names of all other nodes.
  * @param entries - the number of times that it enters.
  *
+ * @category Locks without a server
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -145,6 +150,7 @@ export const ricartAgrawalaProcesses = <N extends string>(nodes: ReadonlyArray<N
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there are fewer than two nodes, or `entries` is
  *   not a positive integer.
  *
+ * @category Locks without a server
  * @example
  * ```ts
  * import { unordered } from "touchstone"

@@ -60,6 +60,7 @@ export { type Admission, sharedLockServer } from "./semaphore/server.ts"
  * @throws LeaseTooShort when the lease can expire at the server while a client still relies on it, and
  *   InvalidDefinition when `permits`, `clients` or `requests` is not a positive integer.
  *
+ * @category Shared locks
  * @example
  * ```ts
  * import { semaphore } from "touchstone/lock"

@@ -40,7 +40,11 @@ import { system } from "../system/system.ts"
 import { wholeTicks } from "../system/ticks.ts"
 import { LockPhase } from "./phase.ts"
 
-/** The Redis commands that the tutorials' lock uses, and their responses. */
+/**
+ * The Redis commands that the tutorials' lock uses, and their responses.
+ *
+ * @category Tutorial variants
+ */
 export const TutorialLockMessage = Schema.TaggedUnion({
   /** `SET lock … EX …`, with or without `NX`. */
   Set: {},
@@ -54,7 +58,11 @@ export const TutorialLockMessage = Schema.TaggedUnion({
   Deleted: { keys: Schema.Literals([0, 1]) },
 })
 
-/** The fixes to apply to the tutorials' lock. */
+/**
+ * The fixes to apply to the tutorials' lock.
+ *
+ * @category Tutorial variants
+ */
 export interface TutorialLockRules {
   /** Whether an existing key is overwritten. */
   readonly set: "always" | "ifAbsent"
@@ -70,6 +78,7 @@ export interface TutorialLockRules {
  * @param lease - the key's time to live, in ticks of the server's clock.
  * @throws InvalidDefinition when the lease is not a positive integer.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -114,6 +123,7 @@ export const tutorialLockServer = ({ del, set }: TutorialLockRules, lease: numbe
  * @param answer - whether it checks the response to its `SET`, or treats any response as success.
  * @throws InvalidDefinition when `work` is not a non-negative integer.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { react } from "touchstone"
@@ -159,6 +169,7 @@ export const tutorialLockClient = (
  *   clock; `work`: how long a client uses the lock, in ticks of its own clock; the `network`; the `clock`; optional
  *   `faults`.
  *
+ * @category Tutorial variants
  * @example
  * ```ts
  * import { unordered } from "touchstone"

@@ -283,7 +283,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     holds("ballot-given-up-by-other-fifo-1-F1", { participants: 1, F: 1 }, givingUpSafely, 359549, 1675859, 34),
     holds("ballot-given-up-fifo-1-F1", { participants: 1, F: 1 }, givingUp("p1", 5, fifo()), 92422, 492048, 29),
     covering(
-      holds("all-faults-1-F0", { participants: 1, F: 0 }, allFaults),
+      holds("all-faults-1-F0", { participants: 1, F: 0 }, allFaults, 38211, 185143, 15),
       `commit + ${EVERYTHING}`,
       `abort + ${EVERYTHING}`,
     ),

@@ -42,12 +42,13 @@ import {
   unordered,
   variant,
 } from "../../../src/index.ts"
+import type { AnyState } from "../../../src/model/action.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
-import { somewhere } from "../progress.ts"
+import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { presumedAbortPage } from "./presumed-abort/page.ts"
@@ -206,12 +207,15 @@ const unforcing = (...fields: ReadonlyArray<string>) => ({ durable, unforced }: 
 
 /** The same protocol among processes that erase their records. Late and repeated messages reach them afterwards. */
 const erased = claims(
-  ({ participants }: Constants, { faults = {}, network = unordered() }: Circumstances) =>
+  (
+    { participants }: Constants,
+    { announces = "unbounded", asks = "unbounded", faults = {}, network = unordered() }: Circumstances,
+  ) =>
     withErasedDecisions(
       forgetfulPresumedAbort({
         participants,
-        maxDecisionRequests: "unbounded",
-        maxAnnouncements: "unbounded",
+        maxDecisionRequests: asks,
+        maxAnnouncements: announces,
         network,
         faults,
       }),
@@ -222,10 +226,17 @@ const erased = claims(
 
 /** Every kind of fault, for processes that erase their records. */
 const allFaults = erased.claiming(
-  { network: unordered({ loss: 1, duplication: 1 }), faults: { crashStop: 1, crashRecovery: 1 } },
+  {
+    asks: 1,
+    announces: 0,
+    network: unordered({ loss: 1, duplication: 1 }),
+    faults: { crashStop: 1, crashRecovery: 1 },
+  },
   atomicCommitment,
 )
 const FAULTS = "loss + duplication + crashStop + crashRecovery"
+
+const isErased = ({ life }: AnyState): boolean => life === "forgotten"
 
 /** The suite `presumed-abort`. */
 export const presumedAbortSuite: Suite = suite({
@@ -241,9 +252,11 @@ export const presumedAbortSuite: Suite = suite({
       commit: (s) => Object.values(s.decision).includes("committed"),
       abort: (s) => Object.values(s.decision).includes("aborted"),
       readOnly: (s) => Object.values(s.vote).includes("readOnly"),
-      erasure: somewhere(({ life }) => life === "forgotten"),
+      erasure: somewhere(isErased),
     },
+    // A prepared participant decides, or a process erases its records.
     progress: (before, after) =>
+      becomes(isErased)(before, after) ||
       Object.keys(after.decision).some((p) => after.vote[p] === "yes" && before.decision[p] !== after.decision[p]),
     excluded: { "commit + abort": "Agreement rules out a run with both outcomes." },
   },

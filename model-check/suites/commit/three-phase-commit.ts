@@ -208,7 +208,7 @@ export const threePhaseCommitSuite: Suite = suite({
     // Termination depends on which processes fail, and on the guarantees of the network and the failure detector.
     holds("ends-2", two, claiming(stops(2), { terminates }), 1784, 4236, 20),
     holds("ends-after-recovery-2", two, claiming(fails(1), { terminates }), 3087, 6008, 20),
-    covering(holds("all-faults-1", one, allFaults), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
+    covering(holds("all-faults-1", one, allFaults, 1535, 4913, 12), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
     fuzzed(
       "all-faults-4",
       { participants: 4 },

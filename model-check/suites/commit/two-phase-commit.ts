@@ -186,7 +186,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     holds("uncertain-3", three, uncertain, 5821, 14932, 22),
     holds("ends-2", two, claiming(askingOn(coordinatorReturns), { terminates }), 2767, 13834, 16),
     holds("ends-lossy-1", one, claiming(askingOn(coordinatorReturns, "unbounded"), { terminates }), 374, 1619, 10),
-    covering(holds("all-faults-1", one, allFaults), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
+    covering(holds("all-faults-1", one, allFaults, 3335, 14376, 12), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
     fuzzed(
       "all-faults-4",
       { participants: 4 },

@@ -63,7 +63,6 @@ const refused = serve(majority, slotVotes, asked)
 
 /** Every kind of fault. A gap in the log is too rare for a few walks; the configuration `gaps` has one. */
 const underAllFaults = omitting(duplicatingOnce, "mayFillGap")
-const FAULTS = "loss + duplication + crashStop + crashRecovery"
 
 /** The suite `multi-paxos`. */
 export const multiPaxosSuite: Suite = suite({
@@ -134,11 +133,26 @@ export const multiPaxosSuite: Suite = suite({
     holds("outbid-loss", { ...outbidding, losses: 2 }, refused, 7805, 67348, 16),
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy(), 3735, 31122, 18),
-    fuzzed("all-faults-5", allFaults, underAllFaults, { walks: 60, depth: 150 }, `leaderChange + ${FAULTS}`),
-    fuzzed("all-faults-client-crashes", { ...allFaults, servers: 3, crashing: 0 }, underAllFaults, {
-      walks: 80,
-      depth: 100,
-    }, `leaderChange + clientRestart + ${FAULTS}`),
+    fuzzed(
+      "all-faults-5",
+      allFaults,
+      underAllFaults,
+      { walks: 60, depth: 150 },
+      "leaderChange + crashStop + crashRecovery",
+    ),
+    fuzzed(
+      "all-faults-client-crashes",
+      { ...allFaults, servers: 3, crashing: 0 },
+      underAllFaults,
+      {
+        walks: 80,
+        depth: 100,
+      },
+      "leaderChange + clientRestart + crashRecovery + loss",
+      "leaderChange + clientRestart + crashRecovery + duplication",
+      "clientRestart + crashStop",
+      "loss + duplication + crashStop",
+    ),
     violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, outbidForEver, "everybodyIsAnswered", 12),
     // A client never retries.
     violated(

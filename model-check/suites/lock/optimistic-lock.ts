@@ -142,7 +142,7 @@ export const optimisticLockSuite: Suite = suite({
     // writes again.
     violating("refusal-overtakes", twice, "noLostUpdate", 6, { network: unordered({ duplication: 1 }) }),
     // A write is duplicated and its acknowledgement is lost. The client sees only the rejection of the copy, and retries.
-    violating("acknowledgement-lost", twice, "noLostUpdate", 8, { network: fifo({ loss: 1, duplication: 1 }) }),
+    violating("acknowledgement-lost", twice, "noLostUpdate", 7, { network: fifo({ loss: 1, duplication: 1 }) }),
     // The same happens if the store crashes between the write and its acknowledgement.
     violating("crash-before-acknowledgement", twice, "noLostUpdate", 7, {
       network: repeating,

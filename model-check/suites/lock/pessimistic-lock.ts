@@ -23,7 +23,7 @@ import { type Clock, type Faults, fifo, type Model, names, type Properties, unor
 import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
 import type { AnyState } from "../../../src/model/action.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, becomes, somewhere } from "../progress.ts"
@@ -162,11 +162,20 @@ export const pessimisticLockSuite: Suite = suite({
     holds("extended-2", extending, slow, 2060, 7734, 21),
     holds("paused-client-2", extending, pausedClient, 10342, 44627, 23),
     holds("extended-twice-2", { ...base, extensions: 2 }, slow, 4276, 17190, 27),
-    holds("loses-2", extending, claiming({ loss: 1 }, whole), 3712, 17716, 21),
-    holds("duplicates-2", extending, claiming({ duplication: 1 }, whole), 19851, 92507, 25),
+    covering(holds("loses-2", extending, claiming({ loss: 1 }, whole), 3712, 17716, 21), "extension + loss"),
+    covering(
+      holds("duplicates-2", extending, claiming({ duplication: 1 }, whole), 19851, 92507, 25),
+      "extension + duplication",
+    ),
     holds("client-crashes-2", { ...base, requests: 2 }, claiming(clientCrashes, whole), 111839, 565692, 31),
-    holds("client-crashes-extending-2", extending, claiming(clientCrashes, whole), 5696, 25522, 23),
-    holds("client-stops-2", extending, claiming(clientStops, whole), 3356, 14333, 21),
+    covering(
+      holds("client-crashes-extending-2", extending, claiming(clientCrashes, whole), 5696, 25522, 23),
+      "extension + crashRecovery",
+    ),
+    covering(
+      holds("client-stops-2", extending, claiming(clientStops, whole), 3356, 14333, 21),
+      "extension + crashStop",
+    ),
     holds("server-crashes-2", extending, claiming(serverCrashes, whole), 6622, 30830, 23),
     holds("clocks-run-apart-2", extending, claiming(clocksRunApart, whole), 5619, 46675, 23),
     pausedBeforeHolding(holds("paused-before-check-2", extending, claiming(clientPauses, whole), 6340, 25152, 23)),
@@ -175,7 +184,9 @@ export const pessimisticLockSuite: Suite = suite({
       { clients: 5, term: 2, requests: 2, extensions: 1 },
       allFaults,
       { walks: 120, depth: 120 },
-      "extension + loss + duplication + crashStop + crashRecovery",
+      "loss + duplication",
+      "loss + crashStop + crashRecovery",
+      "duplication + crashStop + crashRecovery",
     ),
     // A client is paused, and does not notice that its lease has expired.
     violating("paused-2", base, "exclusive", 10, clientPauses),

@@ -129,7 +129,7 @@ export const readerWriterLockSuite: Suite = suite({
     holds("two-readers", { ...base, readers: 2 }, claiming({}, whole, { mayReadTogether }), 2811, 7886, 19),
     holds("two-writers", { ...base, writers: 2 }, claiming({}, whole), 1372, 3532, 19),
     holds("uneven-clocks", base, claiming({ clock: UNEVEN }, whole), 420, 2215, 15),
-    holds("crashes", { ...base, requests: 2 }, crashing, 12973, 46640, 27),
+    holds("crashes", { ...base, requests: 2 }, crashing, 15079, 55466, 27),
     holds("nobody-starves", base, forEver({}), 283, 723, 15),
     // The leases of crashed clients expire.
     holds("stops", base, claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, whole), 652, 1708, 17),

@@ -30,7 +30,7 @@ import { leastLease, redlock, type RedlockPersistence } from "../../../src/lock/
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, setTimer, without } from "../sabotage.ts"
@@ -178,10 +178,13 @@ const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> 
 const base = { nodes: 3, clients: 2, requests: 1 }
 const oneNode = { ...base, nodes: 1 }
 
-/** Every kind of fault that Redlock tolerates, with delayed restarts and drifting clocks. */
-const allFaults = claiming(
-  { clock: RATE, persistence: "delayedRestart", faults: { crashStop: 1, crashRecovery: 2 } },
-  whole,
+/**
+ * Every kind of fault that Redlock tolerates, with delayed restarts and drifting clocks. A node that crashes permanently
+ * keeps its key, so `nodesEnd` replaces `becomesFree`: it checks the live nodes.
+ */
+const allFaults = omitting(
+  claiming({ clock: RATE, persistence: "delayedRestart", faults: { crashStop: 1, crashRecovery: 2 } }, whole),
+  "becomesFree",
 )
 
 /** The suite `lock/redlock`. */

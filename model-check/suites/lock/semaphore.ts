@@ -113,7 +113,7 @@ export const semaphoreSuite: Suite = suite({
     holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased, 5833, 17110, 19),
     holds("uneven-clocks-2", base, claiming({ clock: UNEVEN }, whole), 420, 2215, 15),
     holds("ask-twice-2", { ...base, requests: 2 }, leased, 1425, 3809, 24),
-    holds("crashes-2", { ...base, requests: 2 }, crashing, 12973, 46640, 27),
+    holds("crashes-2", { ...base, requests: 2 }, crashing, 15079, 55466, 27),
     holds("nobody-starves-2", base, forEver, 283, 723, 15),
     // The permits of crashed clients are returned.
     holds("stops-2", base, claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, whole), 652, 1708, 17),
@@ -154,7 +154,7 @@ export const semaphoreSuite: Suite = suite({
       recovers("server"),
     ),
     // The server persists a grant, crashes before sending it, and does not resend it after the restart.
-    broken("sabotage-grant-not-repeated", base, "noDeadlock", 9, "server", {
+    broken("sabotage-grant-not-repeated", base, "noDeadlock", 12, "server", {
       restart: (usual) => without(usual(), ({ _tag }) => _tag === "Send"),
     }, recovers("server")),
     // The server never expires a lease.

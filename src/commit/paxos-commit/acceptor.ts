@@ -18,6 +18,7 @@ import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Value
  *
  * @param roles - the names of the processes.
  *
+ * @category Paxos Commit
  * @example
  * ```ts
  * import { paxosCommitAcceptor } from "touchstone/commit"

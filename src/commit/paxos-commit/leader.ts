@@ -26,6 +26,7 @@ import {
  * @param roles - the names of the processes.
  * @param ballots - an exclusive upper bound on ballot numbers. Default: unbounded.
  *
+ * @category Paxos Commit
  * @example
  * ```ts
  * import { paxosCommitLeader } from "touchstone/commit"

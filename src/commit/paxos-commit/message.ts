@@ -6,7 +6,11 @@
 import { Schema } from "effect"
 import { commitmentMessages } from "../message.ts"
 
-/** The names of the processes of Paxos Commit. The first leader starts the protocol. */
+/**
+ * The names of the processes of Paxos Commit. The first leader starts the protocol.
+ *
+ * @category Paxos Commit
+ */
 export interface PaxosCommitRoles {
   readonly leaders: ReadonlyArray<string>
   readonly acceptors: ReadonlyArray<string>
@@ -36,7 +40,11 @@ export type Acceptances = typeof Acceptances.Type
 export const inBallot = (ballot: number, values: Values): Acceptances =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { ballot, value }]))
 
-/** The messages of Paxos Commit. */
+/**
+ * The messages of Paxos Commit.
+ *
+ * @category Paxos Commit
+ */
 export const PaxosCommitMessage = Schema.TaggedUnion({
   ...commitmentMessages,
   /** A leader starts a ballot, in all instances. */

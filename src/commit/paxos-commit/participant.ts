@@ -18,6 +18,7 @@ import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message
  * @param maxDecisionRequests - the maximum number of times that it queries the leaders. Default: no limit. With
  *   `unbounded`, requests are not counted, which keeps the state space finite.
  *
+ * @category Paxos Commit
  * @example
  * ```ts
  * import { paxosCommitParticipant } from "touchstone/commit"

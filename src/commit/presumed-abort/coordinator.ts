@@ -20,6 +20,7 @@ import { oneLess, RetriesLeft } from "./retries-left.ts"
  * @param maxAnnouncements - the maximum number of times that it resends a commit to participants that have not
  *   acknowledged. Default: no limit.
  *
+ * @category Presumed abort
  * @example
  * ```ts
  * import { react } from "touchstone"

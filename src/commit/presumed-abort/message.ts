@@ -6,7 +6,11 @@
 import { Schema } from "effect"
 import { commitmentMessages } from "../message.ts"
 
-/** The messages of presumed abort. */
+/**
+ * The messages of presumed abort.
+ *
+ * @category Presumed abort
+ */
 export const PresumedAbortMessage = Schema.TaggedUnion({
   ...commitmentMessages,
   /** A participant votes. */

@@ -10,17 +10,31 @@ import { ignore } from "../../system/process.ts"
 import { PresumedAbortMessage } from "./message.ts"
 import { oneLess, RetriesLeft } from "./retries-left.ts"
 
-/** The vote of a presumed-abort participant. */
+/**
+ * The vote of a presumed-abort participant.
+ *
+ * @category Presumed abort
+ */
 export const PresumedAbortVote = Schema.Literals(["yes", "no", "readOnly"])
-/** The type of {@link PresumedAbortVote}. */
+/**
+ * The type of {@link PresumedAbortVote}.
+ *
+ * @category Presumed abort
+ */
 export type PresumedAbortVote = typeof PresumedAbortVote.Type
 
 /**
  * The volatile phase of a presumed-abort participant: `working` until it is `asked` to prepare, `prepared` after voting
  * yes, and finally `forgotten`.
+ *
+ * @category Presumed abort
  */
 export const PresumedAbortPhase = Schema.Literals(["working", "asked", "prepared", "forgotten"])
-/** The type of {@link PresumedAbortPhase}. */
+/**
+ * The type of {@link PresumedAbortPhase}.
+ *
+ * @category Presumed abort
+ */
 export type PresumedAbortPhase = typeof PresumedAbortPhase.Type
 
 /**
@@ -29,6 +43,7 @@ export type PresumedAbortPhase = typeof PresumedAbortPhase.Type
  *
  * @param maxDecisionRequests - the maximum number of decision requests. Default: no limit.
  *
+ * @category Presumed abort
  * @example
  * ```ts
  * import { react } from "touchstone"

@@ -21,6 +21,7 @@ import { ThreePhaseCommitMessage } from "./message.ts"
  * @param maxDecisionRequests - the maximum number of decision requests after a recovery. Default: no limit. With
  *   `unbounded`, requests are not counted, which keeps the state space finite.
  *
+ * @category Three-phase commit
  * @example
  * ```ts
  * import { react } from "touchstone"

@@ -6,7 +6,11 @@
 import { Schema } from "effect"
 import { commitmentMessages } from "../message.ts"
 
-/** The messages of three-phase commit. */
+/**
+ * The messages of three-phase commit.
+ *
+ * @category Three-phase commit
+ */
 export const ThreePhaseCommitMessage = Schema.TaggedUnion({
   ...commitmentMessages,
   /** A participant votes. */

@@ -35,6 +35,7 @@ const client = machine({
  *   (default: unbounded).
  * @throws InvalidBudget
  *
+ * @category Multi-Paxos
  * @example
  * ```ts
  * import { multiPaxosClient } from "touchstone/consensus"

@@ -5,17 +5,33 @@
  */
 import { Schema } from "effect"
 
-/** An entry of the log: a client's operation, or a no-op that fills a gap. */
+/**
+ * An entry of the log: a client's operation, or a no-op that fills a gap.
+ *
+ * @category Multi-Paxos
+ */
 export const LogEntry = Schema.TaggedUnion({
   Operation: { client: Schema.String, sequence: Schema.Int, operation: Schema.Json },
   Noop: {},
 })
-/** The type of {@link LogEntry}. */
+/**
+ * The type of {@link LogEntry}.
+ *
+ * @category Multi-Paxos
+ */
 export type LogEntry = typeof LogEntry.Type
 
-/** A vote for an entry in a ballot. */
+/**
+ * A vote for an entry in a ballot.
+ *
+ * @category Multi-Paxos
+ */
 export const SlotVote = Schema.Struct({ slot: Schema.Int, ballot: Schema.Int, entry: LogEntry })
-/** The type of {@link SlotVote}. */
+/**
+ * The type of {@link SlotVote}.
+ *
+ * @category Multi-Paxos
+ */
 export type SlotVote = typeof SlotVote.Type
 
 /** An entry that is chosen. */
@@ -23,7 +39,11 @@ export const ChosenEntry = Schema.Struct({ slot: Schema.Int, entry: LogEntry })
 /** The type of {@link ChosenEntry}. */
 export type ChosenEntry = typeof ChosenEntry.Type
 
-/** The messages of Multi-Paxos. */
+/**
+ * The messages of Multi-Paxos.
+ *
+ * @category Multi-Paxos
+ */
 export const LogMessage = Schema.TaggedUnion({
   /** A client's request, with its sequence number. */
   Request: { sequence: Schema.Int, operation: Schema.Json },

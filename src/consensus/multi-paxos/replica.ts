@@ -15,6 +15,7 @@ const { next, send } = server
 /**
  * Applies a log entry to the object. A request that has already been answered is not applied again.
  *
+ * @category Multi-Paxos
  * @example
  * ```ts
  * import { applyEntry } from "touchstone/consensus"

@@ -21,6 +21,7 @@ import { server } from "./state.ts"
  *   low ballot with a nack that carries its promise (default: true).
  * @throws InvalidBudget
  *
+ * @category Multi-Paxos
  * @example
  * ```ts
  * import { majority, multiPaxosServer } from "touchstone/consensus"

@@ -22,6 +22,7 @@ import { FencedLeaseMessage } from "./message.ts"
  * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when `requests` is not a valid
  *   budget.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { react } from "touchstone"

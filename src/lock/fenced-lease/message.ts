@@ -6,7 +6,11 @@
 import { Schema } from "effect"
 import { resourceMessages } from "../resource.ts"
 
-/** The messages of the lease with a fencing token: between client and server, and between client and resource. */
+/**
+ * The messages of the lease with a fencing token: between client and server, and between client and resource.
+ *
+ * @category Leases
+ */
 export const FencedLeaseMessage = Schema.TaggedUnion({
   ...resourceMessages,
   /** A client requests the lock. `request` is the sequence number. */

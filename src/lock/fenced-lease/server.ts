@@ -15,6 +15,7 @@ import { FencedLeaseMessage } from "./message.ts"
  * @param lease - the duration of the lease, in ticks of its own clock.
  * @throws InvalidDefinition when the lease is not a positive integer.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { react } from "touchstone"

@@ -11,7 +11,11 @@ import { wholeTicks } from "../../system/ticks.ts"
 import { LockPhase } from "../phase.ts"
 import { LeaderElectionMessage } from "./message.ts"
 
-/** The timing of leader election, in ticks of each process's own clock. */
+/**
+ * The timing of leader election, in ticks of each process's own clock.
+ *
+ * @category Leader election
+ */
 export interface LeaderLease {
   /** How long the record must be unchanged before another candidate may lead. */
   readonly duration: number
@@ -36,6 +40,7 @@ export interface LeaderLease {
  * @throws InvalidDefinition when a time is not a positive integer, and InvalidBudget when `updates` is not a valid
  *   budget.
  *
+ * @category Leader election
  * @example
  * ```ts
  * import { react } from "touchstone"

@@ -5,7 +5,11 @@
  */
 import { Schema } from "effect"
 
-/** The messages of leader election by lease, between a candidate and the store that has the record. */
+/**
+ * The messages of leader election by lease, between a candidate and the store that has the record.
+ *
+ * @category Leader election
+ */
 export const LeaderElectionMessage = Schema.TaggedUnion({
   /** A candidate reads the record. */
   Get: {},

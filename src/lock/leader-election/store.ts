@@ -11,6 +11,7 @@ import { LeaderElectionMessage } from "./message.ts"
  * The store that holds the record: the Kubernetes API server, or any store with compare-and-set. It has no notion of
  * leases, and no timer.
  *
+ * @category Leader election
  * @example
  * ```ts
  * import { react } from "touchstone"

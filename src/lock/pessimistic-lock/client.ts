@@ -23,6 +23,7 @@ import { PessimisticLockMessage } from "./message.ts"
  * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when a limit is not a valid
  *   budget.
  *
+ * @category Leases
  * @example
  * ```ts
  * import { react } from "touchstone"

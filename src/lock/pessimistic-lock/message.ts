@@ -8,6 +8,8 @@ import { Schema } from "effect"
 /**
  * The messages of the pessimistic lock. `request` is the client's sequence number. Together with the client's name, it
  * forms the unique *owner token*.
+ *
+ * @category Leases
  */
 export const PessimisticLockMessage = Schema.TaggedUnion({
   /** A client requests the lock. */

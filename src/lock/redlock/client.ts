@@ -25,6 +25,7 @@ import { RedlockMessage } from "./message.ts"
  * @throws InvalidDefinition when a time is not an integer or the term is less than 1, and InvalidBudget when `requests`
  *   is not a valid budget.
  *
+ * @category Replicated locks
  * @example
  * ```ts
  * import { react } from "touchstone"

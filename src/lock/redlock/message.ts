@@ -8,6 +8,8 @@ import { Schema } from "effect"
 /**
  * The messages of Redlock. `request` is the number of a client's attempt. Together with the client's name, it replaces
  * the documentation's random value.
+ *
+ * @category Replicated locks
  */
 export const RedlockMessage = Schema.TaggedUnion({
   /** `SET lock value NX PX lease`. */

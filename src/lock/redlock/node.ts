@@ -13,6 +13,8 @@ import { RedlockMessage } from "./message.ts"
  * How a node handles crashes. With `disk` it forces each write to disk. With `delayedRestart` it keeps the key in
  * memory, and ignores requests for one lease after a restart. With `memory` it keeps the key in memory, and serves
  * immediately after a restart.
+ *
+ * @category Replicated locks
  */
 export type RedlockPersistence = "disk" | "delayedRestart" | "memory"
 
@@ -23,6 +25,7 @@ export type RedlockPersistence = "disk" | "delayedRestart" | "memory"
  * @param persistence - how it handles crashes.
  * @throws InvalidDefinition when the lease is not a positive integer.
  *
+ * @category Replicated locks
  * @example
  * ```ts
  * import { react } from "touchstone"

@@ -17,6 +17,7 @@ import { ReplicatedLockMessage } from "./message.ts"
  * @param requests - the maximum number of lock requests.
  * @throws InvalidBudget when `requests` is not a valid budget.
  *
+ * @category Replicated locks
  * @example
  * ```ts
  * import { react } from "touchstone"

@@ -5,7 +5,11 @@
  */
 import { Schema } from "effect"
 
-/** The messages of a lock with a replica. */
+/**
+ * The messages of a lock with a replica.
+ *
+ * @category Replicated locks
+ */
 export const ReplicatedLockMessage = Schema.TaggedUnion({
   /** A client requests the lock. */
   Acquire: {},

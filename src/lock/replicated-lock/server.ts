@@ -8,7 +8,11 @@ import { machine, type MachineState } from "../../system/machine.ts"
 import { defer, ignore } from "../../system/process.ts"
 import { ReplicatedLockMessage } from "./message.ts"
 
-/** When a primary grants the lock to a client: immediately, or after the replica has acknowledged the grant. */
+/**
+ * When a primary grants the lock to a client: immediately, or after the replica has acknowledged the grant.
+ *
+ * @category Replicated locks
+ */
 export type ReplicatedLockAnswers = "atOnce" | "afterCopy"
 
 /**
@@ -20,6 +24,7 @@ export type ReplicatedLockAnswers = "atOnce" | "afterCopy"
  * @param other - the name of the other server.
  * @param answers - when the primary responds.
  *
+ * @category Replicated locks
  * @example
  * ```ts
  * import { react } from "touchstone"

@@ -18,6 +18,7 @@ import { SharedLockMessage, type SharedLockMode } from "./message.ts"
  * @param requests - the number of its requests.
  * @throws InvalidDefinition when the term is not a positive integer.
  *
+ * @category Shared locks
  * @example
  * ```ts
  * import { react } from "touchstone"

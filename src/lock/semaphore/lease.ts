@@ -14,6 +14,7 @@ import { type Lease, LeaseTooShort, leastLease } from "../lease.ts"
  * @param term - how long the client relies on the lease, in ticks of its own clock.
  * @param delay - the message delay, in ticks of the global clock.
  *
+ * @category Shared locks
  * @example
  * ```ts
  * import { leastLeaseGranted } from "touchstone/lock"
@@ -32,6 +33,7 @@ export const leastLeaseGranted = (term: number, clock: Clock, delay: Ticks): num
  * @throws {@link LeaseTooShort} when it is too short and `mayOverlap` is not set; InvalidDefinition when a time is not
  *   an integer.
  *
+ * @category Shared locks
  * @example
  * ```ts
  * import { longEnoughGranted } from "touchstone/lock"

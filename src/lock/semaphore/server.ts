@@ -11,7 +11,11 @@ import { SharedLockMessage, SharedLockMode } from "./message.ts"
 
 const SharedRequest = Schema.Struct({ client: Schema.String, request: Schema.Int, mode: SharedLockMode })
 
-/** An admission rule: whether a request in this mode can join the current holders. */
+/**
+ * An admission rule: whether a request in this mode can join the current holders.
+ *
+ * @category Shared locks
+ */
 export type Admission = (held: ReadonlyArray<SharedLockMode>, mode: SharedLockMode) => boolean
 
 /**
@@ -22,6 +26,7 @@ export type Admission = (held: ReadonlyArray<SharedLockMode>, mode: SharedLockMo
  * @param lease - the duration of a lease, in ticks of its own clock.
  * @throws InvalidDefinition when the lease is not a positive integer.
  *
+ * @category Shared locks
  * @example
  * ```ts
  * import { react } from "touchstone"

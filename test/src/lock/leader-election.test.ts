@@ -111,6 +111,13 @@ describe("leader election by lease", () => {
     expect([least("change"), least("stamp")]).toEqual([7, 7 + 2 + 7])
   })
 
+  it("has no safe duration if timestamps of drifting clocks are compared without a horizon", () => {
+    const stamped = { renewDeadline: 10_000, retryPeriod: 2000, judgedBy: "stamp" } as const
+    const clock = { rate: { min: 999, max: 1000 } }
+    expect(leastDuration(stamped, clock, network.delay)).toBe(Infinity)
+    expect(leastDuration(stamped, {}, network.delay)).toBe(12_003)
+  })
+
   it("takes the wait before a renewal to be as long as that where it is not given", () => {
     const least = (retryPeriod?: number) =>
       leastDuration({ renewDeadline: 5, judgedBy: "change", ...retryPeriod && { retryPeriod } }, {}, network.delay)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { type Clock, InvalidDefinition } from "../../../src/index.ts"
-import { LeaseTooShort, leastLease, longEnough } from "../../../src/lock/index.ts"
+import { LeaseTooShort, leastDuration, leastLease, leastLeaseGranted, longEnough } from "../../../src/lock/index.ts"
 
 describe("the least lease", () => {
   it.each<readonly [number, Clock, number]>([
@@ -45,4 +45,38 @@ describe("a lease that is too short", () => {
       expect(make).toThrow(reason)
     },
   )
+})
+
+/** Real clocks run continuously, so a rule must also hold between the whole ticks that a model has. */
+describe("the least lease in continuous time", () => {
+  const rates = [[1, 1], [1, 2], [9, 10], [99, 100], [100, 101], [999, 1000], [9999, 10_001]] as const
+  const terms = [1, 7, 149, 150, 1000, 15_000, 29_999]
+  const cases = rates.flatMap(([min, max]) =>
+    terms.flatMap((term) => [0, 13].map((late) => ({ min, max, term, late })))
+  )
+
+  it("outlasts the term of the slowest client on the fastest server", () => {
+    const tooShort = cases.filter(({ late, max, min, term }) =>
+      leastLease(term, { rate: { min, max }, late }) / max <= (term + late) / min
+    )
+    expect(tooShort).toEqual([])
+  })
+
+  it("also outlasts the delay of the grant, if the term starts when the grant arrives", () => {
+    const delay = { min: 0, max: 40 }
+    const tooShort = cases.filter(({ late, max, min, term }) =>
+      leastLeaseGranted(term, { rate: { min, max }, late }, delay) / max <= delay.max + (term + late) / min
+    )
+    expect(tooShort).toEqual([])
+  })
+
+  it("lets a leader step down before a follower takes over", () => {
+    const [delay, retryPeriod] = [{ min: 0, max: 40 }, 200]
+    const tooShort = cases.filter(({ late, max, min, term }) => {
+      const lease = { renewDeadline: term, retryPeriod, judgedBy: "change" } as const
+      return leastDuration(lease, { rate: { min, max }, late }, delay) / max <=
+        delay.max + (retryPeriod + term + late) / min
+    })
+    expect(tooShort).toEqual([])
+  })
 })

@@ -34,6 +34,7 @@ export const semaphorePage: ProtocolPage = {
     "nobody-starves-2": { fails: "No faults; both clients request repeatedly" },
     "uneven-clocks-2": { fails: "One clock runs twice as fast" },
     "crashes-2": { fails: "Any process crashes and recovers" },
+    "sabotage-grant-not-repeated": { fails: "The server does not resend its grants after a restart" },
     "stops-2": { fails: "A client crashes permanently" },
     paused: {
       fails: "A client is paused while it has a permit",
