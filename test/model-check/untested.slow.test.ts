@@ -74,7 +74,7 @@ describe("a suite", () => {
   it("must say why", () => {
     const about = { name: "mine", description: "", source: "", constants: {}, configurations: [] }
     expect(() => suite({ ...about, unreachable: { "a: timer nap": " " } })).toThrow(
-      "the suite mine says that a: timer nap is unreachable, and not why",
+      "the suite mine lists a: timer nap as unreachable without a reason",
     )
   })
 })

@@ -306,7 +306,11 @@ export const presumedAbortSuite: Suite = suite({
       265427,
       21,
     ),
-    covering(holds("all-faults-1", one, allFaults), `commit + erasure + ${FAULTS}`, `abort + erasure + ${FAULTS}`),
+    covering(
+      holds("all-faults-1", one, allFaults, 20277, 106276, 18),
+      `commit + erasure + ${FAULTS}`,
+      `abort + erasure + ${FAULTS}`,
+    ),
     fuzzed(
       "all-faults-4",
       { participants: 4 },

@@ -29,7 +29,7 @@ import {
 import { leastLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
@@ -187,6 +187,15 @@ const allFaults = omitting(
   "becomesFree",
 )
 
+/** One node crashes permanently, and another restarts with a delay. The other three are still a majority. */
+const twoNodesFail = omitting(
+  claiming({
+    persistence: "delayedRestart",
+    faults: { crashStop: { total: 1, of: ["n5"] }, crashRecovery: { total: 1, of: ["n4"] } },
+  }, whole),
+  "becomesFree",
+)
+
 /** The suite `lock/redlock`. */
 export const redlockSuite: Suite = suite({
   name: "lock/redlock",
@@ -219,6 +228,10 @@ export const redlockSuite: Suite = suite({
       15,
     ),
     holds("alone-3", { ...base, clients: 1, requests: 2 }, slow, 15426, 72474, 24),
+    covering(
+      holds("stop-and-delayed-restart-5", { nodes: 5, clients: 1, requests: 1 }, twoNodesFail, 4272, 17991, 19),
+      "delayedRestart + crashStop + crashRecovery",
+    ),
     holds("slow-3", base, slow, 51225, 264559, 26),
     holds("clocks-run-apart-3", base, claiming({ clock: RATE }, whole), 122108, 2223829, 26),
     holds("client-stops-3", base, claiming(clientStops, whole), 93660, 568653, 26),
@@ -233,7 +246,7 @@ export const redlockSuite: Suite = suite({
       { nodes: 5, clients: 2, requests: 2 },
       allFaults,
       { walks: 80, depth: 120 },
-      "delayedRestart + crashStop + crashRecovery",
+      "crashStop + crashRecovery",
     ),
     // A node crashes, loses its key, and serves again immediately.
     violating("restarts-at-once-3", base, "exclusive", 14, nodeCrashes("memory")),

@@ -115,7 +115,7 @@ describe("the constants of a suite", () => {
       "what it shows is no function",
       // @ts-expect-error a number is no function
       () => suite({ ...about, constants: {}, configurations: [], show: { n: 1 } }),
-      "the suite sizes shows n, which is no function of the state",
+      "the suite sizes shows n, which is not a function of the state",
     ],
     [
       "one is declared by another copy of effect",
@@ -234,9 +234,9 @@ describe("the text of a constant", () => {
     [Rounds, "1,x", "item 2 is \"x\": an integer is expected"],
     [Rounds, "1,,2", "item 2 is \"\": an integer is expected"],
     [Rounds, "[1,0.5]", "item 2 is \"0.5\": an integer is expected"],
-    [Rounds, "[1", "what stands in brackets must be a list as JSON, without lists in it"],
-    [Schema.Array(Schema.String), "[a,b]", "what stands in brackets must be a list as JSON, without lists in it"],
-    [Rounds, "[[1],[2]]", "what stands in brackets must be a list as JSON, without lists in it"],
+    [Rounds, "[1", "a value in brackets must be a JSON array without nested arrays"],
+    [Schema.Array(Schema.String), "[a,b]", "a value in brackets must be a JSON array without nested arrays"],
+    [Rounds, "[[1],[2]]", "a value in brackets must be a JSON array without nested arrays"],
     [
       Rounds.check(Schema.isMinLength(2)),
       "1",

@@ -7,7 +7,7 @@ import { suites } from "../../../model-check/suites/index.ts"
 /** Ports of public specifications and the code of tutorials are fixed by their sources. */
 const protocols = suites.filter(({ name }) => !/^(tla|stateright|tutorials)\//.test(name))
 
-describe.each(protocols.filter(({ pairwise }) => pairwise !== undefined))("the suite $name", (suite) => {
+describe.each(protocols)("the suite $name", (suite) => {
   it("covers or excludes each pair, and not both", () => {
     const wrong = pairwiseMatrix(suite)
       .filter(({ coveredBy, excluded }) => (coveredBy.length > 0) === (excluded !== undefined))

@@ -105,12 +105,16 @@ describe("sabotage", () => {
   })
 
   it.each<readonly [string, Partial<Sabotage>, string]>([
-    ["a process", { who: "r" }, "there is no process r that could be sabotaged"],
-    ["a message", { change: { receive: { Ad: () => ignore } } }, "a sabotaged process has no Ad; there are: Add, Done"],
-    ["a timer", { change: { timers: { again: () => ignore } } }, "has no again; there are: retry"],
-    ["an input", { change: { inputs: { add: () => ignore } } }, "has no add; there are: ask"],
-    ["a field", { change: { forgets: ["counts"] } }, "has no counts; there are: count"],
-    ["a property", { property: "smal" }, "there is no property smal; there are: small, large"],
+    ["a process", { who: "r" }, "there is no process r to seed a bug in"],
+    [
+      "a message",
+      { change: { receive: { Ad: () => ignore } } },
+      "the process with the seeded bug has no Ad; expected one of: Add, Done",
+    ],
+    ["a timer", { change: { timers: { again: () => ignore } } }, "has no again; expected one of: retry"],
+    ["an input", { change: { inputs: { add: () => ignore } } }, "has no add; expected one of: ask"],
+    ["a field", { change: { forgets: ["counts"] } }, "has no counts; expected one of: count"],
+    ["a property", { property: "smal" }, "there is no property smal; expected one of: small, large"],
   ])("is refused where it names %s that does not exist", (_, given, reason) => {
     expect(() => sabotaged(given)).toThrow(reason)
   })

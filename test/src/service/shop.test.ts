@@ -245,12 +245,14 @@ it("a shop looks at the version of goods, and commits in two phases, unless told
 
 it("a specification stands for nothing that was not shown", () => {
   expect(() => shown(primaryBackupSuite, "stop", "linearizable")).toThrow(
-    "the suite replication/primary-backup has no configuration stop; there are: stops,",
+    "the suite replication/primary-backup has no configuration stop; expected one of: stops,",
   )
   expect(() => shown(primaryBackupSuite, "sabotage-not-fenced", "linearizable")).toThrow(
-    "the configuration sabotage-not-fenced of replication/primary-backup shows that something is wrong",
+    "the configuration sabotage-not-fenced of replication/primary-backup is expected to be violated; name one that holds",
   )
-  expect(() => shown(primaryBackupSuite, "stops", "linearisable")).toThrow("does not claim linearisable, but")
+  expect(() => shown(primaryBackupSuite, "stops", "linearisable")).toThrow(
+    "has no property linearisable; expected one of:",
+  )
   // @ts-expect-error what is shown can only be had of a suite
   expect(() => standsFor(atomicService, { by: "me" })).not.toThrow()
   // @ts-expect-error a specification is no store by itself

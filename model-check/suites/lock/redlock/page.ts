@@ -84,6 +84,7 @@ export const redlockPage: ProtocolPage = {
     failuresGiveBack: "a failed attempt releases its keys",
   },
   configurations: {
+    "stop-and-delayed-restart-5": { fails: "One of five nodes crashes permanently, and another restarts with a delay" },
     "all-faults-5": { fails: "Five nodes; crashes, delayed restarts and drifting clocks" },
     "paused-before-check-3": { fails: "A client is paused before its clock check" },
     "one-node-2": { fails: "Delayed messages, with one server" },
