@@ -45,7 +45,7 @@ describe("weights", () => {
       const { model } = loadBalancing({ balancer, backends: backends({ a: 1, b }), inFlight: 1 })
       return Effect.runSync(check(model({}))).remarks
     }
-    expect(remarks(5)).toEqual([expect.stringContaining("round robin ignores weights: 1 and 5 are the same to it")])
+    expect(remarks(5)).toEqual([expect.stringContaining("round robin ignores weights: 1 and 5 are treated as equal")])
     expect(remarks(1)).toBeUndefined()
     // Whoever has none takes no requests, and that is not ignored.
     expect(remarks(0)).toBeUndefined()
@@ -72,8 +72,10 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
   })
 
   it("refuses who joins twice, and who leaves twice", () => {
-    expect(refusal(() => join(state, "b"))).toBe("b joins, and is a member already; add each backend once")
-    expect(refusal(() => leave(state, "d"))).toBe("d leaves, and is no member; remove each backend once")
+    expect(refusal(() => join(state, "b"))).toBe("b cannot join, because it is already a member; add each backend once")
+    expect(refusal(() => leave(state, "d"))).toBe(
+      "d cannot leave, because it is not a member; remove each backend once",
+    )
     expect(refusal(() => leave(leave(state, "b"), "b"))).toContain("b leaves")
     expect(join(state, "d").members).toEqual(["a", "b", "c", "d"])
     expect(join(leave(state, "a"), "a").members).toEqual(["b", "c", "a"])
@@ -81,7 +83,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
 
   it("refuses candidates that make no sense", () => {
     const asked = (candidates: ReturnType<typeof backends>) => () => choose(state, { key: "k", candidates }, choice)
-    expect(refusal(asked(backends({ d: 1 })))).toBe("d is a candidate, and no member; let it join first")
+    expect(refusal(asked(backends({ d: 1 })))).toBe("d is a candidate but not a member; let it join first")
     expect(refusal(asked([...three, ...three]))).toBe("a is given twice; give each backend once")
     expect(refusal(asked(backends({ a: -2 })))).toBe("the weight of a is -2; give a whole number from 0")
     expect(refusal(() => chances(state, { key: "k", candidates: backends({ d: 1 }) }))).toContain("no member")

@@ -226,7 +226,7 @@ describe("Maglev", () => {
   it("refuses preferences that fill no table", () => {
     const fill = (size: number, weight: number) => () =>
       filledMaglevTable([{ name: "a", offset: 0, skip: 2, weight }], size)
-    expect(fill(4, 1)).toThrow("a comes to no free place of a table of 4; give a prime number of places")
+    expect(fill(4, 1)).toThrow("a reaches no free slot in a table of 4; give a prime number of slots")
     for (const weight of [0, 1.5, 2 ** 53]) {
       expect(fill(5, weight)).toThrow(`the weight of a is ${weight}; give a whole number from 1`)
     }
@@ -241,12 +241,12 @@ describe("Maglev", () => {
   it("refuses a table whose size is no prime number, or too small", () => {
     for (const size of [1, 0, 4, 9, 65_536, 2.5, Infinity, Number.NaN]) {
       expect(() => maglev(size)).toThrow(
-        new InvalidDefinition({ reason: `a Maglev table of ${size} places; give a prime number` }),
+        new InvalidDefinition({ reason: `a Maglev table of ${size} slots; give a prime number` }),
       )
     }
     expect(() => maglev(2).start(equal(names("b", 3)))).toThrow(
       new InvalidBackends({
-        reason: "a table of 2 places has to do for 3 backends; give at least one, and a place for each",
+        reason: "a table of 2 slots cannot serve 3 backends; give at least one backend, and a slot for each",
       }),
     )
   })
@@ -322,7 +322,7 @@ describe("consistent hashing", () => {
     const first = balancer.choose(balancer.start(request.candidates), request, null)
     const released = balancer.release(first.state, first.backend as string)
     expect(released).toEqual(balancer.start(request.candidates))
-    expect(() => balancer.release(released, "a")).toThrow("a is released, and has no request")
+    expect(() => balancer.release(released, "a")).toThrow("a is released but has no active request")
   })
 
   it("has the same circle whoever joined first", () => {

@@ -38,7 +38,7 @@ describe("least connections", () => {
   it.each([leastConnections, two])("refuses a release of who has nothing: $name", ({ release }) => {
     for (const name of ["a", "nobody"]) {
       expect(() => release(idle, name)).toThrow(
-        new InvalidBackends({ reason: `${name} is released, and has no request; release each request once` }),
+        new InvalidBackends({ reason: `${name} is released but has no active request; release each request once` }),
       )
     }
   })
@@ -57,7 +57,7 @@ describe("least connections", () => {
   it("refuses a choice that the dice cannot show", () => {
     expect(() => leastConnections.choose(idle, { key: "k", candidates: backends({ a: 1 }) }, "b")).toThrow(
       new InvalidBackends({
-        reason: "b is chosen, and no candidate; give a choice that is among the chances",
+        reason: "b was chosen but is not a candidate; give a choice that is among the chances",
       }),
     )
   })

@@ -23,14 +23,16 @@ describe("a lease that is too short", () => {
     const make = () => longEnough({ term: 4, lease: 9 }, { rate: { min: 2, max: 3 }, late: 1 })
     expect(make).toThrow(LeaseTooShort)
     expect(make).toThrow(
-      "a lease of 9 ticks may end at the server while a client still relies on it for its term of 4, with clocks that run apart as " +
-        "these do; give a lease of 10 or more, or say mayOverlap if that is what you want",
+      "a lease of 9 ticks may expire at the server while a client still relies on it for its term of 4, with " +
+        "these clocks; give a lease of 10 or more, or set mayOverlap to allow it",
     )
   })
 
   it("is refused whatever it is, where clocks may jump for ever", () => {
     const clock: Clock = { horizon: 9, jumps: { total: "unbounded", by: [1] } }
-    expect(() => longEnough({ term: 1, lease: 1000 }, clock)).toThrow(/; give their jumps a total, or say mayOverlap/)
+    expect(() => longEnough({ term: 1, lease: 1000 }, clock)).toThrow(
+      /; give the clock jumps a finite total, or set mayOverlap/,
+    )
   })
 
   it("is allowed by name", () => {

@@ -139,7 +139,7 @@ describe("Maekawa's algorithm is refused", () => {
     const error = make([["p1", "p2"], ["p2"], ["p3", "p1"]])
     expect(error).toThrow(RequestSetsDoNotIntersect)
     expect(error).toThrow(
-      "the request sets {p2} and {p3, p1} have no member in common, so two nodes could hold the lock at once; let any two share one",
+      "the request sets {p2} and {p3, p1} have no member in common, so two nodes could hold the lock concurrently; make every two sets intersect",
     )
     expect(make([["p1"], []])).toThrow(RequestSetsDoNotIntersect)
   })

@@ -186,7 +186,7 @@ describe("a lease that is granted to who has waited", () => {
     const short = { term: 1, lease: 2 }
     expect(() => semaphore({ permits: 1, clients: 1, requests: 1, ...times, lease: short })).toThrow(LeaseTooShort)
     expect(() => readerWriterLock({ readers: 1, writers: 1, requests: 1, ...times, lease: short })).toThrow(
-      "give a lease of 3 or more, or say mayOverlap if that is what you want",
+      "give a lease of 3 or more, or set mayOverlap to allow it",
     )
     expect(longEnoughGranted({ ...short, mayOverlap: true }, {}, { min: 0, max: 1 })).toMatchObject(short)
   })
