@@ -76,7 +76,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
     expect(refusal(() => leave(state, "d"))).toBe(
       "d cannot leave, because it is not a member; remove each backend once",
     )
-    expect(refusal(() => leave(leave(state, "b"), "b"))).toContain("b leaves")
+    expect(refusal(() => leave(leave(state, "b"), "b"))).toContain("b cannot leave")
     expect(join(state, "d").members).toEqual(["a", "b", "c", "d"])
     expect(join(leave(state, "a"), "a").members).toEqual(["b", "c", "a"])
   })
@@ -86,7 +86,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
     expect(refusal(asked(backends({ d: 1 })))).toBe("d is a candidate but not a member; let it join first")
     expect(refusal(asked([...three, ...three]))).toBe("a is given twice; give each backend once")
     expect(refusal(asked(backends({ a: -2 })))).toBe("the weight of a is -2; give a whole number from 0")
-    expect(refusal(() => chances(state, { key: "k", candidates: backends({ d: 1 }) }))).toContain("no member")
+    expect(refusal(() => chances(state, { key: "k", candidates: backends({ d: 1 }) }))).toContain("not a member")
   })
 
   it("chooses nobody if there is nobody who takes requests", () => {
