@@ -21,13 +21,15 @@ const LONGEST = [
 ].map((name) => source(`test/${name}.test.ts`))
 
 /** These read the suites' reports, which CI computes while the other tests run. */
-const LAST = ["docs/specification-page.slow", "docs/pages-in-browser.slow", "model-check/suites.slow"]
-  .map((name) => source(`test/${name}.test.ts`))
+const LAST = new Set(
+  ["docs/specification-page.slow", "docs/pages-in-browser.slow", "model-check/suites.slow"]
+    .map((name) => source(`test/${name}.test.ts`)),
+)
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: Array<TestSpecification>): Promise<Array<TestSpecification>> {
     const rank = ({ moduleId }: TestSpecification): number =>
-      LONGEST.includes(moduleId) ? LONGEST.indexOf(moduleId) : LONGEST.length + Number(LAST.includes(moduleId))
+      LONGEST.includes(moduleId) ? LONGEST.indexOf(moduleId) : LONGEST.length + Number(LAST.has(moduleId))
     // oxlint-disable-next-line unicorn/no-array-sort -- this is the sequencer's method
     return (await super.sort(files)).toSorted((one, other) => rank(one) - rank(other))
   }
