@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { fifo, InvalidDefinition, named, type SequentialObject, unordered } from "../../../src/index.ts"
 import { clientSession } from "../../../src/replication/client-session.ts"

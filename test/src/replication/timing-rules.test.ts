@@ -3,7 +3,7 @@
  * on events falling on tick boundaries passes in the model, and fails here.
  */
 import { Effect } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { check } from "../../../model-check/touchstone.ts"
 import { backOff, range, register, unordered } from "../../../src/index.ts"
