@@ -65,7 +65,7 @@ export const examples: ReadonlyArray<Example> = [
       .toSorted()
       .flatMap(examplesOf)
   ),
-  ...["docs/limits.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
+  ...["docs/fuzzing.md", "docs/limits.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
 ]
 
 /** The value that the comment behind an expression says that it has. */

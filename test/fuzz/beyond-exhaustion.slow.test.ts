@@ -93,10 +93,12 @@ const modelOf = (suite: string, configuration: string, constants: object): Model
   return found.model({ ...found.constants, ...constants })
 }
 
-/** Fails with a shrunk counterexample if a walk violates a property. */
-const fuzz = (model: Model<any>, walks: number, depth: number): void => {
-  const { counterexample } = search(model, { walks, depth, seed: replay.seed, shrinks: true })
+/** Fails with a shrunk counterexample if a walk violates a property, and also if no walk reaches a witness. */
+const fuzz = (model: Model<any>, enough: number, depth: number): void => {
+  const effort = { walks: Math.max(enough, 300), enough, depth, seed: replay.seed, shrinks: true }
+  const { counterexample, unreached } = search(model, effort)
   expect(counterexample?.toString()).toBeUndefined()
+  expect(unreached).toEqual([])
 }
 
 describe("no walk violates a property", () => {

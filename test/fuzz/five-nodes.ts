@@ -69,8 +69,14 @@ const sizeOf = (constants: Constants): string | undefined =>
   Object.keys(PER_NODE).find((name) => Array.isArray(constants[name])) ??
     NODES.find((name) => typeof constants[name] === "number")
 
+/** The number of nodes that some constants give, if they give one. */
+export const nodesOf = (constants: Constants): number | undefined => {
+  const given = constants[sizeOf(constants) ?? ""]
+  return Array.isArray(given) ? given.length : given as number | undefined
+}
+
 /** The same constants with five nodes; nothing if they do not include a number of nodes. */
-export const withFiveNodes = (constants: Constants): Constants | undefined => {
+const withFiveNodes = (constants: Constants): Constants | undefined => {
   const size = sizeOf(constants)
   if (size === undefined) return undefined
   const given = constants[size]

@@ -10,6 +10,8 @@ import type { Model } from "../../src/index.ts"
 /** How long to fuzz. */
 export interface Effort {
   readonly walks: number
+  /** From this many walks on, the search ends as soon as every `reachable` property has been reached. */
+  readonly enough?: number
   readonly depth: number
   readonly seed: number
   /** Whether a counterexample is shrunk. Default: false. */
@@ -26,12 +28,20 @@ export interface Fuzzed {
 }
 
 /** Searches for a violation with guided walks. */
-export const search = (model: Model<any>, { depth, seed, shrinks = false, walks }: Effort): Fuzzed => {
+export const search = (
+  model: Model<any>,
+  { depth, enough = Infinity, seed, shrinks = false, walks }: Effort,
+): Fuzzed => {
   const arbitrary = behaviours(model, { depth, guided: true })
-  const { counterexample, numRuns } = fc.check(
-    fc.property(arbitrary, ({ violation }) => violation === undefined),
-    { seed, numRuns: walks, endOnFailure: !shrinks },
-  )
-  const unreached = Object.keys(arbitrary.reachedBy).filter((name) => arbitrary.reachedBy[name] === 0)
-  return { walks: numRuns, counterexample: counterexample?.[0], unreached }
+  const unreached = () => Object.keys(arbitrary.reachedBy).filter((name) => arbitrary.reachedBy[name] === 0)
+  let made = 0
+  let hasFailed = false
+  const isCorrect = fc.property(arbitrary, ({ violation }) => {
+    hasFailed ||= violation !== undefined
+    // This is how a predicate interrupts a run without failing it.
+    if (!hasFailed && ++made > enough && unreached().length === 0) throw new fc.PreconditionFailure(true)
+    return violation === undefined
+  })
+  const { counterexample, numRuns } = fc.check(isCorrect, { seed, numRuns: walks, endOnFailure: !shrinks })
+  return { walks: numRuns, counterexample: counterexample?.[0], unreached: unreached() }
 }

@@ -5,6 +5,7 @@
  */
 import { suites } from "../../model-check/suites/index.ts"
 import type { Model } from "../../src/index.ts"
+import { BUDGETS } from "./five-nodes.ts"
 import { search } from "./fuzz.ts"
 
 /** The depth of a walk: well above the length of the longest counterexample. */
@@ -20,27 +21,18 @@ export interface Sabotage {
   readonly shortest: number | undefined
 }
 
-/** Per suite or configuration: five replicas, and the faults and requests that its bug needs at that size. */
-const FIVE: { readonly [suiteOrConfiguration: string]: { readonly [constant: string]: number } } = {
+/** The replication protocols, and the constants that give them five replicas. */
+const FIVE: { readonly [suite: string]: { readonly [constant: string]: number } } = {
   "replication/abd-register": { replicas: 5 },
-  "replication/abd-register/sabotage-late-answer-counts": { writes: 4 },
   "replication/redundant-workers": { workers: 5 },
   "replication/raft": { servers: 5 },
   "replication/raft-cluster": {},
-  // The entries of a second client bring a snapshot to a follower.
-  "replication/raft-cluster/sabotage-snapshot-without-answers": { clients: 2 },
   "replication/raft-reads": {},
   "replication/viewstamped-replication": { replicas: 5 },
   "replication/heartbeat": { servers: 5 },
-  "replication/primary-backup": { servers: 5, failures: 4 },
-  "replication/primary-backup/sabotage-reads-alone-slow": { failures: 2, reads: 2 },
-  "replication/primary-backup/sabotage-not-fenced": { failures: 1 },
-  // All five must be suspected, and one of them must have rejoined.
-  "replication/primary-backup/sabotage-promoted-without-state": { failures: 8 },
+  "replication/primary-backup": { servers: 5 },
   "replication/chain-replication": { servers: 5 },
-  "replication/chain-replication/only-slow": { failures: 4 },
-  "replication/failover": { servers: 5, failures: 4 },
-  "replication/failover/not-fenced": { failures: 1 },
+  "replication/failover": { servers: 5 },
 }
 
 /**
@@ -69,8 +61,8 @@ const termsOfFive = (own: object): object =>
 /** The seeded bugs of the replication protocols, with five replicas. */
 export const amongFive = (): ReadonlyArray<Sabotage> =>
   sabotages((name, own) => {
-    const { [name.slice(0, name.lastIndexOf("/"))]: five, [name]: more } = FIVE
-    return five && { ...own, ...termsOfFive(own), ...five, ...more }
+    const suite = name.slice(0, name.lastIndexOf("/"))
+    return FIVE[suite] && { ...own, ...termsOfFive(own), ...FIVE[suite], ...BUDGETS[suite], ...BUDGETS[name] }
   })
 
 /** A violation that was found. */

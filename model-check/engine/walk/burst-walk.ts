@@ -1,9 +1,9 @@
 /**
- * Guided walks in {@link Bursts}, for many processes that do the same.
+ * Coverage-guided walks in {@link Bursts}, for systems of many replicas.
  *
- * A walk goes on from where a burst of an earlier one has ended, and makes a few more. Such an end is remembered if no other has had the same after so few bursts: a pair of
- * marks in its outline, or something that a fault has changed. A replica that has recovered into the first view looks like one that has never left it; what it was
- * before is all that tells them apart.
+ * A walk continues from the end of an earlier burst, and adds a few more. An end is saved if no other has shown the same
+ * feature after as few bursts: a pair of marks in its outline, or a change caused by a fault. The latter matters because a
+ * replica that has recovered into the first view looks like one that never left it.
  *
  * @module
  */
@@ -14,11 +14,11 @@ import { changes, newPairs, type Outline, Outlines } from "./outline.ts"
 import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
 import type { Junction, Scheduler, Segments, Walk, Walker } from "./walk.ts"
 
-/** So many bursts a walk makes of its own. */
+/** The number of bursts that a walk adds. */
 const BURSTS = 4
-/** One walk in so many starts at the beginning. */
+/** One walk in this many starts from an initial state. */
 const AFRESH = 12
-/** One in so many starts a burst before the end that was picked, and may come to one like it that leads on where that does not. */
+/** One in this many starts a burst earlier, and may reach a similar end that leads further. */
 const BACK = 3
 
 /** What is drawn from the first number of a walk. */
@@ -43,12 +43,12 @@ interface Stop {
   readonly burst: Burst | undefined
 }
 
-/** Makes walks in bursts, and remembers where these have come to something new. */
+/** Makes walks in bursts, and saves the ends that are new. */
 export class BurstWalker {
   readonly #walkers: RenewingWalker
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
   readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
-  /** Pairs of marks are thousands, and what faults change is some dozens of things; but as many walks go on from these. */
+  /** There are thousands of pairs and only dozens of changes, but each group gets half of the walks. */
   readonly #pairs = new Novelties<End>()
   readonly #changes = new Novelties<End>()
 

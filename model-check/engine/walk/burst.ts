@@ -1,11 +1,13 @@
 /**
- * Bursts: a step, and what follows from it, while all else waits.
+ * Bursts: a step and its consequences, while all other steps wait.
  *
- * Among five replicas a request takes ten steps that nobody would think of one by one, and something goes wrong because a few others do *not* happen meanwhile. A walk that
- * chooses each step anew hardly ever lets a message wait for so long. So a burst begins with any step, and goes on with those that this makes possible, and so on, until
- * there are none. In some bursts only some processes take part, as if the others were cut off; and in some they also catch up on what has waited.
+ * With five replicas a request takes ten steps, and a bug may need some other messages to be delayed for all of them. A walk
+ * that chooses each step independently rarely does that. A burst starts with any step, and continues with those that it
+ * enables, transitively. In some bursts only a subset of the processes takes part, as in a partition; in some of these they
+ * also catch up on delayed messages.
  *
- * A fault is most often one of the process that has just taken a step, and is over within its burst. So that process forgets what it has said while that is still on its way.
+ * A fault usually hits the process that has just taken a step, and recovery is part of its burst. So the process forgets
+ * what it sent while that is still in flight.
  *
  * @module
  */
@@ -17,16 +19,16 @@ import { hashOf, type Junction } from "./walk.ts"
 
 /** How a burst goes on after its first step. */
 interface Kind {
-  /** Who takes part, besides whoever takes the first step. */
+  /** The processes that take part besides that of the first step. */
   readonly others: "none" | "some" | "all"
-  /** What waits although it is for them: `nothing`; what was there `before`; that, and half of what follows `directly`, or some single `steps`; or `all`. */
+  /** The steps that are delayed: `nothing`; those enabled `before`; these and half of those enabled `directly`, or some single `steps`; or `all`. */
   readonly waiting: "nothing" | "before" | "directly" | "steps" | "all"
 }
 
 /** All that follows from the first step. */
 const WHOLE: Kind = { others: "all", waiting: "before" }
 
-/** What stands here twice is twice as likely. */
+/** A kind that is listed twice is twice as likely. */
 const KINDS: ReadonlyArray<Kind> = [
   WHOLE,
   WHOLE,
@@ -50,7 +52,7 @@ const ROUND = { step: 0, fault: 1, anybody: 2, whole: 3, kind: 4, quarters: 5, a
 /** Ranks are below this. */
 const RANKS = 2 ** 20
 
-/** Who takes a step: whom its arguments call `to` or `process`, as those of a system do; or else what the name of its action begins with, as `c1.ask` does. */
+/** The process that takes a step: its argument `to` or `process`, or else the prefix of its action, as in `c1.ask`. */
 const actorOf = ({ name, parameters }: Asked): unknown => fieldOf(parameters, "to", "process") ?? name.split(".")[0]
 
 /** Of the instances that are enabled, one of the highest class; none of a negative one. -1 if there is none. */

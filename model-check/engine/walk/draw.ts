@@ -1,5 +1,5 @@
 /**
- * Random numbers that a seed chooses: the same ones every time, in any order.
+ * Seeded random numbers, which can be drawn in any order.
  *
  * @module
  */

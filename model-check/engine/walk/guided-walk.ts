@@ -1,13 +1,13 @@
 /**
- * Guided walks: walks that go on from where earlier ones have come to something new.
+ * Coverage-guided walks from numbers, behind `guidedWalks`, `conforms` and the `uniform` scheduler. Users store their seeds,
+ * so the choices made here must not change.
  *
- * A walk by chance alone hardly ever finds what takes several rare steps in a row. So what each walk has seen for the first
- * time is remembered, as the numbers that lead there, and later walks start there: this is what coverage-guided fuzzers
- * (Zalewski, *american fuzzy lop*) and exploration in reinforcement learning (Ecoffet, Huizinga, Lehman, Stanley and Clune,
- * *First return, then explore*, Nature 590, 2021) have in common.
+ * A purely random walk rarely takes several unlikely steps in a row. So the numbers that first led to something new are
+ * saved, and later walks continue from there (Zalewski, *american fuzzy lop*; Ecoffet, Huizinga, Lehman, Stanley and Clune,
+ * *First return, then explore*, Nature 590, 2021).
  *
- * What is new is a *place*: a state without the elements of sets and bags, such as messages on an unordered network. With these, nearly
- * every state would be new, and being new would mean nothing.
+ * Novelty is measured in *places*: states without the elements of sets and bags, such as the messages of an unordered
+ * network. With these, almost every state would be new.
  *
  * @module
  */
@@ -22,7 +22,7 @@ import { RenewingWalker } from "./renewing-walker.ts"
 import { type Segments, SLOW, type Walk, type Walker } from "./walk.ts"
 
 /**
- * A walk, and all the numbers of it: those given, and those of the earlier walk that it went on from.
+ * A walk with all its numbers, including those of the earlier walk that it continued.
  *
  * @category Fuzzing
  */
@@ -61,12 +61,12 @@ const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
 
 /** No more places are remembered than this. */
 const MOST_KNOWN = 2 ** 16
-/** One walk in so many starts at the beginning. */
+/** One walk in this many starts from an initial state. */
 const AFRESH = 8
-/** Where a walk goes on from is, of so many places, the one that was picked least. */
+/** A walk continues from the least picked of this many random places. */
 const CONTENDERS = 6
 
-/** The first round in which is drawn what is slow. */
+/** The first round in which slow steps are drawn. */
 const SLOWNESS = CONTENDERS + 1
 
 /** The first steps of a walk. */
@@ -81,13 +81,13 @@ const cut = (segments: Segments, steps: number): Segments => {
   return taken
 }
 
-/** The numbers of one of many walks that are chosen by a seed: for at most so many steps. */
+/** The numbers of the given walk of a seed, for at most `steps` steps. */
 export const numbersOf = (seed: number, walk: number, steps: number): ReadonlyArray<number> => {
   const from = draw(seed, walk, 2 ** 32)
   return Array.from({ length: steps + 1 }, (_, step) => draw(from, step, 2 ** 32))
 }
 
-/** Makes guided walks of a model, and remembers where they have come to something new. */
+/** Makes guided walks, and saves the places that they discover. */
 export class GuidedWalker {
   readonly #model: Model<any>
   readonly #slows: boolean
@@ -174,17 +174,15 @@ export class GuidedWalker {
 }
 
 /**
- * Walks of a model, each of which goes on from where an earlier one has come to something new.
+ * Creates a function that makes coverage-guided walks: each may continue an earlier one from a state that was new.
  *
  * @param model - the model; it may be infinite.
- * @param options - whether something `slows` down in every second walk, as a process or a connection does: single steps are rare then, whatever their action is. That finds
- *   more where many processes do the same. Or whether, instead, walks go in `bursts`: a step and all that follows from it, while the rest waits and some
- *   processes are cut off. That finds what takes whole rounds of messages among many. Neither unless given.
- * @returns a function that makes a walk. It takes no more steps than `choices` has numbers after the first, those of the
- *   earlier walk included, so the last numbers may be of no use; give it as many as a walk should have steps. Where the walk
- *   goes depends on the walks that were made before, so it is by its `segments` that it can be made again. The function throws a
- *   ModelError when the model is at fault.
- * @throws a ModelError when the initial states are.
+ * @param options - `slows` makes single steps rare in every second walk, like a slow process or connection. `bursts` instead
+ *   runs a step and all its consequences while other messages wait. Both help with many replicas, and are off by default.
+ * @returns a function that makes a walk. `choices` has a swarm seed and then one number per step, which bounds the length
+ *   including the replayed prefix. A walk depends on those before it, so reproduce it by its `segments`. The function
+ *   throws a ModelError if the model is invalid.
+ * @throws a ModelError if an initial state is invalid.
  *
  * @example
  * ```ts

@@ -1,5 +1,5 @@
 /**
- * Judging a lasso: whether a behaviour that goes on for ever is fair, and what it never does. By definition, state by state.
+ * Decides whether a lasso is fair, and which liveness property it violates. It applies the definitions state by state.
  *
  * @module
  */
@@ -14,10 +14,10 @@ import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { type Evaluate, evaluator, seenThrough } from "../step/evaluator.ts"
 import type { Violation } from "./walk.ts"
 
-/** What came of a behaviour that is said to go on for ever. */
+/** The verdict on a lasso. */
 export interface JudgedLasso {
   readonly violation: Violation | undefined
-  /** Why it does not go on for ever, and at which entry. */
+  /** Why it cannot repeat forever, and at which entry. */
   readonly difference: { readonly step: number; readonly reason: string } | undefined
 }
 
@@ -75,7 +75,7 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
     : `${action} is a fault, and faults end`
 }
 
-/** Whether the states, of which those from `loop` on come again and again, break a promise. */
+/** Whether the states violate a liveness property, if those from `loop` on repeat forever. */
 const isBroken = (
   { after, holds, kind }: Liveness,
   is: (claim: Liveness["holds"], state: PlainState) => boolean,
@@ -98,7 +98,7 @@ const isBroken = (
   }
 }
 
-/** The first liveness property that states break of which those from `loop` on come again and again. */
+/** The first liveness property that the states violate, if those from `loop` on repeat forever. */
 const brokenPromise = (
   model: Model<any>,
   { layout }: CompiledModel,
@@ -120,7 +120,7 @@ const brokenPromise = (
 }
 
 /**
- * Judges a behaviour of a model that goes on for ever.
+ * Checks an infinite behaviour of a model.
  *
  * @param trace - a behaviour of the model, with its `loop`.
  * @throws a ModelError.
@@ -143,10 +143,10 @@ export const judgeLasso = (model: Model<any>, trace: Trace): JudgedLasso => {
     ? []
     : steps.slice(loop).map(({ state }) => evaluate(state, "the bounds of the model", boundOf))
   const unfair = bounds.length > 0 && bounds.every((bound) => bound !== undefined)
-    ? `${bounds[0]} alone ends it there`
+    ? `only ${bounds[0]} ends it there`
     : unfairness(compiled, loop === last ? states.slice(last) : states.slice(loop, last))
   if (unfair !== undefined) {
-    return differs(`it cannot go on like this for ever, for ${unfair}`)
+    return differs(`it cannot repeat forever, because ${unfair}`)
   }
   const plain = steps.map(({ state }) => state)
   const promised = brokenPromise(model, compiled, plain, loop)

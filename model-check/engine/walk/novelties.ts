@@ -1,14 +1,14 @@
 /**
- * Novelties: for each of many things that walks have come to, the nearest place that has it. To go on only from such places is the *novelty* of Lipovetzky and Geffner, *Width
- * and serialization of classical planning problems* (ECAI 2012).
+ * Novelty search: for each feature that walks have produced, the nearest place that has it. Walks continue only from such
+ * places (Lipovetzky and Geffner, *Width and serialization of classical planning problems*, ECAI 2012).
  *
  * @module
  */
 import { draw } from "./draw.ts"
 
-/** What is picked lies after at most so many bursts, and the fewer, the more often: there is far more after many than after few. */
+/** The greatest depth, in bursts, of a picked place. Shallow ones are preferred, since deep ones far outnumber them. */
 const DEEPEST = 24
-/** It is the least worn of so many things. */
+/** The least used of this many random features is picked. */
 const CONTENDERS = 8
 /** No more things are remembered than this. */
 const MOST_KNOWN = 2 ** 20
@@ -33,7 +33,7 @@ interface Known<P> {
 /** What is seldom found is picked more often. */
 const wearOf = ({ found, picked }: Known<unknown>): number => (1 + picked) * Math.log(1 + found)
 
-/** Things of one kind, each by its number, and the nearest places `P` that have them. */
+/** Features of one kind, each by its hash, and the nearest places `P` that have them. */
 export class Novelties<P extends Distance> {
   readonly #known = new Map<number, Known<P>>()
   /** By the number of bursts that lead there, less one. What has been found nearer since is taken out when it is met. */

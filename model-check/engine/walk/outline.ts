@@ -1,7 +1,7 @@
 /**
- * Outlines: states as they look from afar. Among five processes that do the same, nearly every state is new, if only in who has done what. An outline says how many
- * variables there are of each rough shape, and not which, and what kinds of things are in sets and channels: two replicas are in the second view, and messages are
- * on their way that say so.
+ * Outlines: a counting abstraction of states. With five replicas almost every state is new, if only by a permutation. An
+ * outline says how many variables have each rough shape, but not which, and what kinds of elements the sets and channels
+ * hold: for example, two replicas are in the second view, and messages about it are in flight.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { Layout } from "../state/layout.ts"
 import { draw } from "./draw.ts"
 import { hashOf } from "./walk.ts"
 
-/** So deep within a value it matters what is there. Further down only its tag does, or its size. */
+/** The depth to which the contents of a value count. Below it, only tags and sizes do. */
 const DEPTH = 2
 
 /** The marks of an outline are below this. */
@@ -26,7 +26,7 @@ const shapeOf = (value: unknown, depth: number): string => {
   return `(${(Array.isArray(value) ? parts : parts.toSorted()).join()})`
 }
 
-/** A state from afar. */
+/** The abstraction of one state. */
 export interface Outline {
   /** A *mark* for each shape that it has. That of a single value also says how many there are. */
   readonly marks: ReadonlySet<number>

@@ -1,6 +1,6 @@
 /**
- * A search by walks: many guided walks, for state spaces that are too large to explore. It may find a violation, and never shows
- * that there is none.
+ * Fuzzing as a search: many random walks, for state spaces that are too large to explore. It can find a violation, but
+ * never shows that there is none.
  *
  * @module
  */
@@ -22,26 +22,26 @@ import { type FoundLasso, type LassoFinder, lassoFinders } from "./lasso-finder.
 import { RenewingWalker } from "./renewing-walker.ts"
 import type { Course, Walk, Walker } from "./walk.ts"
 
-/** How to walk. */
+/** The options of fuzzing. */
 export interface WalkOptions {
-  /** How many walks. Default: 10,000. */
+  /** The number of walks. Default: 10,000. */
   readonly walks?: number
-  /** The most steps of a walk. Default: 100. */
+  /** The maximum number of steps of a walk. Default: 100. */
   readonly depth?: number
-  /** Where the walks go is a function of the model and this number. Default: 0. */
+  /** The same model and seed give the same walks. Default: 0. */
   readonly seed?: number
   /**
    * `swarm`, the default, varies the rates of faults and timeouts, and ends walks with a fair schedule. `uniform` makes
    * the walks of `guidedWalks`, which treat faults like other steps. Use it to repeat a seed of an earlier release.
    */
   readonly scheduler?: "swarm" | "uniform"
-  /** Makes only one walk, the one that these numbers stand for: see `replay` of {@link PropertyResult}. */
+  /** Makes only the walk with these numbers: the `replay` of a {@link PropertyResult}. */
   readonly replay?: ReadonlyArray<number>
-  /** The search ends when it has taken so many seconds. */
+  /** The time limit, in seconds. */
   readonly maxSeconds?: number
-  /** The bytes that the search may hold. */
+  /** The memory limit, in bytes. */
   readonly memory?: number
-  /** Go on when a property is violated. */
+  /** Whether to continue after a violation. */
   readonly keepGoing?: boolean
   /** Called before each call of a function of the model. */
   readonly onCall?: (asked: Asked) => void
@@ -49,7 +49,7 @@ export interface WalkOptions {
 
 const whole = (name: string, value: unknown, least: number): void => {
   if (typeof value === "number" && Number.isSafeInteger(value) && value >= least) return
-  throw new InvalidDefinition({ reason: `${name} is ${show(value)}; give a whole number from ${least}` })
+  throw new InvalidDefinition({ reason: `${name} is ${show(value)}; give an integer of at least ${least}` })
 }
 
 /** @throws an InvalidDefinition when a number is not what it should be. */
@@ -63,7 +63,7 @@ export const validateWalks = (
   for (const number of replay) whole("a number of the walk to replay", number, 0)
   for (const [name, value] of Object.entries({ maxSeconds, memory })) {
     if (typeof value !== "number" || !(value >= 0)) {
-      throw new InvalidDefinition({ reason: `the limit ${name} is ${show(value)}; give a number from 0` })
+      throw new InvalidDefinition({ reason: `the limit ${name} is ${show(value)}; give a number of at least 0` })
     }
   }
 }
@@ -71,7 +71,7 @@ export const validateWalks = (
 /** The steps that may be spent on shortening the witness of a `reachable` property. A counterexample has no limit. */
 const WITNESS_EFFORT = 2_000
 
-/** One search of a model by walks. */
+/** One fuzzing run. */
 export class WalkSearch implements Search {
   readonly #model: Model<any>
   readonly #options: WalkOptions
@@ -249,7 +249,7 @@ export class WalkSearch implements Search {
     const { about, kind, sought } = this.#model.properties[property] as Property
     const isExample = sought === "example"
     if (!isExample && violation?.property !== property) {
-      throw new Error(`a mistake of Touchstone: a walk cannot be repeated, for ${property}`)
+      throw new Error(`internal error: the walk that violates ${property} cannot be replayed`)
     }
     this.#results.set(property, {
       name: property,

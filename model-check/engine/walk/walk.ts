@@ -1,17 +1,15 @@
 /**
- * Walks: single behaviours of a model, each step chosen by a number, with every property evaluated on the way.
+ * Walks: single behaviours of a model, with the safety and `reachable` properties evaluated at every step.
  *
- * A number does not choose by position among the enabled steps but by *rendezvous hashing*: it gives every step a rank, by a hash
- * of the number and of the step's name and arguments, and the step of highest rank that is enabled is taken. So a number
- * means the same step wherever that is enabled, and a walk from which some numbers are removed still goes much the same
- * way, so that failing walks shrink well.
+ * A number chooses a step by *rendezvous hashing*: it ranks each step by a hash of the number and of the step's name and
+ * arguments, and the enabled step of highest rank is taken. So a number selects the same step wherever that is enabled,
+ * and a walk shrinks well when numbers are removed. Users store these numbers: their meaning must never change.
  *
- * A walk consists of *segments*. The first number of a segment takes no step: it is the *swarm seed*, which makes some actions
- * rarer than others. What needs many messages and one crash is not found where a crash is as likely as a message (Groce, Zhang,
- * Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0, to which failing walks are shrunk, makes all alike. What a seed has above its
- * lowest 32 bits makes single steps rarer, whatever their action is: so one process is slow, or what is on its way to it, while others go on.
+ * The numbers come in *segments*. The first of each is a *swarm seed*, which takes no step and makes some actions rarer
+ * than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all equally likely. The
+ * bits of a seed above the lowest 32 make single instances rarer, which slows down one process or one message.
  *
- * A walk is a search that takes one step out of each state. What that has learned is kept from one walk to the next.
+ * A walk is an explicit search that takes one step per state. Its memoised answers are reused by later walks.
  *
  * @module
  */
@@ -34,7 +32,7 @@ import type { Choice, Chosen } from "../step/successors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 
 /**
- * A property that does not hold on a walk; its last step, or its last state, is to blame.
+ * A property that a walk violates.
  *
  * @category Fuzzing
  */
@@ -46,7 +44,7 @@ export interface Violation {
 }
 
 /**
- * One behaviour, and what it says about the properties.
+ * One behaviour of a model, with the verdicts of the properties on it.
  *
  * @category Fuzzing
  */
@@ -57,11 +55,11 @@ export interface Walk {
   readonly violation: Violation | undefined
   /** The properties of kind `reachable` that some state of the walk satisfies. */
   readonly reached: ReadonlySet<string>
-  /** The states and steps of the walk. It is made only when it is read: most walks are of no interest. */
+  /** The states and steps of the walk, computed on demand. */
   readonly trace: Trace
 }
 
-/** What has been learned is forgotten when there are more outcomes than this, or trees of more bytes: memory stays bounded. */
+/** A walker is full with more outcomes than this, or with larger decision trees. */
 const MOST_OUTCOMES = 2 ** 16
 const MOST_BYTES = 2 ** 26
 
@@ -73,14 +71,14 @@ const mix = (choice: number, hash: number): number => {
   return (mixed ^ (mixed >>> 16)) >>> 0
 }
 
-/** An action is as rare as this or up to so many powers of it rarer than another. */
+/** Rarities are powers of `RARER`, up to the exponent `RAREST`. */
 const RARER = 4
 const RAREST = 3
 
-/** So many times as large is what a seed says of single steps. */
+/** The factor of the part of a swarm seed that makes single instances rarer. */
 export const SLOW = 2 ** 32
 
-/** How rare a seed makes what has this hash. */
+/** The rarity that a seed gives to an action or an instance with this hash. */
 const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
 
 /** No step is taken, though one may be possible. */
@@ -90,13 +88,13 @@ const ENOUGH: Chosen = { instance: -1, kinds: CHANGE }
 export const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
 
 /**
- * The numbers of a walk: of each segment the swarm seed, and one for each step.
+ * The numbers of a walk. Each segment has a swarm seed, and then one number per step.
  *
  * @category Fuzzing
  */
 export type Segments = ReadonlyArray<ReadonlyArray<number>>
 
-/** How a walk went: from which initial state, and by which instances of actions, both by their numbers. */
+/** The path of a walk: the index of its initial state, and the numbers of its instances. */
 export interface Course {
   readonly start: number
   readonly taken: ReadonlyArray<number>
@@ -126,23 +124,23 @@ export const NO_STEP = -1
 /** Chooses the next instance of a walk, or {@link NO_STEP}. */
 export type Scheduler = (junction: Junction) => number
 
-/** How a walker walks. */
+/** The options of a {@link Walker}. */
 export interface WalkerOptions {
-  /** Where all that is learned is entered, and the most bytes that it may hold. */
+  /** The account for all memoised data, and its limit in bytes. */
   readonly memory?: Memory
   readonly most?: number
   /** Called before each call of a function of the model. */
   readonly onCall?: ((asked: Asked) => void) | undefined
   /** Whether steps are taken that change nothing. */
   readonly stutters?: boolean
-  /** Who follows the walks. The states of each are numbered from 0. */
+  /** An observer of the walks. The states of each are numbered from 0. */
   readonly observe?: (transitions: Transitions) => Observer
 }
 
-/** Whether a walk can decide a property: not what is claimed of the whole state graph, or of what happens in the end. */
+/** Whether a finite path can decide a property. Liveness needs a lasso (`lasso-finder.ts`). */
 export const isDecidedByWalks = ({ about }: Property): boolean => about !== "graph" && about !== "cycles"
 
-/** What has been learned of one model, and the walk that is under way: a search that takes one step out of each state. */
+/** The compiled model with its memoised answers, and the current walk. */
 export class Walker {
   readonly #search: ExplicitSearch
   readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
@@ -205,7 +203,7 @@ export class Walker {
     this.#actionHashes = this.#transitions.actions.map((action) => hashOf("action", action))
   }
 
-  /** Whether so much has been learned that it should be forgotten. */
+  /** Whether its caches are so large that it should be replaced. */
   get full(): boolean {
     const { outcomes, questions } = this.#transitions
     return outcomes.length > MOST_OUTCOMES || questions.trees.bytes > MOST_BYTES
@@ -228,7 +226,7 @@ export class Walker {
   }
 
   /**
-   * Goes from the initial state that a number chooses, by steps that somebody else chooses. {@link numbers} makes the same walk of numbers.
+   * Makes a walk whose steps a scheduler chooses. {@link numbers} converts it into numbers.
    *
    * @param steer - gives the next instance; -1 if none can be taken; nothing if the walk is long enough.
    * @throws a ModelError.
@@ -256,13 +254,13 @@ export class Walker {
     return this.#search.progress().userCalls
   }
 
-  /** The last walk as it went: from which initial state, and by which steps. */
+  /** The path of the last walk. */
   get went(): Course {
     return { start: this.#start, taken: this.#taken }
   }
 
   /**
-   * Goes a given way as far as it can be gone: what cannot be taken, or changes nothing, is left out.
+   * Follows a path, skipping the steps that are disabled or change nothing.
    *
    * @param visit - called with each state and its position, unless the state violates a property or the constraint.
    * @throws a ModelError.
@@ -273,7 +271,7 @@ export class Walker {
   }
 
   /**
-   * Goes on in the same manner from where the walk has come to, if it has violated nothing.
+   * Continues the last walk in the same way, unless it violated a property.
    *
    * @throws a ModelError.
    */
@@ -298,7 +296,7 @@ export class Walker {
     })
   }
 
-  /** Small numbers that make a walk go the way that another has gone, in one segment. */
+  /** Small numbers that reproduce a path, as one segment. */
   numbers({ start, taken }: Course): ReadonlyArray<number> {
     const smallest = (isIt: (number: number) => boolean): number => {
       for (let number = 0;; number++) if (isIt(number)) return number
@@ -467,18 +465,14 @@ export class Walker {
 }
 
 /**
- * Walks of a model: behaviours that fast-check, or whoever gives the numbers, chooses. For state spaces that are too large to
- * explore.
- *
- * What is learned of the model on one walk makes the next ones faster, and nothing else depends on it: a walk is a pure
- * function of the model and the numbers.
+ * Creates a pure function from numbers to a behaviour of a model. `behaviours` of `touchstone/fast-check` is the better
+ * way to fuzz; use this to replay the numbers of a report, or to supply your own.
  *
  * @param model - the model; it may be infinite.
- * @returns a function that makes a walk. The first number of each segment chooses which actions are rare (that of the first segment
- *   chooses the initial state too), and each further one takes a step. The walk ends with the numbers, with the first violation, or where no
- *   step changes anything: if no action is even enabled there, a property of kind `deadlockFree` is violated. What should be
- *   `reachable` is never violated by one walk. The function throws a ModelError when the model is at fault.
- * @throws a ModelError when the initial states are.
+ * @returns a function that makes a walk. The first number of each segment makes some actions rarer (in the first segment it
+ *   also chooses the initial state), and each further number takes a step. The walk ends with the numbers, at the first
+ *   violation, or where no step changes the state. It throws a ModelError if the model is invalid.
+ * @throws a ModelError if an initial state is invalid.
  *
  * @example
  * ```ts
@@ -491,7 +485,7 @@ export class Walker {
  * violation // => undefined
  * ```
  *
- * @example Fuzzing: fast-check chooses the numbers, and when a walk fails it looks for a short one that does.
+ * @example With numbers that fast-check generates and shrinks.
  * ```ts
  * import { paxosRegister } from "touchstone/spec/stateright"
  * import { traceLines, walks } from "touchstone/model-check"

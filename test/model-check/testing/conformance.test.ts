@@ -318,7 +318,7 @@ describe("what says nothing, or cannot be", () => {
       "locked: unknown key walk in the options of conforms for locked; expected one of: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable",
     ],
     [locked, { milliseconds: NaN }, "locked: milliseconds is NaN; expected a positive number"],
-    [locked, { walks: 0 }, "locked: the number of walks is 0; give a whole number from 1"],
+    [locked, { walks: 0 }, "locked: the number of walks is 0; give an integer of at least 1"],
     [locked, { actions: { acquire: () => {} } }, "locked: the system has no function for the action release of locked"],
     [
       locked,

@@ -157,7 +157,7 @@ describe("a search by walks", () => {
 describe("a search by walks cannot be", () => {
   it.each([0, -1, 1.5, Number.NaN, Infinity])("of %s walks, or of so many steps", (number) => {
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { walks: number })).toThrow(InvalidDefinition)
-    expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { depth: number })).toThrow(/the depth of walks is .* from 1/)
+    expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { depth: number })).toThrow(/the depth of walks is .* at least 1/)
   })
 
   it("with a seed that is none, a limit below zero, or by what are no numbers", () => {
