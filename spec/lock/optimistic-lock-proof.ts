@@ -5,7 +5,7 @@
  * a write with the current version was computed from the current value.
  *
  * This is weaker than `noLostUpdate`, which also says that each update is applied at most once. That property is false
- * when messages are both duplicated and reordered (`refusal-overtakes`).
+ * when a write is duplicated and its acknowledgement is overtaken (`refusal-overtakes`) or lost (`acknowledgement-lost`).
  *
  * @module
  */

@@ -29,7 +29,7 @@ import {
 import { leastLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
 import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
@@ -228,8 +228,11 @@ export const redlockSuite: Suite = suite({
       15,
     ),
     holds("alone-3", { ...base, clients: 1, requests: 2 }, slow, 15426, 72474, 24),
-    covering(
-      holds("stop-and-delayed-restart-5", { nodes: 5, clients: 1, requests: 1 }, twoNodesFail, 4272, 17991, 19),
+    fuzzed(
+      "stop-and-delayed-restart-5",
+      { nodes: 5, clients: 1, requests: 1 },
+      twoNodesFail,
+      { walks: 100, depth: 40 },
       "delayedRestart + crashStop + crashRecovery",
     ),
     holds("slow-3", base, slow, 51225, 264559, 26),

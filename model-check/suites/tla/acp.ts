@@ -19,7 +19,7 @@ const blocking = (constants: ACPConstants): Model<ACP> =>
 /** The simple broadcast, checked for the property that a state without crashes leads to a decision. */
 const dyingLater = (constants: ACPConstants): Model<ACP> => {
   const P = names("p", constants.participants)
-  return variant(ACP_SB(constants), "ACP_SB, while no process has crashed", ({ leadsTo }) => ({
+  return variant(ACP_SB(constants), "ACP_SB, while nobody has died", ({ leadsTo }) => ({
     properties: {
       DecisionReachedNoFault: leadsTo(
         (s) => P.every((i) => s.alive[i]),

@@ -16,7 +16,7 @@ interface Constants {
 
 /** A process enters the first critical section without waiting for the lock. */
 const unlocked = ({ processes }: Constants): Model<Barriers> =>
-  variant(Barriers({ processes }), "Barriers, without waiting for the first lock", ({ action }) => ({
+  variant(Barriers({ processes }), "Barriers, whose first lock nobody waits for", ({ action }) => ({
     actions: {
       a1: action({ p: range(1, processes) }, (s, { p }) => s.pc[p] === "a1" && { free: false, pc: { [p]: "a2" } }),
     },

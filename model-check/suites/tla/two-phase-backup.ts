@@ -13,7 +13,7 @@ import { twoPhaseBackupPage } from "./two-phase-backup/page.ts"
 
 /** The backup aborts as soon as an RM has aborted or failed, without checking whether another has committed. */
 const abortsBlindly = (constants: TwoPCwithBTMConstants): Model<TwoPCwithBTM> =>
-  variant(TwoPCwithBTM(constants), "2PCwithBTM, aborting although an RM has committed", ({ action }) => ({
+  variant(TwoPCwithBTM(constants), "2PCwithBTM, aborting although somebody has committed", ({ action }) => ({
     actions: {
       btmDecideAbort: action(
         { witness: names("rm", constants.rms) },

@@ -16,7 +16,7 @@ import { viewstampedReplicationSpecificationPage } from "./viewstamped-replicati
 const beginsEarly = (constants: VRConstants): Model<VR_INC_RESEND> => {
   const model = VR_INC_RESEND(constants)
   const timer = model.actions["TimerSendSVC"]!
-  return variant(model, `${model.name}, whose last replica starts early`, () => ({
+  return variant(model, `${model.name}, whose last replica begins early`, () => ({
     actions: {
       TimerSendSVC: {
         ...timer,
@@ -40,7 +40,7 @@ const alone = (constants: VRConstants): Model<VR_INC_RESEND> =>
 
 /** Replicas ignore the view changes that others start. */
 const unheard = (constants: VRConstants): Model<VR_INC_RESEND> =>
-  variant(VR_INC_RESEND(constants), "VR_INC_RESEND, where no replica follows", ({ action }) => ({
+  variant(VR_INC_RESEND(constants), "VR_INC_RESEND, where nobody follows", ({ action }) => ({
     actions: { ReceiveHigherSVC: action(() => false) },
   }))
 

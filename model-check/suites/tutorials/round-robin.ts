@@ -50,7 +50,7 @@ const inTurn = (constants: Constants): Model<any> => {
 const random = (constants: Constants): Model<any> => {
   const balanced = among(constants, {
     ...uniformRandom,
-    name: "a round robin that chooses randomly",
+    name: "a round robin that throws dice",
     chances: ({ members }) => equallyLikely(members),
     choose: (state, _, choice) => ({ state, backend: choice }),
   }, [])
@@ -82,7 +82,7 @@ const filtered = (constants: Constants): Model<any> => {
   )
   const balancer: Turns = {
     ...roundRobin,
-    name: "a round robin over the healthy backends",
+    name: "a round robin among those that are up",
     choose: ({ members, next }, { candidates }) =>
       candidates.length === 0 ? { state: { members, next }, backend: null } : {
         state: { members, next: (next + 1) % multiple },

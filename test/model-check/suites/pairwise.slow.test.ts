@@ -20,7 +20,8 @@ describe.each(protocols)("the suite $name", (suite) => {
       if (typeof why === "string") continue
       const { constants, model } = suite.configurations.find(({ name }) => name === why.violated)!
       const faults = namesIn(names).filter((name) => FAULT_KINDS.includes(name))
-      expect([...budgetsOf(model(constants)).keys()], why.violated).toEqual(expect.arrayContaining(faults))
+      const missing = faults.filter((fault) => !budgetsOf(model(constants)).has(fault))
+      expect(missing.map((fault) => `${why.violated} has no budget for ${fault}`)).toEqual([])
     }
   })
 })
