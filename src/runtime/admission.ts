@@ -28,7 +28,7 @@ export const toleranceOf = (
   }
 }
 
-/** Asks all peers concurrently, and gives the first objection to a stamp, in words. */
+/** Asks all peers concurrently, and returns the first objection to a stamp, as text. */
 export const askPeers =
   ({ processes }: RunnableSystem["definition"], name: string, transport: Transport["Service"]) =>
   (stamp: Stamp): Effect.Effect<string | undefined> => {

@@ -1,10 +1,10 @@
 /**
- * Channels: how messages get from one process to another as their system assumes, over a transport that may lose them.
+ * Channels provide the delivery guarantees that a system's network assumes, over a transport that may lose messages.
  *
- * Where a system says that its network loses messages, each is sent once. Where it loses none, its sender keeps a message and sends it again, in the
- * order of the numbers, until the receiver has taken it; the receiver takes each number once, in its turn (*go-back-N*, Tanenbaum and Wetherall,
- * *Computer Networks*, section 3.4.2). A process that starts again begins another `epoch`, and numbers its messages anew: what it had sent and nobody
- * has taken is lost with it, as in the model.
+ * If the network may lose messages, each is sent once. Otherwise the sender buffers a message and retransmits it, in
+ * sequence order, until it is acknowledged; the receiver accepts each number once, in order (*go-back-N*: Tanenbaum and
+ * Wetherall, *Computer Networks*, section 3.4.2). A restarted process starts a new `epoch` with new sequence numbers.
+ * Its unacknowledged messages are lost, as in the model.
  *
  * @module
  */
@@ -18,17 +18,17 @@ import { messagesOf } from "./log.ts"
 import type { RunnableSystem } from "./options.ts"
 import type { Transport } from "./ports.ts"
 
-/** After how many milliseconds a message that was not taken is sent again. */
+/** The retransmission interval, in milliseconds. */
 const AGAIN = 200
-/** So many are sent again at a time. */
+/** The maximum number of messages in one retransmission. */
 const WINDOW = 1_000
-/** So many are kept for a process that takes none. */
+/** The maximum number of unacknowledged messages per peer. */
 const MOST_KEPT = 100_000
 
 /** The bytes that an input's message must leave free, so that a receiver can forward it inside a message of its own. */
 const HEADROOM = 512
 
-const sent = Metric.counter("touchstone_messages_sent", { description: "Messages that were sent", incremental: true })
+const sent = Metric.counter("touchstone_messages_sent", { description: "Messages sent", incremental: true })
 
 /** A message in its place among all from one process to another. */
 interface Place {
@@ -84,7 +84,7 @@ export class Channels {
     this.#stamps = stamps
   }
 
-  /** Sends a message when all is durable that was noted until now, and gives its identifier in traces. */
+  /** Sends a message once all preceding writes are durable, and returns its identifier in traces. */
   send(instance: string, { message, to }: Envelope): string {
     const outbox = this.#outboxes.get(to) as Outbox
     // Encoding may throw, and must not leave a gap in the numbers then.
@@ -161,9 +161,9 @@ export class Channels {
   }
 
   /**
-   * A message has come.
+   * Handles an incoming message.
    *
-   * @param arrive - lets it arrive, and says whether there is room for it.
+   * @param arrive - delivers it, and returns whether there is room for it.
    */
   take(
     from: string,
@@ -193,7 +193,7 @@ export class Channels {
     )
   }
 
-  /** A process has taken all messages up to a place. */
+  /** Handles a cumulative acknowledgement. */
   taken(by: string, { epoch, number, of, stamp }: Extract<Frame, { readonly _tag: "Taken" }>): void {
     const own = this.#journal.stamp
     // Another log of this process had the same epochs and numbers.
@@ -203,11 +203,11 @@ export class Channels {
     if (kept[0] !== undefined) kept.splice(0, Math.max(0, number - kept[0].number + 1))
   }
 
-  /** Sends again what was not taken, for ever. It dies where too much is kept: then the process must stop, and may lose it. */
+  /** Retransmits unacknowledged messages forever. It dies if a buffer overflows: only a crash may lose messages. */
   readonly sendAgain: Effect.Effect<void> = Effect.suspend(() =>
     Effect.forEach(this.#outboxes, ([to, outbox]) =>
       outbox.kept.length > MOST_KEPT
-        ? Effect.die(`${to} has not taken ${outbox.kept.length} messages, none of which may be lost`)
+        ? Effect.die(`${to} has not acknowledged ${outbox.kept.length} messages, and the network must not lose any`)
         : Effect.forEach(outbox.kept.slice(0, WINDOW), (numbered) => this.#post(to, outbox, numbered)))
   ).pipe(Effect.repeat(Schedule.spaced(AGAIN)), Effect.asVoid)
 

@@ -1,23 +1,31 @@
 /**
- * The application around a process, as functions.
+ * The callbacks through which an application takes part in a process.
  *
  * @module
  */
 import { Effect, FiberSet, Layer, Predicate, Queue, Schedule, type Scope } from "effect"
 import { Environment } from "./ports.ts"
 
-/** What an application does for a process. Each function gives its value at once, by a promise, or by an Effect. Where it fails, it is called again. */
+/**
+ * An application's callbacks. Each may return a value, a promise or an Effect. A callback that fails is retried with
+ * backoff.
+ *
+ * @category Application
+ */
 export interface Application<S = any, R = any> {
-  /** The inputs that the application chooses: `{ vote: async (transaction) => ({ yes: await canCommit(transaction) }) }`. */
+  /**
+   * The inputs that the application supplies: `{ vote: async (transaction) => ({ yes: await canCommit(transaction) })
+   * }`.
+   */
   readonly inputs?: {
-    /** Chooses the arguments of an input when it is due. After a crash it may be asked again. */
+    /** Returns the arguments of an input when it is due. It may be called again after a crash. */
     readonly [input: string]: (instance: string, state: S) => unknown
   }
-  /** Takes a reply that no `request` waits for. */
+  /** Receives a reply for which no `request` is waiting. */
   readonly reply?: (instance: string, value: R) => unknown
   /**
-   * Is told the new state of an instance when that is durable, one after the other; and after a restart, the last one again. So what it does about a
-   * state, it may do twice.
+   * Receives each new state of an instance, in order, once it is durable. After a restart it receives the latest state
+   * again, so its effects must be idempotent.
    */
   readonly changed?: (instance: string, state: S) => unknown
 }
@@ -31,7 +39,9 @@ const given = (call: () => unknown): Effect.Effect<any, unknown> =>
       : Effect.succeed(value))
 
 /**
- * The environment that an application is.
+ * Builds the {@link Environment} service from an application's callbacks.
+ *
+ * @category Application
  *
  * @example
  * ```ts
@@ -50,25 +60,23 @@ export const environment = ({ changed, inputs = {}, reply }: Application): Layer
     changed: (instance, state) => given(() => changed?.(instance, state)),
   })
 
-/** Each time a little later. */
+/** Exponential backoff, up to ten seconds. */
 const PATIENTLY = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])
 
-/** What is asked of an environment until it has succeeded: questions at the same time, and what it is told one after the other. */
+/** Retries calls of the environment until they succeed: questions concurrently, and notifications in order. */
 export interface Insistence {
   readonly ask: (question: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
   readonly tell: (news: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
 }
 
-/** Insists on behalf of a process, until the scope ends. */
+/** Retries the calls of one process, until the scope closes. */
 export const insistence = (process: string): Effect.Effect<Insistence, never, Scope.Scope> =>
   Effect.gen(function*() {
     const asking = yield* FiberSet.make()
     const told = yield* Queue.unbounded<Effect.Effect<unknown, unknown>>()
     const insist = (asked: Effect.Effect<unknown, unknown>) =>
       asked.pipe(
-        Effect.tapCause((cause) =>
-          Effect.logWarning(`the application of ${process} has failed, and is asked again`, cause)
-        ),
+        Effect.tapCause((cause) => Effect.logWarning(`the application of ${process} has failed; retrying`, cause)),
         Effect.retry(PATIENTLY),
         Effect.ignore,
       )

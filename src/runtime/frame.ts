@@ -46,7 +46,7 @@ const Frame = Schema.Union([
   Schema.TaggedStruct("Rejected", { run: Count, objection: Objection }),
 ])
 
-/** What goes over a transport. */
+/** The unit that a transport carries. */
 export type Frame = typeof Frame.Type
 
 const decode = Schema.decodeUnknownOption(Schema.fromJsonString(Frame))
@@ -72,6 +72,6 @@ export const writeFrame = (frame: Frame): string => JSON.stringify(frame)
 export const readFrame = (text: string): Frame | string => {
   if (isTooDeep(text)) return `a message is nested more than ${DEEPEST} levels deep`
   const frame = Option.getOrUndefined(decode(text))
-  if (frame === undefined) return `${show(text)} is no message`
+  if (frame === undefined) return `${show(text)} is not a message`
   return (frame._tag === "Message" ? invalidName(frame.instance) : undefined) ?? frame
 }

@@ -1,5 +1,6 @@
 /**
- * The runtime: processes that were checked run for real, unchanged, and what they do is a trace that their model judges.
+ * Runs model-checked processes unchanged, with TCP, timers and a write-ahead log. A node can record a trace, for
+ * validation against its model.
  *
  * @module touchstone/runtime
  */

@@ -1,11 +1,11 @@
 /**
- * Instances: a process runs as often as there are things to do, such as a transaction each. All messages of an instance have its name.
+ * Instances: independent runs of one process, such as one per transaction. Every message carries the name of its
+ * instance.
  *
- * An instance begins when the application says so, or with its first message. A forgetful process has an instance only
- * while that is open; a message for any other is answered from the initial state, which is not stored.
+ * An instance starts when the application calls `begin`, or with its first message. A forgetful process has an instance
+ * only while that is open; a message for any other is answered from the initial state, which is not stored.
  *
- * What is known of it here is what the process itself knows; the
- * world outside is given as functions, which note what is to be done when the step is durable.
+ * This module does no I/O. It schedules effects through a {@link World}, which performs them once the step is durable.
  *
  * @module
  */
@@ -38,27 +38,31 @@ import { type RealStep, realStep } from "./real-step.ts"
 /** An input would send a message that the transport cannot carry. The step is not taken. */
 export class MessageTooLarge extends Error {}
 
-/** A timer that is set: when it is due, in ticks of the clock. One that is set again is another one. */
+/** A timer that is set, with its deadline in ticks. Setting the timer again creates a new alarm. */
 export interface Alarm {
   readonly at: number
 }
 
-/** What has happened to a process, as a line of a trace has it: see the guide to traces. */
+/**
+ * One step of a process, in the format that trace validation reads.
+ *
+ * @category Nodes
+ */
 export interface RecordedEvent {
   readonly action: string
   readonly parameters: { readonly [name: string]: unknown }
   readonly state?: { readonly [name: string]: unknown }
   readonly sends?: ReadonlyArray<string>
   readonly receives?: ReadonlyArray<string>
-  /** What the clock of the process showed, where the system has one. */
+  /** The time on the process's clock, if the system has one. */
   readonly ticks?: number
-  /** Whether what it receives had come earlier, and had to wait. */
+  /** Whether the message had been deferred. */
   readonly waited?: boolean
-  /** In milliseconds since 1970, for people. */
+  /** The wall-clock time in milliseconds since 1970. Validation ignores it. */
   readonly time: number
 }
 
-/** The world outside, for steps of which nothing has left yet. */
+/** The effects of steps. They are buffered until the steps are durable. */
 export interface World {
   /** The time, in ticks. */
   readonly now: () => number
@@ -163,7 +167,7 @@ export class Instances {
     const dues = all.flatMap(([input, { isDue = false }]) => isDue ? [input] : [])
     const other = inputs.find((input) => !dues.includes(input))
     if (other !== undefined) {
-      const reason = `no input ${other} of ${name} is ever due; there are: ${dues.join(", ") || "none"}`
+      const reason = `${name} has no due input ${other}; expected one of: ${dues.join(", ") || "none"}`
       throw new InvalidDefinition({ reason })
     }
     this.isForgetful = isForgetful(this.#process)
@@ -281,14 +285,14 @@ export class Instances {
    */
   read(from: string, json: unknown): Tagged | string {
     const { peers, receive } = this.#process
-    if (peers?.includes(from) === false) return `${this.#name} does not listen to ${from}`
+    if (peers?.includes(from) === false) return `${this.#name} does not accept messages from ${from}`
     try {
       const read = this.#message.read(json)
       if (read._tag === "Some" && Object.hasOwn(receive, read.value._tag)) return read.value
     } catch {
       // A check or a transformation in the user's Schema has thrown.
     }
-    return `${show(json)} is no message that ${this.#name} understands`
+    return `${show(json)} is not a message that ${this.#name} understands`
   }
 
   /** A message arrives. It begins its instance, where there is none. */
@@ -322,8 +326,8 @@ export class Instances {
     const chosen = known?.read(args)
     if (chosen !== undefined) return chosen
     const instead = known === undefined
-      ? `there are: ${[...this.#arguments.keys()].join(", ") || "none"}`
-      : `give, say, ${show(known.listed[0])}`
+      ? `expected one of: ${[...this.#arguments.keys()].join(", ") || "none"}`
+      : `valid arguments are, for example, ${show(known.listed[0])}`
     throw new InvalidDefinition({ reason: `${this.#name} has no input ${input} with ${show(args)}; ${instead}` })
   }
 

@@ -1,5 +1,6 @@
 /**
- * The journal of a process: what its steps have changed is written at once, and only then is anything done that others can see.
+ * The journal of a process: group commit. The changes of a batch of steps are written in one transaction, before any of
+ * their effects is visible.
  *
  * @module
  */
@@ -40,7 +41,9 @@ const toJson = (_: string, value: unknown): unknown =>
   value instanceof Set || value instanceof Map ? [...value] : typeof value === "bigint" ? String(value) : value
 
 /**
- * What a process has recorded of an instance, from its store: also where it does not run any more.
+ * Reads the recorded trace of an instance from a process's store. The process need not be running.
+ *
+ * @category Storage
  *
  * @example
  * ```ts
@@ -60,7 +63,7 @@ export const recordedTrace = (
     (lines) => lines.map(([, text]) => JSON.parse(text)),
   )
 
-/** Notes what steps change, and what is to be done when that is durable. */
+/** Buffers the changes of steps, and the effects that wait until they are durable. */
 export class Journal {
   readonly #process: string
   readonly #store: Store["Service"]
@@ -215,7 +218,7 @@ export const readHeader = Effect.fnUntraced(function*(system: string, process: s
   const [[, text] = []] = yield* store.read("node")
   const { epoch = 0, ...kept } = JSON.parse(text ?? own) as { readonly epoch?: number; readonly format: number }
   if (JSON.stringify({ ...kept, format: kept.format === 1 ? FORMAT : kept.format }) !== own) {
-    return yield* new StoreMismatch({ reason: `is that of ${JSON.stringify(kept)}, and not of ${own}` })
+    return yield* new StoreMismatch({ reason: `belongs to ${JSON.stringify(kept)}, not to ${own}` })
   }
   return { system, process, epoch } satisfies Header
 })

@@ -1,14 +1,19 @@
 /**
- * The log of a process: what is kept of its instances, as texts. What was written for another version of a process is refused, never misread.
+ * The log of a process: the serialized durable state of its instances. State that does not fit the process is rejected,
+ * never misread.
  *
  * @module
  */
 import { Data, Schema } from "effect"
 import { type AnyProcess, type Fields, fieldsOf, type Tagged } from "../system/process.ts"
 
-/** A store has what does not belong to this process, or to this version of it. */
+/**
+ * A store belongs to another process or another version of it, or has lost data.
+ *
+ * @category Errors
+ */
 export class StoreMismatch extends Data.TaggedError("StoreMismatch")<{
-  /** The instance concerned, if it is about one. */
+  /** The affected instance, if there is one. */
   readonly instance?: string
   readonly reason: string
 }> {
@@ -26,15 +31,15 @@ export interface Waiting {
   readonly message: Tagged
 }
 
-/** What survives of an instance. */
+/** The part of an instance that survives a crash. */
 export interface Survivor {
   readonly log: { readonly [field: string]: unknown }
   readonly waiting: ReadonlyArray<Waiting>
 }
 
 /**
- * What is kept of an instance: a text for each of its places. Each field has a place, and each element of a list, so that a list grows without being written
- * anew. The place without a name has the messages that wait; in version 1 of the store, it had all.
+ * The stored form of an instance: one text per field, and one per element of a list, so that an append does not rewrite
+ * the list. The key `""` holds the deferred messages; in format 1 it held everything.
  */
 export type Places = ReadonlyMap<string, string>
 
@@ -49,7 +54,7 @@ const isList = ({ ast }: Schema.Top): boolean =>
 
 const placeOf = (field: string, index: number): string => `${field}/${String(index).padStart(12, "0")}`
 
-/** Reads and writes what concerns the instances of one process. */
+/** The codec for the instances of one process. */
 export const logOf = (process: AnyProcess) => {
   const messages = Schema.toCodecJson(process.messages as Schema.Codec<Tagged>)
   const waitingMessages = Schema.Array(Schema.Struct({ from: Schema.String, id: Schema.String, message: messages }))

@@ -1,19 +1,20 @@
 /**
- * In memory: a network and a store for processes that run in one program, as in a test. With the `TestClock` of Effect, time is the test's too.
+ * An in-memory network and store, for processes that run in one program, such as a test. With Effect's `TestClock`, the
+ * test controls time too.
  *
  * @module
  */
 import { Effect, Layer, Queue } from "effect"
 import { Nonsense, type Receive, Store, Transport } from "./ports.ts"
 
-/** So much may be on its way to a process; what comes then is lost. */
+/** The maximum number of messages in flight to a process. Further ones are dropped. */
 const MOST = 100_000
 
 /**
- * A network in memory, for all who are given the same layer.
+ * An in-memory network between all processes that share the layer.
  *
- * @param copies - how often a text arrives that one process sends another: not at all where it is lost, more than once where it is duplicated. Once unless
- *   given.
+ * @param copies - how many copies of a message are delivered: 0 to lose it, more than 1 to duplicate it. Default: 1.
+ * @category Transport
  *
  * @example
  * ```ts
@@ -58,9 +59,10 @@ export const inMemoryNetwork = (
 }
 
 /**
- * A store in memory.
+ * An in-memory store.
  *
- * @param kept - what it holds. It outlives a process that is given the same map when it runs again.
+ * @param kept - the contents. Pass the same map to a restarted process to simulate a disk.
+ * @category Storage
  *
  * @example
  * ```ts

@@ -1,8 +1,9 @@
 /**
- * Nodes: a process of a system that runs for real. Its function is the one that was checked.
+ * Nodes: a running process of a system, with the same handlers that were model-checked.
  *
- * One fiber takes what has happened, all of it that is there, and lets the instances react. Then it writes what they have changed, once for all; and
- * only then does anything leave: messages, replies, timers. So a crash at any moment is a crash that the model has too.
+ * One fiber takes all pending events and lets the instances react. It then writes their changes in one transaction, and
+ * only afterwards sends messages, delivers replies and sets timers. So a crash at any moment is a crash that the model
+ * covers.
  *
  * @module
  */
@@ -23,7 +24,11 @@ import { type NodeOptions, type ProcessNamed, type RunnableSystem, timingOf } fr
 import { Environment, type ListenFailed, Nonsense, type Receive, Store, StoreFailed, Transport } from "./ports.ts"
 import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
 
-/** A node has stopped: it was closed, or it goes on no more after a failure, as after a crash. */
+/**
+ * A node was closed, or has stopped after a failure. To the protocol, either is a crash.
+ *
+ * @category Errors
+ */
 export class NodeStopped extends Data.TaggedError("NodeStopped")<{
   readonly node: string
   readonly reason: string
@@ -36,20 +41,25 @@ export class NodeStopped extends Data.TaggedError("NodeStopped")<{
 
 type Values = { readonly [name: string]: unknown }
 
-/** A process that runs, with the state `S` and the replies `R`. Where no instance is named, it is `main`. */
+/**
+ * A running process with the state `S` and the replies `R`. The `instance` of each method defaults to `main`.
+ *
+ * @category Nodes
+ */
 export interface ProcessNode<S = any, R = any> {
   readonly name: string
   /**
-   * Begins an instance, unless there is one, or has been. For a forgetful process this is the input `open`, and the name
+   * Starts an instance, unless it exists or has ended. For a forgetful process this is the input `open`, and the name
    * must never have been used before.
    *
-   * Fails with InvalidDefinition where the name is invalid, or a forgetful process has as many instances as it may.
+   * Fails with InvalidDefinition if the name is invalid, or a forgetful process has reached its limit of instances.
    */
   readonly begin: (instance?: string) => Effect.Effect<void, NodeStopped | InvalidDefinition>
   /**
-   * Chooses an input, and says whether the process has taken it: it may ignore it.
+   * Supplies an input. Returns `false` if the process ignores it in its current state.
    *
-   * Fails with InvalidDefinition where it has no such input, or none with such arguments.
+   * Fails with InvalidDefinition if the process has no such input, the arguments are outside its domain, or it would
+   * send a message that exceeds `messageBytes`.
    */
   readonly choose: (
     input: string,
@@ -57,22 +67,22 @@ export interface ProcessNode<S = any, R = any> {
     instance?: string,
   ) => Effect.Effect<boolean, NodeStopped | InvalidDefinition>
   /**
-   * Chooses an input, and waits for the reply to it: the next one, or, where the process says which request it answers, the one to the argument
-   * `request`.
+   * Supplies an input as `choose` does, and waits for the next reply. If the process labels its replies, it waits for
+   * the one whose label is the argument `request`.
    */
   readonly request: (
     input: string,
     args?: Values,
     instance?: string,
   ) => Effect.Effect<R, NodeStopped | InvalidDefinition | InputIgnored>
-  /** The state of an instance after its last step that is in the log; `undefined` where there is no instance. */
+  /** The state of an instance after its last logged step, or `undefined` if there is no such instance. */
   readonly state: (instance?: string) => Effect.Effect<S | undefined>
-  /** What has happened to the process in an instance, over all its crashes. The model of the system can judge it. */
+  /** The steps of an instance, across all restarts, for validation against the system's model. */
   readonly trace: (instance?: string) => Effect.Effect<ReadonlyArray<RecordedEvent>, StoreFailed | InvalidDefinition>
   /**
-   * Ends an instance: nothing is left of it but its name. Messages that come late do not begin it again, and are not answered; so let it end when
-   * nobody asks any more. The model does not check that, and the names accumulate: see `forgetful` for the checked way.
-   * Of an instance that a forgetful process has forgotten, this only removes the trace.
+   * Deletes an instance, except for its name. Late messages for it are dropped, so end it only when no peer needs a
+   * response. The model does not check that, and the names accumulate: `forgetful` is the checked alternative. For an
+   * instance that a forgetful process has forgotten, this only removes the trace.
    */
   readonly end: (instance?: string) => Effect.Effect<void, NodeStopped | StoreFailed>
   /** Writes a consistent copy of the log to a new file, while the node runs. Only a SQLite store can. */
@@ -82,7 +92,7 @@ export interface ProcessNode<S = any, R = any> {
 }
 
 const MAIN = "main"
-/** How much may happen before those who bring more have to wait. */
+/** The capacity of the event queue. Producers wait when it is full. */
 const ROOM = 1_000
 
 const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => {
@@ -95,8 +105,10 @@ const attempt = <E>() => <A>(call: () => A): Effect.Effect<A, E> =>
   Effect.try({ try: call, catch: (cause) => cause as E })
 
 /**
- * Runs a process of a system, until the scope ends. What it asks of the world are services: {@link Transport}, {@link Store}, {@link Environment}, and
- * the `Clock` of Effect. {@link run} does the same for programs without Effect.
+ * Starts a process of a system, and runs it until the scope closes. It needs the services {@link Transport}, {@link
+ * Store} and {@link Environment}, and uses Effect's `Clock`. {@link run} does the same for programs without Effect.
+ *
+ * @category Nodes
  *
  * @example
  * ```ts
@@ -202,7 +214,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         ),
       ),
     dropped: (from, cause) =>
-      journal.afterwards(Effect.logError(`${name} has dropped a message of ${from}, which makes it throw`, cause)),
+      journal.afterwards(Effect.logError(`${name} dropped a message from ${from}, because its handler threw`, cause)),
   }
   const instances: Instances = yield* attempt<InvalidDefinition>()(() =>
     new Instances(definition, name, environment.inputs, world)
@@ -212,7 +224,11 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const arrive = (from: string, instance: string, message: Tagged) => (id: string): boolean => {
     if (ended.has(instance)) return true
     if (!instances.isForgetful && !instances.has(instance) && instances.size >= most) {
-      journal.afterwards(Effect.logWarning(`${name} has ${most} instances, and does not begin ${instance} for ${from}`))
+      journal.afterwards(
+        Effect.logWarning(
+          `${name} has reached its limit of ${most} instances, and does not start ${instance} for ${from}`,
+        ),
+      )
       return false
     }
     try {
@@ -268,7 +284,9 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const known = (input: string, args: unknown, instance: string) =>
     attempt<InvalidDefinition>()(() => {
       if (!instances.isForgetful && !instances.has(instance)) {
-        throw new InvalidDefinition({ reason: `${name} has no instance ${instance}; begin it, unless it has ended` })
+        throw new InvalidDefinition({
+          reason: `${name} has no instance ${instance}; call begin first, unless it has ended`,
+        })
       }
       const reason = invalidName(instance)
       if (reason !== undefined) throw new InvalidDefinition({ reason })
@@ -282,14 +300,14 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     try {
       if (ended.has(instance)) return false
       if (instances.isForgetful && input === "open" && !instances.has(instance) && instances.size >= most) {
-        const reason = `${name} has ${most} open instances, and does not begin ${instance}; raise the option instances`
+        const reason = `${name} has ${most} open instances, and cannot start ${instance}; raise the option instances`
         return void journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
       }
       return instances.choose(instance, input, args)
     } catch (cause) {
       const reason = cause instanceof MessageTooLarge
         ? `${name} rejects the input ${input}: ${cause.message}`
-        : `${name} cannot take the input ${input} with ${show(args)}: ${String(cause)}`
+        : `${name} threw on the input ${input} with ${show(args)}: ${String(cause)}`
       journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
       return undefined
     }
@@ -355,7 +373,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         journal.forget(instance),
       ),
     backup: (file) =>
-      store.backup?.(file) ?? new StoreFailed({ doing: "write", reason: "this kind of store makes no backups" }),
+      store.backup?.(file) ?? new StoreFailed({ doing: "write", reason: "this store does not support backups" }),
     stopped: Deferred.await(stopped),
   }
 })

@@ -1,5 +1,5 @@
 /**
- * What can run, and how: a system whose assumptions a real machine can keep, and how long its ticks and its timers take.
+ * The options of a node. A system can run only if a real machine can satisfy its assumptions.
  *
  * @module
  */
@@ -9,20 +9,31 @@ import { InvalidDefinition } from "../model/errors.ts"
 import { show } from "../model/show.ts"
 import type { Named, Processes, SystemDefinition } from "../system/blueprint.ts"
 
-/** A time in milliseconds, or the least and the most of one that is drawn anew each time. */
+/**
+ * A duration in milliseconds, or a range from which it is drawn at random each time.
+ *
+ * @category Nodes
+ */
 export type Milliseconds = number | readonly [least: number, most: number]
 
-/** How a process of a system runs. */
+/**
+ * The options of a node.
+ *
+ * @category Nodes
+ */
 export interface NodeOptions<N extends string = string> {
-  /** Which process of the system it is. */
+  /** The name of the process to run. */
   readonly name: N
   /**
-   * How long a tick of the system's clock is. In a system without a clock, how long it takes until a timer fires: each one, or by name.
+   * The length of a tick of the system's clock. For a system without a clock, the duration of all timers, or of each
+   * timer by name.
    */
   readonly milliseconds?: Milliseconds | { readonly [timer: string]: Milliseconds }
-  /** Whether all steps are recorded; unless given, where the variable `NODE_ENV` is `test`, as it is in a test of vitest. */
+  /** Whether to record every step. By default only if `NODE_ENV` is `test`, as it is under Vitest. */
   readonly trace?: boolean
-  /** How many instances there may be at a time; 100,000 unless given. A message that would begin one more is refused. */
+  /**
+   * The maximum number of concurrent instances. A message that would start another one is rejected. Default: 100,000.
+   */
   readonly instances?: number
   /**
    * Start although the log is missing, damaged or older than it was, with whatever is left of it; peers accept that.
@@ -31,7 +42,11 @@ export interface NodeOptions<N extends string = string> {
   readonly acceptDataLoss?: boolean | undefined
 }
 
-/** A system as `system` makes it. */
+/**
+ * A system, as `system` returns it.
+ *
+ * @category Nodes
+ */
 export interface RunnableSystem<L extends Processes = Processes> {
   readonly definition: Pick<SystemDefinition<L>, "name" | "processes" | "network" | "clock" | "detector" | "faults">
 }
@@ -44,11 +59,11 @@ export type ProcessNamed<L extends Processes, N extends string> = L[number] exte
 /** The names of all {@link NodeOptions}. */
 export const NODE_OPTIONS = ["name", "milliseconds", "trace", "instances", "acceptDataLoss"] as const
 
-/** How long things take. */
+/** Converts between ticks and milliseconds. */
 export interface Timing {
   /** A time in ticks. */
   readonly ticks: (milliseconds: number) => number
-  /** In how many milliseconds a timer fires that is set to so many ticks. */
+  /** The milliseconds until a timer fires that is set to this many ticks. */
   readonly wait: (timer: string, ticks: number) => Effect.Effect<number>
 }
 
@@ -60,13 +75,14 @@ const isTime = (value: unknown): boolean =>
 /**
  * The timing of a process.
  *
- * @throws InvalidDefinition when the system has no such process, or assumes what no real machine keeps, or a time is missing.
+ * @throws InvalidDefinition if the system has no such process, makes an assumption that the runtime cannot satisfy, or
+ *   a duration is missing.
  */
 export const timingOf = (
   { clock, detector, name: system, network, processes }: RunnableSystem["definition"],
   options: NodeOptions,
 ): Timing => {
-  const { milliseconds, name } = withKnownKeys("how a process runs", options, NODE_OPTIONS)
+  const { milliseconds, name } = withKnownKeys("the options of a node", options, NODE_OPTIONS)
   const refuse = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
   if (![undefined, true, false].includes(options.acceptDataLoss)) {
     throw refuse(`acceptDataLoss of ${name} is ${show(options.acceptDataLoss)}; give true or false`)
@@ -74,19 +90,23 @@ export const timingOf = (
   const process = processes.find((one) => one.name === name)?.process
   if (process === undefined) {
     throw refuse(
-      `the system ${system} has no process ${name}; there are: ${processes.map(({ name }) => name).join(", ")}`,
+      `the system ${system} has no process ${name}; expected one of: ${processes.map(({ name }) => name).join(", ")}`,
     )
   }
   if (network.order === "connections") {
-    throw refuse(`${system} is told when a connection closes, which the runtime does not offer`)
+    throw refuse(`${system} assumes notifications of closed connections, which the runtime does not provide`)
   }
   const kind = typeof detector === "object" ? detector.kind : detector
   if (kind !== undefined && kind !== "unreliable") {
-    throw refuse(`${system} relies on a detector that is ${kind}, and no real one is`)
+    throw refuse(
+      `${system} assumes a failure detector that is ${kind}, but the runtime can only provide an unreliable one`,
+    )
   }
   if (clock !== undefined) {
     if (typeof milliseconds !== "number" || !(milliseconds > 0)) {
-      throw refuse(`milliseconds of ${name} is ${show(milliseconds)}; say how long a tick of the clock of ${system} is`)
+      throw refuse(
+        `milliseconds of ${name} is ${show(milliseconds)}; give the length of a tick of the clock of ${system}`,
+      )
     }
     return {
       ticks: (time) => Math.floor(time / milliseconds),
@@ -98,7 +118,9 @@ export const timingOf = (
     ? withKnownKeys(`milliseconds of ${name}`, milliseconds as { readonly [timer: string]: Milliseconds }, timers)
     : Object.fromEntries(timers.map((timer) => [timer, milliseconds as Milliseconds]))
   const without = timers.find((timer) => !isTime(times[timer]))
-  if (without !== undefined) throw refuse(`say in milliseconds how long ${name} waits until its timer ${without} fires`)
+  if (without !== undefined) {
+    throw refuse(`the timer ${without} of ${name} has no valid duration; give one in the option milliseconds`)
+  }
   return {
     ticks: () => 0,
     wait: (timer) => {

@@ -1,32 +1,44 @@
 /**
- * Ports: all that a process asks of the world, each a service of Effect. Time is one that Effect has: its `Clock`, by which timers fire.
+ * The Effect services that a node needs. Timers use Effect's own `Clock`.
  *
  * @module
  */
 import { Context, Data, type Effect, type Scope } from "effect"
 
-/** A store did not read or write. Nothing that depends on it has left the process. */
+/**
+ * A store failed to open, read or write. No effect that depends on the write has left the process.
+ *
+ * @category Errors
+ */
 export class StoreFailed extends Data.TaggedError("StoreFailed")<{
   readonly doing: "open" | "read" | "write"
   readonly reason: string
   readonly cause?: unknown
 }> {
   override get message(): string {
-    return `the store does not ${this.doing}: ${this.reason}`
+    return `the store failed to ${this.doing}: ${this.reason}`
   }
 }
 
-/** A process cannot be reached where it should be. */
+/**
+ * A process cannot listen on its address.
+ *
+ * @category Errors
+ */
 export class ListenFailed extends Data.TaggedError("ListenFailed")<{
   readonly address: string
   readonly reason: string
 }> {
   override get message(): string {
-    return `nothing can listen on ${this.address}: ${this.reason}`
+    return `cannot listen on ${this.address}: ${this.reason}`
   }
 }
 
-/** A peer has sent something that the process does not understand. It has no effect. */
+/**
+ * A peer has sent malformed input, which was discarded.
+ *
+ * @category Errors
+ */
 export class Nonsense extends Data.TaggedError("Nonsense")<{
   readonly from: string
   readonly reason: string
@@ -36,24 +48,34 @@ export class Nonsense extends Data.TaggedError("Nonsense")<{
   }
 }
 
-/** Takes a text from a process, and completes when there is room for more. After a failure the peer may be disconnected. */
+/**
+ * Receives a text from a peer, and completes when there is room for more. After a failure the peer may be disconnected.
+ *
+ * @category Transport
+ */
 export type Receive = (from: string, text: string) => Effect.Effect<void, Nonsense>
 
-/** Answers the question of another process immediately, or not at all. */
+/**
+ * Answers a peer's question synchronously, or returns `undefined`.
+ *
+ * @category Transport
+ */
 export type AnswerPeer = (from: string, question: string) => string | undefined
 
 /**
- * Carries texts between processes. What two of them send each other over one connection arrives in order; a text may be lost, and its sender is
- * not told. Those who need more ask for it again.
+ * Carries texts between processes. Texts on one connection arrive in order. A text may be lost without notice; the
+ * runtime retransmits where the system needs that.
+ *
+ * @category Transport
  */
 export class Transport extends Context.Service<Transport, {
-  /** Lets others reach the process `name`, until the scope ends. */
+  /** Receives texts for the process `name`, until the scope closes. */
   readonly listen: (
     name: string,
     receive: Receive,
     answer?: AnswerPeer,
   ) => Effect.Effect<void, ListenFailed, Scope.Scope>
-  /** Sends at once, or not at all. */
+  /** Sends a text without waiting, or drops it. */
   readonly send: (from: string, to: string, text: string) => Effect.Effect<void>
   /**
    * Asks another process a question, and waits briefly for its answer. A process that starts asks its peers whether they
@@ -64,30 +86,45 @@ export class Transport extends Context.Service<Transport, {
   readonly messageBytes?: number
 }>()("touchstone/runtime/Transport") {}
 
-/** Changes of a store: a text for each key, or `null` where there is to be none. */
+/**
+ * A batch of changes: the new text for each key, or `null` to delete it.
+ *
+ * @category Storage
+ */
 export type Changes = ReadonlyMap<string, string | null>
 
-/** Keeps texts by their keys, over a crash of the process. */
+/**
+ * A key-value store that survives a crash of the process.
+ *
+ * @category Storage
+ */
 export class Store extends Context.Service<Store, {
-  /** All that is kept under keys that begin so, in the order of the keys. */
+  /** All entries whose key starts with the prefix, in key order. */
   readonly read: (prefix: string) => Effect.Effect<ReadonlyArray<readonly [key: string, text: string]>, StoreFailed>
   /**
-   * Makes all changes or none. They outlive the process; if they are `forced`, they and all before them are on the disk when this is over, and outlive
-   * the machine.
+   * Applies the changes atomically. They survive a crash of the process. If `forced`, they and all earlier changes are
+   * fsynced on return, and survive a power failure too.
    */
   readonly write: (changes: Changes, forced: boolean) => Effect.Effect<void, StoreFailed>
   /** Writes a consistent copy of the store to a new file, if this kind of store can. */
   readonly backup?: (file: string) => Effect.Effect<void, StoreFailed>
 }>()("touchstone/runtime/Store") {}
 
-/** The environment of a process: the application around it. Where it fails, it is asked again, a little later each time. */
+/**
+ * The application around a process. A call that fails is retried with backoff.
+ *
+ * @category Application
+ */
 export class Environment extends Context.Service<Environment, {
-  /** The inputs that it chooses when they are due. */
+  /** The inputs that the application supplies when they are due. */
   readonly inputs: ReadonlyArray<string>
-  /** Chooses the arguments of an input. */
+  /** Returns the arguments of an input. */
   readonly choose: (input: string, instance: string, state: unknown) => Effect.Effect<unknown, unknown>
-  /** Takes a reply. */
+  /** Receives a reply. */
   readonly reply: (instance: string, value: unknown) => Effect.Effect<void, unknown>
-  /** Is told the state of an instance after each step that changes it, and after a restart: when it is durable, and before the next one. */
+  /**
+   * Receives the state of an instance after each step that changes it, and after a restart: in order, once it is
+   * durable.
+   */
   readonly changed: (instance: string, state: unknown) => Effect.Effect<void, unknown>
 }>()("touchstone/runtime/Environment") {}

@@ -1,5 +1,5 @@
 /**
- * Steps for real: what a process does with an event, and what that asks of the machine on which it runs. No effect happens here.
+ * The effects of one step of a process, as data. This module performs none of them.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { effectsOf } from "../system/effects.ts"
 import type { Envelope } from "../system/network.ts"
 import type { AnyProcess, Fields, Next, SendReply } from "../system/process.ts"
 
-/** What a step comes to. */
+/** The outcome of a step. */
 export interface RealStep {
   readonly state: any
   readonly sent: ReadonlyArray<Envelope>
@@ -18,7 +18,7 @@ export interface RealStep {
   readonly replies: ReadonlyArray<SendReply>
   /** Whether it writes to the log of the process. */
   readonly isWritten: boolean
-  /** Whether it waits until that is on the disk: it has changed a durable field. */
+  /** Whether the write is fsynced, because a durable field has changed. */
   readonly isForced: boolean
 }
 
@@ -39,10 +39,10 @@ export const hasChanged = (fields: Fields, before: any, after: any): boolean =>
   Object.keys(fields).some((field) => !isSame(before[field], after[field]))
 
 /**
- * What a step of a process comes to.
+ * The outcome of a reaction.
  *
  * @param processes - all processes of the system, by name.
- * @throws UnknownProcess, and InvalidReaction, when its commands are not what it declares, or what others understand.
+ * @throws UnknownProcess or InvalidReaction, if a command is undeclared, or its receiver would not understand it.
  */
 export const realStep = (
   processes: ReadonlyMap<string, AnyProcess>,

@@ -1,5 +1,5 @@
 /**
- * A process of a system in a program of its own, without Effect: it reaches the others over TCP, and has its log in a folder.
+ * Runs a process without Effect, with TCP and a SQLite log.
  *
  * @module
  */
@@ -16,11 +16,15 @@ import { sqliteStore } from "./sqlite.ts"
 import { type TcpOptions, tcpTransport } from "./tcp.ts"
 import { SECURITY_OPTIONS } from "./tls.ts"
 
-/** How a process runs, where it is, and what its application does for it. */
+/**
+ * The options of {@link run}: those of the node and of TCP, and the application's callbacks.
+ *
+ * @category Nodes
+ */
 export interface RunOptions<N extends string = string, S = any, R = any>
   extends NodeOptions<N>, Application<S, R>, Omit<TcpOptions, "system">
 {
-  /** The folder of its log. */
+  /** The directory of the process's log. */
   readonly directory: string
 }
 
@@ -59,19 +63,25 @@ type Promised<F> = F extends (...args: infer A) => Effect.Effect<infer B, any> ?
 
 type Promising<N> = { readonly [name in keyof N]: Promised<N[name]> }
 
-/** A {@link ProcessNode} for programs without Effect. */
+/**
+ * A {@link ProcessNode} with promises, for programs without Effect.
+ *
+ * @category Nodes
+ */
 export interface RunningNode<S = any, R = any> extends Promising<Omit<ProcessNode<S, R>, "name" | "stopped">> {
   readonly name: string
-  /** Why it has stopped, when it has. */
+  /** Resolves with the reason when the node stops. */
   readonly stopped: Promise<NodeStopped>
-  /** Stops it. To the protocol that is a crash. */
+  /** Stops the node. To the protocol, that is a crash. */
   readonly close: () => Promise<void>
 }
 
 /**
- * Runs a process of a system: the same function that was checked. It goes on where it was when it stopped or crashed.
+ * Runs a process of a system, with the same handlers that were model-checked. After a stop or a crash, it recovers from
+ * its log.
  *
- * @returns a promise of the node, rejected with a StoreFailed, StoreMismatch, ListenFailed or InvalidDefinition.
+ * @returns a promise of the node. It rejects with StoreFailed, StoreMismatch, ListenFailed or InvalidDefinition.
+ * @category Nodes
  *
  * @example
  * ```ts
@@ -115,7 +125,10 @@ export const run = async <const L extends Processes, const N extends L[number]["
   system: RunnableSystem<L>,
   options: RunOptions<N, StateOf<ProcessNamed<L, N>>, ReplyOf<ProcessNamed<L, N>>>,
 ): Promise<RunningNode<StateOf<ProcessNamed<L, N>>, ReplyOf<ProcessNamed<L, N>>>> => {
-  const { directory, name } = withKnownKeys(`how ${options.name} runs`, options, [...NODE_OPTIONS, ...OTHER_OPTIONS])
+  const { directory, name } = withKnownKeys(`the options of ${options.name}`, options, [
+    ...NODE_OPTIONS,
+    ...OTHER_OPTIONS,
+  ])
   const own = NODE_OPTIONS.flatMap((option) => Object.hasOwn(options, option) ? [[option, options[option]]] : [])
   const scope = Scope.makeUnsafe()
   const within = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>) =>

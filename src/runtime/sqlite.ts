@@ -1,8 +1,8 @@
 /**
- * A store in SQLite, which comes with Node. With its write-ahead log, a write is there whole or not at all.
+ * A store in Node's built-in SQLite. Its write-ahead log makes each write atomic.
  *
- * After a write that is not forced, the text is with the operating system: it outlives the process, and is on the disk
- * with the next write that is forced, or earlier. That is what an `unforced` field of a process means.
+ * A write that is not forced reaches the operating system: it survives the process, and is on disk after the next
+ * forced write at the latest. This implements a process's `unforced` fields.
  *
  * @module
  */
@@ -32,14 +32,15 @@ const open = (file: string, acceptsLoss: boolean): readonly [Database, loss: str
 }
 
 /**
- * A store in a file, which is created where there is none, readable by its owner only. Beside it are the files `-wal`
- * and `-marker`.
+ * A store in a SQLite file. A missing file is created, readable only by its owner, with `-wal` and `-marker` files
+ * beside it.
  *
- * Building it fails with {@link StoreFailed} if the file is in use, another program's, or of another version; and if it
- * is damaged, missing or older than its marker says.
+ * Building the layer fails with {@link StoreFailed} if the file is in use, belongs to another program or has another
+ * version; and if it is damaged, missing or older than its marker says.
  *
  * @param options - with `acceptDataLoss`, a store that has lost data opens with what is left. If that is unreadable,
  *   its files are renamed and it starts empty. Give {@link start} the same option.
+ * @category Storage
  *
  * @example
  * ```ts

@@ -16,21 +16,28 @@ import { HEARTBEAT, writeGreeting } from "./tcp/handshake.ts"
 import { serve } from "./tcp/server.ts"
 import { exposureWarning, type SecurityOptions, tlsSettings } from "./tls.ts"
 
-/** Where processes are, how they authenticate, and their limits. */
+/**
+ * The addresses of processes, their authentication, and the limits of connections.
+ *
+ * @category Transport
+ */
 export interface TcpOptions extends SecurityOptions {
   /** The name of the system. Connections from processes of another one are rejected. */
   readonly system: string
   /** The address of each process: `host:port`. */
   readonly peers: { readonly [process: string]: string }
-  /** On which address of this machine to listen, at the port that `peers` says; 127.0.0.1 unless given. */
+  /** The local address to listen on, with the port from `peers`. Default: 127.0.0.1. */
   readonly listen?: string | undefined
-  /** The most bytes of a message; 1 MiB unless given. A peer that sends more is disconnected. */
+  /**
+   * The maximum size of a message, in bytes. An input that would send more is rejected, and a peer that sends more is
+   * disconnected. Use the same value on all processes. Default: 1 MiB.
+   */
   readonly messageBytes?: number | undefined
-  /** The most incoming connections at a time; 100 unless given. */
+  /** The maximum number of concurrent incoming connections. Default: 100. */
   readonly connections?: number | undefined
   /**
-   * After how many milliseconds a peer counts as unreachable, if it does not accept a connection or sends no heartbeat
-   * on one; 10,000 unless given, and at least 2,000.
+   * The milliseconds after which a peer counts as unreachable, if it accepts no connection or sends no heartbeat. At
+   * least 2,000. Default: 10,000.
    */
   readonly peerTimeout?: number | undefined
 }
@@ -47,9 +54,10 @@ const addressOf = (process: string, address: string): Address => {
 }
 
 /**
- * A network of TCP. What is sent to a process that cannot be reached is lost, and a warning is logged.
+ * A TCP transport. A message to an unreachable process is dropped, and a warning is logged.
  *
- * @throws InvalidDefinition when an address, the secret or the certificates are invalid.
+ * @throws InvalidDefinition if an address, the secret or the certificates are invalid.
+ * @category Transport
  *
  * @example
  * ```ts
@@ -85,7 +93,7 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
     if (exposure !== undefined) yield* Effect.logWarning(`${name} ${exposure}`)
     const port = addresses.get(name)?.port
     if (port === undefined) {
-      return yield* new ListenFailed({ address: name, reason: "its peers do not have its own address" })
+      return yield* new ListenFailed({ address: name, reason: "peers has no address for this process" })
     }
     const accepted = { peers: [...addresses.keys()], tls, messageBytes, connections }
     yield* serve({ system, name, address: { host, port }, ...accepted, receive, answer })

@@ -13,7 +13,11 @@ import { BlockList, isIP } from "node:net"
 import { type ConnectionOptions, createSecureContext, type TlsOptions, type TLSSocket } from "node:tls"
 import { InvalidDefinition } from "../model/errors.ts"
 
-/** The PEM texts (not the file names) for mutual TLS. */
+/**
+ * The PEM texts (not the file names) for mutual TLS.
+ *
+ * @category Transport
+ */
 export interface Certificates {
   /** This machine's certificate chain. It must be valid for the host name or IP address by which its peers reach it. */
   readonly cert: string | Buffer
@@ -26,6 +30,8 @@ export interface Certificates {
 /**
  * How connections are authenticated and encrypted. Give at most one option. Without any, the environment variable
  * `TOUCHSTONE_SECRET` or `TOUCHSTONE_SECRET_FILE` applies; without those, connections are plain TCP.
+ *
+ * @category Transport
  */
 export interface SecurityOptions {
   /** A secret that all peers share, of at least 16 characters. Generate it: `openssl rand -hex 32`. */

@@ -6,26 +6,30 @@
 import { Data, type Deferred } from "effect"
 import type { InvalidDefinition } from "../model/errors.ts"
 
-/** A process does not answer an input: it ignores it now, or the instance has ended. */
+/**
+ * A `request` will get no reply: the process ignores the input in its current state, or the instance has ended.
+ *
+ * @category Errors
+ */
 export class InputIgnored extends Data.TaggedError("InputIgnored")<{
   readonly node: string
   readonly input: string
   readonly instance: string
 }> {
   override get message(): string {
-    return `${this.node} does not answer the input ${this.input} in ${this.instance}: it ignores it now, or has ended`
+    return `${this.node} will not reply to the input ${this.input} in ${this.instance}: it ignores the input in its current state, or the instance has ended`
   }
 }
 
-/** Somebody who waits for the reply to an input. */
+/** A caller that waits for the reply to an input. */
 export interface Waiter {
   readonly input: string
-  /** Which request it is, where the process tells several apart. */
+  /** The label of the request, if the process labels its replies. */
   readonly request: unknown
   readonly done: Deferred.Deferred<any, InputIgnored | InvalidDefinition>
 }
 
-/** Those who wait for replies, in the order in which they have asked. */
+/** The waiting callers, in order of arrival. */
 export class Waiters {
   readonly #of = new Map<string, ReadonlyArray<Waiter>>()
 
@@ -33,7 +37,7 @@ export class Waiters {
     this.#of.set(instance, [...this.#of.get(instance) ?? [], waiter])
   }
 
-  /** Removes those whom something concerns, and gives them. */
+  /** Removes and returns the matching waiters. */
   take(instance: string, concerns: (waiter: Waiter) => boolean = () => true): ReadonlyArray<Waiter> {
     const { false: left = [], true: taken = [] } = Object.groupBy(
       this.#of.get(instance) ?? [],
@@ -44,7 +48,7 @@ export class Waiters {
     return taken
   }
 
-  /** Whom a reply answers: the one whose request it names, or the one who has waited longest. */
+  /** The waiter that a reply answers: the one with its label, or else the oldest. */
   answered(instance: string, request?: string | number): Waiter | undefined {
     const first = this.#of.get(instance)?.find((waiter) => request === undefined || waiter.request === request)
     return this.take(instance, (waiter) => waiter === first)[0]

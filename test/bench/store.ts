@@ -4,7 +4,8 @@
  * Both have servers of the same number, each a process that writes to the same disk, and clients in this process that write one value after the other. They take turns, since a
  * machine may have other things to do.
  *
- * `npm run bench:store growth [WRITES]` measures instead whether the cost of a write grows with the store: see `store-growth.ts`.
+ * `npm run bench:store growth [WRITES] [memory]` measures instead whether the cost of a write grows with the store:
+ * see `store-growth.ts`.
  *
  * @module
  */
@@ -16,7 +17,7 @@ import { etcdCluster } from "../conformance/servers/etcd.ts"
 import { growth } from "./store-growth.ts"
 
 if (process.argv[2] === "growth") {
-  await growth(Number(process.argv[3] ?? 20_000))
+  await growth(Number(process.argv[3] ?? 20_000), process.argv[4] === "memory")
   process.exit()
 }
 

@@ -7,9 +7,14 @@ import { entriesAfter, type State } from "./state.ts"
 
 type Log = Pick<State, "log" | "snapshot">
 
+/** Logs are immutable, and one step needs the configuration many times, so each log is searched once. */
+const latest = new WeakMap<Log["log"], ReadonlyArray<string> | null>()
+
 /** The latest configuration in a log. It takes effect when it is appended, not when it is committed. */
-export const membersOf = ({ log, snapshot }: Log): ReadonlyArray<string> =>
-  log.findLast(({ members }) => members !== null)?.members ?? snapshot.members
+export const membersOf = ({ log, snapshot }: Log): ReadonlyArray<string> => {
+  if (!latest.has(log)) latest.set(log, log.findLast(({ members }) => members !== null)?.members ?? null)
+  return latest.get(log) ?? snapshot.members
+}
 
 /** The latest configuration that a server knows to be committed. */
 export const committedMembers = (state: State): ReadonlyArray<string> =>

@@ -68,7 +68,7 @@ export const setAside = (file: string): string => {
   return aside
 }
 
-/** An open store. One process has it alone, until it ends, however it ends. */
+/** An open store. It is locked by one process until that process exits. */
 export class Database {
   /** What was lost, where that was accepted. */
   readonly loss: string | undefined

@@ -66,7 +66,7 @@ const converse = Effect.fnUntraced(function*(
   if (first === undefined) return {}
   const greeting = readGreeting(first)
   if (greeting?.system !== system || greeting.to !== name || !peers.includes(greeting.from)) {
-    return yield* reject(`${show(first)} is no greeting to ${name} of ${system}`)
+    return yield* reject(`${show(first)} is not a greeting to ${name} of ${system}`)
   }
   from = greeting.from
   if (greeting.question !== undefined) {
@@ -139,7 +139,7 @@ export const serve = Effect.fnUntraced(function*(
   // Connections in the middle of a handshake have no fiber that would close them.
   const open = new Set<Socket>()
   server.on("connection", (socket: Socket) => void open.add(socket.on("close", () => open.delete(socket))))
-  server.on("drop", () => warn(`it has ${connections} already (connections)`))
+  server.on("drop", () => warn(`it has reached its limit of ${connections} (connections)`))
   server.maxConnections = connections
   const listening = Effect.callback<void, ListenFailed>((resume) => {
     const fail = ({ message }: Error) =>

@@ -135,7 +135,7 @@ describe("a stranger changes nothing, and both sides log why", () => {
       "does not match certificate's altnames",
       "TLS handshake",
     ],
-    ["another system", { system: "other" }, {}, "is no greeting to b of notes", "is no greeting to b of notes"],
+    ["another system", { system: "other" }, {}, "is not a greeting to b of notes", "is not a greeting to b of notes"],
   ])("%s", (_, ofA, ofB, saidByA, saidByB) =>
     onLoopback(({ log, node, say }) =>
       Effect.gen(function*() {

@@ -157,7 +157,7 @@ describe("a process that runs", () => {
       const p1 = yield* run("p1", { inputs: { vote } })
       yield* coordinator.begin("t1")
       const stopped = yield* Effect.flip(p1.stopped)
-      expect(stopped.message).toBe("p1 has stopped: StoreFailed: the store does not write: database or disk is full")
+      expect(stopped.message).toBe("p1 has stopped: StoreFailed: the store failed to write: database or disk is full")
       expect(yield* Effect.flip(p1.begin("t2"))).toBe(stopped)
       expect(kept.get("p1")?.get("state/t1/vote")).toBe("\"none\"")
       isFull = false
@@ -195,7 +195,7 @@ describe("a process that runs", () => {
       log.layer,
     ))
     expect(states).toMatchObject([{ committed: false }, { committed: false }])
-    expect(log.lines).toEqual(["coordinator has stopped: StoreFailed: the store does not write: the disk is full"])
+    expect(log.lines).toEqual(["coordinator has stopped: StoreFailed: the store failed to write: the disk is full"])
   })
 })
 
@@ -386,14 +386,14 @@ describe("an application", () => {
       return [early, wrong, outside, rude, twice, over, none, undue].map(({ message }) => message)
     }))
     expect(said).toEqual([
-      "desk has no instance main; begin it, unless it has ended",
-      "desk has no input aks with {}; there are: ask, say",
-      "desk has no input ask with {\"request\":4}; give, say, {\"request\":1}",
-      "desk cannot take the input say with {\"word\":\"now\"}: Error: how rude",
-      "desk does not answer the input ask in main: it ignores it now, or has ended",
-      "desk does not answer the input ask in main: it ignores it now, or has ended",
-      "the system office has no process desks; there are: desk",
-      "no input ask of desk is ever due; there are: none",
+      "desk has no instance main; call begin first, unless it has ended",
+      "desk has no input aks with {}; expected one of: ask, say",
+      "desk has no input ask with {\"request\":4}; valid arguments are, for example, {\"request\":1}",
+      "desk threw on the input say with {\"word\":\"now\"}: Error: how rude",
+      "desk will not reply to the input ask in main: it ignores the input in its current state, or the instance has ended",
+      "desk will not reply to the input ask in main: it ignores the input in its current state, or the instance has ended",
+      "the system office has no process desks; expected one of: desk",
+      "desk has no due input ask; expected one of: none",
     ])
   })
 
@@ -455,7 +455,7 @@ describe("an application", () => {
     expect(said).toEqual([
       { _tag: "WriteOk" },
       { _tag: "ReadOk", value: "as I like" },
-      "c1 has no input ask with {\"operation\":{\"_tag\":\"Increment\"}}; give, say, {\"operation\":{\"_tag\":\"Write\",\"value\":1}}",
+      "c1 has no input ask with {\"operation\":{\"_tag\":\"Increment\"}}; valid arguments are, for example, {\"operation\":{\"_tag\":\"Write\",\"value\":1}}",
     ])
     // The model has only the sample, and takes the others from the trace.
     expect(judgeTrace(cluster.model(), traces)).toMatchObject({ verdict: { verdict: "consistent" } })

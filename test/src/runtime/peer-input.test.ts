@@ -84,7 +84,7 @@ describe.each(networks)("on a network with loss $loss, a node goes on", (network
       [true, false].map((throws, n) => frame({ _tag: "Later", throws }, n + 1)),
     )
     expect(state).toMatchObject({ count: 1 })
-    expect(logged).toEqual([expect.stringContaining("node has dropped a message of peer")])
+    expect(logged).toEqual([expect.stringContaining("node dropped a message from peer")])
   })
 
   it("after a message that makes its Schema throw, and values of any depth", async () => {

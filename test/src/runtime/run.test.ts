@@ -20,9 +20,9 @@ it("a process that cannot run says why, and leaves nothing behind", async () => 
     run(transfer, { ...options, ...changed }).then(() => "it runs", ({ message }: Error) => message)
   const p1 = await run(transfer, options)
   expect(await refusal({})).toContain("is used by another process")
-  expect(await refusal({ directory: join(folder, "other") })).toContain(`nothing can listen on 127.0.0.1:${one}: `)
+  expect(await refusal({ directory: join(folder, "other") })).toContain(`cannot listen on 127.0.0.1:${one}: `)
   writeFileSync(join(folder, "file"), "")
-  expect(await refusal({ directory: join(folder, "file") })).toContain("the store does not open: ")
+  expect(await refusal({ directory: join(folder, "file") })).toContain("the store failed to open: ")
   expect(await refusal({ name: "p2", peers: { ...peers, p2: "nowhere" } })).toBe(
     "the address of p2 is \"nowhere\"; give host:port",
   )
@@ -30,7 +30,7 @@ it("a process that cannot run says why, and leaves nothing behind", async () => 
     "unknown key coordinater in milliseconds of p2; expected one of: coordinator",
   )
   expect(await refusal({ name: "p2", millisecond: 1 } as object)).toContain(
-    "unknown key millisecond in how p2 runs; expected one of: name, ",
+    "unknown key millisecond in the options of p2; expected one of: name, ",
   )
   await p1.close()
   expect((await p1.stopped).message).toBe("p1 has stopped: it was closed")
@@ -42,7 +42,9 @@ it("a process that cannot run says why, and leaves nothing behind", async () => 
 
 it("a system that assumes what no machine keeps does not run", async () => {
   const lock = queueLock({ clients: 2, entries: 1, network: connections() })
-  await expect(run(lock, { ...options, name: "c1", peers: {} })).rejects.toThrow("is told when a connection closes")
+  await expect(run(lock, { ...options, name: "c1", peers: {} })).rejects.toThrow(
+    "assumes notifications of closed connections",
+  )
 })
 
 it("a misspelt name in peers is rejected; a table with more or with fewer names is not", async () => {

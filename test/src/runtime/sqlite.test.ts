@@ -44,7 +44,7 @@ describe("a store in SQLite", () => {
   it("is opened by one process at a time", () => {
     const file = join(folder, "used.sqlite")
     expect(using(file, () => Effect.sync(() => refusal(file)))).toBe(
-      `the store does not open: ${file} is used by another process`,
+      `the store failed to open: ${file} is used by another process`,
     )
   })
 
@@ -55,15 +55,15 @@ describe("a store in SQLite", () => {
       string,
     ]
     writeFileSync(text, "This is no database, but a text that somebody has written.".repeat(20))
-    expect(refusal(text)).toContain(`the store does not open: ${text} is damaged: file is not a database`)
+    expect(refusal(text)).toContain(`the store failed to open: ${text} is damaged: file is not a database`)
     const other = new DatabaseSync(foreign)
     other.exec("CREATE TABLE users (name TEXT)")
     other.close()
-    expect(refusal(foreign)).toBe(`the store does not open: ${foreign} belongs to another program`)
+    expect(refusal(foreign)).toBe(`the store failed to open: ${foreign} belongs to another program`)
     using(later, ({ write }) => write(new Map([["a", "1"]]), true))
     const next = new DatabaseSync(later)
     next.exec("PRAGMA user_version = 2")
     next.close()
-    expect(refusal(later)).toBe(`the store does not open: ${later} has version 2, and this program reads version 1`)
+    expect(refusal(later)).toBe(`the store failed to open: ${later} has version 2, and this program reads version 1`)
   })
 })
