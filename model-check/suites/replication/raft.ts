@@ -97,7 +97,7 @@ export const raftSuite: Suite = suite({
     holds("4-terms", { ...base, terms: 4 }, Raft, 89221, 426793, 13),
     holds("changes", changing, Raft, 163060, 1068082, 17),
     holds("fifth-server", { ...fifth, entries: 2, terms: 2 }, Raft, 122337, 1052017, 15),
-    { ...holds("fifth-server-3-terms", { ...fifth, entries: 2 }, Raft, 1549401, 13811209, 17), long: true },
+    { ...holds("fifth-server-3-terms", { ...fifth, entries: 2 }, Raft, 1667481, 14945593, 17), long: true },
     holds("rival-changes", four, rivalChanges, 28160, 266378, 19),
     without("two-votes", "oneVote", base, "electionSafety", 2),
     without("any-log-wins", "upToDate", base, "leaderCompleteness", 5),
