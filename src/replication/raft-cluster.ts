@@ -58,7 +58,8 @@
  * refine that model, as long as there are no membership changes or snapshots.
  *
  * **Assumptions.** Term, vote and log survive a crash. Messages are not forged. A server that loses its disk rejoins
- * under a new name. A client has one request outstanding. Safety needs no clocks, except with a lease.
+ * under a new name. A client has one request outstanding. `maxSessions` never changes during the life of a cluster.
+ * Safety needs no clocks, except with a lease.
  *
  * **Reads** go through the log by default. With `reads`, the leader has a majority confirm its leadership and answers
  * from its state machine, without a write. With a `lease`, it skips that round for a while, which assumes bounded clock
