@@ -138,13 +138,10 @@ const signatureOf = (node: ts.Node, type: string | undefined): string => {
 /**
  * Reads the entry points of `typedoc.json`.
  *
- * @param options - overrides its options.
- * @throws if an export has no doc comment, or a `{@link}` has no target.
+ * @param onProblem - called if an export has no doc comment, or a link has no target. TypeDoc prints the details.
  */
-export const readApi = async (
-  options: Parameters<typeof Application.bootstrap>[0] = {},
-): Promise<ReadonlyArray<ApiModule>> => {
-  const application = await Application.bootstrap(options)
+export const readApi = async (onProblem: (problem: string) => void): Promise<ReadonlyArray<ApiModule>> => {
+  const application = await Application.bootstrap()
   const declarations = new Map<Reflection, ReadonlyArray<ts.Declaration>>()
   application.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
     declarations.set(reflection, context.getSymbolFromReflection(reflection)?.declarations ?? [])
@@ -167,10 +164,9 @@ export const readApi = async (
   const project = await application.convert()
   const { logger } = application
   logger.resetWarnings()
-  if (project !== undefined) application.validate(project)
-  if (project === undefined || logger.hasErrors() || logger.hasWarnings()) {
-    throw new Error("the doc comments have errors; see TypeDoc's messages above")
-  }
+  if (project === undefined) throw new Error("TypeDoc could not read the entry points; see its messages above")
+  application.validate(project)
+  if (logger.hasErrors() || logger.hasWarnings()) onProblem("the doc comments have errors; see TypeDoc's messages above")
 
   const member = (reflection: DeclarationReflection) => {
     const { id, kind, name, type } = reflection

@@ -11,6 +11,7 @@ import { dirname, join } from "node:path"
 import { parseArgs } from "node:util"
 import { isAsExpected } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
+import { readApi } from "./api-model.ts"
 import { apiReference } from "./api-pages.ts"
 import { assets } from "./assets.ts"
 import { comparisonPage } from "./balancer-comparison.ts"
@@ -54,7 +55,8 @@ for (const subject of all.filter(({ name }) => isWhole || wanted.includes(name))
 }
 if (process.stderr.isTTY) process.stderr.write("\r\x1b[K")
 
-const api = apiReference(isWhole ? await (await import("./api-model.ts")).readApi() : [])
+const problems: Array<string> = []
+const api = apiReference(isWhole ? await readApi((problem) => problems.push(problem)) : [])
 const links = linksOf(all, api.urls)
 const specifications = subjects.map((subject) => specificationPage(subject, links))
 const pages = [
@@ -86,14 +88,14 @@ for (const [path, text] of files) {
 }
 
 const outcomes = subjects.flatMap(({ checked }) => checked.map(({ outcome }) => outcome))
-const problems = [
+problems.push(
   ...outcomes.filter((outcome) => !isAsExpected(outcome)).map((one) =>
     `not as expected: ${one.suite}/${one.configuration}`
   ),
   ...specifications.filter(({ path }) => Buffer.byteLength(files.get(path)!) > MOST_BYTES)
     .map(({ path }) => `${path} is larger than ${MOST_BYTES} bytes; shorten its stories, or remove one`),
   ...isWhole ? deadLinks(files) : [],
-]
+)
 for (const problem of problems) console.error(problem)
 console.log(`${pages.length} pages in ${SITE}; ${outcomes.length} configurations checked`)
 process.exitCode = problems.length === 0 ? 0 : 1
