@@ -166,7 +166,9 @@ export const readApi = async (onProblem: (problem: string) => void): Promise<Rea
   logger.resetWarnings()
   if (project === undefined) throw new Error("TypeDoc could not read the entry points; see its messages above")
   application.validate(project)
-  if (logger.hasErrors() || logger.hasWarnings()) onProblem("the doc comments have errors; see TypeDoc's messages above")
+  if (logger.hasErrors() || logger.hasWarnings()) {
+    onProblem("the doc comments have errors; see TypeDoc's messages above")
+  }
 
   const member = (reflection: DeclarationReflection) => {
     const { id, kind, name, type } = reflection

@@ -17,9 +17,15 @@ export const extentWith = (
 ): Extent =>
   extentOf({ configurations }, new Map(checked.map(({ outcome }) => [outcome.configuration, outcome.report])))
 
+/** A configuration with more constants is identified by its name. */
+const MOST_CONSTANTS = 4
+
 /** `1,576,277 states (participants=3)`. */
-export const exploredWords = ({ constants, distinct }: NonNullable<Extent["largest"]>): string =>
-  `${counted(distinct, "state")}${Object.keys(constants).length === 0 ? "" : ` (${escaped(showConstants(constants))})`}`
+export const exploredWords = ({ constants, distinct, name }: NonNullable<Extent["largest"]>): string => {
+  const { length } = Object.keys(constants)
+  const which = length > MOST_CONSTANTS ? `<code>${escaped(name)}</code>` : escaped(showConstants(constants))
+  return `${counted(distinct, "state")}${length === 0 ? "" : ` (${which})`}`
+}
 
 /** `in 2 configurations`. */
 export const fuzzedWords = (fuzzed: Extent["fuzzed"]): string => `in ${counted(fuzzed.length, "configuration")}`

@@ -10,7 +10,10 @@ export type FailureKind = NonNullable<ToldConfiguration["kind"]>
 
 /** The label and the explanation of each kind, the most relevant to a user of the protocol first. */
 export const FAILURE_KINDS: { readonly [kind in FailureKind]: { readonly label: string; readonly about: string } } = {
-  limitation: { label: "Limitation", about: "The protocol behaves this way even when it is implemented correctly." },
+  limitation: {
+    label: "Limitation",
+    about: "The correct protocol behaves this way, by design or when one of its assumptions does not hold.",
+  },
   flawed: { label: "Flawed variant", about: "A design or a setting that omits a necessary rule." },
   seeded: {
     label: "Seeded bug",

@@ -13,6 +13,11 @@ import { type Page, rootOf } from "./site-page.ts"
 /** The page of a repository file that a guide links to. Undefined if it has none, as a directory does not. */
 export type PageOfFile = (file: string) => string | undefined
 
+const FRONT_MATTER = /^---\n[^]*?\n---\n/
+
+/** The sections of these guides rank below those that are written for users. */
+const MINOR = new Set(["CHANGELOG.md", "CONTRIBUTING.md", "docs/engine.md"])
+
 /** The page of a guide. Each section is a search entry of its own. */
 export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pageOfFile: PageOfFile): Page => {
   const path = guidePath(file)
@@ -35,7 +40,7 @@ export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pa
       if (page === undefined) return text
       return `<a href="${rootOf(path)}${page}${anchor && page.startsWith("guides/") ? `#${anchor}` : ""}">${text}</a>`
     },
-  })(markdown)
+  })(markdown.replace(FRONT_MATTER, ""))
   const texts = body.split(/<h\d id=.*?<\/h\d>/s).slice(1).map(textOf)
   const search = headings.map(({ depth, id, title }, index): SearchEntry =>
     depth === 1
@@ -48,7 +53,7 @@ export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pa
         text: texts[index]!,
       }
       : {
-        kind: file === "CHANGELOG.md" ? "detail" : "section",
+        kind: MINOR.has(file) ? "detail" : "section",
         title,
         context: label,
         url: `${path}#${id}`,

@@ -31,6 +31,9 @@ const KINDS = [
   "specifications/balance-round-robin-source.html",
 ]
 
+/** Between them, these use every colour. */
+const DARK_TOO = new Set(["index.html", "explore.html", "specifications/balance-round-robin.html"])
+
 const problems: Array<string> = []
 await inBrowser(async ({ open, resize, showAs, until, value }) => {
   const pages = globSync(["guides/*.html", "specifications/*.html"]).filter((page) => !page.endsWith("-source.html"))
@@ -44,8 +47,9 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
     }
     if (KINDS.includes(page)) {
       await value(`${axe}; 0`)
-      // Only the contrast depends on the colour scheme.
-      for (const [scheme, options] of [["dark", `{ runOnly: ["color-contrast"] }`], ["light", "{}"]] as const) {
+      for (const scheme of DARK_TOO.has(page) ? ["dark", "light"] as const : ["light"] as const) {
+        // Only the contrast depends on the colour scheme.
+        const options = scheme === "dark" ? `{ runOnly: ["color-contrast"] }` : "{}"
         await showAs(scheme)
         const { violations } = await value(`axe.run({ resultTypes: ["violations"], ...${options} })`)
         for (const { help, nodes } of violations) problems.push(`${page}, ${scheme}: ${help}: ${nodes[0].html}`)

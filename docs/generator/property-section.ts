@@ -59,7 +59,10 @@ const proofMarkup = ({ name, proof }: Subject): string => {
   const { notCovered, scope, statements, trusted } = proof
   const lemmas = statements.filter(({ kind }) => kind === "lemma")
   return `<h3 id="proof">Proof for any size</h3>
-${[scope, trusted, notCovered].map((text) => `<p>${escaped(text)}</p>`).join("\n")}
+<dl>${
+    Object.entries({ Proved: scope, Trusted: trusted, "Not covered": notCovered })
+      .map(([term, text]) => `<dt>${term}</dt><dd>${escaped(text)}</dd>`).join("\n")
+  }</dl>
 <p>Rerun the <a href="../guides/proofs.html">proof</a> with <code>npx touchstone prove ${name}</code>.</p>
 ${
     lemmas.length === 0 ? "" : folded(
@@ -88,7 +91,7 @@ export const propertySection = (subject: Subject, links: Links): string => {
   )
   const proved = new Map(proof?.statements.filter(({ kind }) => kind !== "lemma").map((one) => [one.name, one]))
 
-  // The top of the page has the constants of the largest configuration.
+  // The top of the page names the largest configuration.
   const overall = extentWith(subject).largest
 
   const entry = (name: string): string => {

@@ -6,7 +6,7 @@
 import { differences, isAsExpected, type Outcome, showConstants } from "../../model-check/index.ts"
 import { escaped } from "../../model-check/report/markup.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/assumption.ts"
-import { exploredWords, extentWith } from "./evidence.ts"
+import { extentWith } from "./evidence.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { count, counted, folded, inline, tableMarkup } from "./markup.ts"
 import { changeOf } from "./story.ts"
@@ -49,7 +49,9 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
   return [
     largest === undefined ?
       "" :
-      `<p>The largest configuration explored exhaustively is ${code(largest.name)}, with ${exploredWords(largest)}${
+      `<p>The largest configuration explored exhaustively is ${code(largest.name)}, with ${
+        counted(largest.distinct, "state")
+      }${Object.keys(largest.constants).length === 0 ? "" : ` (${escaped(showConstants(largest.constants))})`}${
         largest.isPinned ? "; it was not rerun for this build of the site" : ""
       }.</p>`,
     rows.length <= MOST_ROWS ? table : folded(`${rows.length} configurations explored exhaustively`, "", table),

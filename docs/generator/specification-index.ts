@@ -96,12 +96,12 @@ const symptomMarkup = ({ heading, id, stories }: ReturnType<typeof symptomsOf>[n
   return `<section><h3 id="${id}">${escaped(heading)}</h3>${lines.join("")}</section>`
 }
 
-const lineOf = ({ files, name, suite }: Subject): string =>
-  suite?.page?.surprise ?? PROBLEMS[name] ?? suite?.description.concat(".") ??
-    files[0]?.prose.split(/(?<=[.:])\s/)[0]?.replace(/:$/, ".").replaceAll(
-      /\{@link (?:[\w/]+!)?(\w+)[^}]*\}/g,
-      "`$1`",
-    ) ?? ""
+const lineOf = ({ files, name, suite }: Subject): string => {
+  const written = suite?.page?.surprise ?? PROBLEMS[name] ?? suite?.description.concat(".")
+  if (written !== undefined) return textOf(inline(written))
+  const [paragraph = ""] = files[0]?.prose.replaceAll(/\{@link (?:[\w/]+!)?(\w+)[^}]*\}/g, "$1").split("\n\n") ?? []
+  return textOf(inline(paragraph)).split(/(?<=\.)\s/)[0]!
+}
 
 /** The index. */
 export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
@@ -109,9 +109,9 @@ export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
   const wrong = outcomes.filter((outcome) => !isAsExpected(outcome)).length
   const [groups, symptoms] = [grouped(subjects), symptomsOf(subjects)]
   const item = (subject: Subject): string =>
-    `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${
-      escaped(textOf(inline(lineOf(subject))))
-    }<small>${evidenceLine(subject)}</small></span></li>`
+    `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${escaped(lineOf(subject))}<small>${
+      evidenceLine(subject)
+    }</small></span></li>`
   return {
     path: PATH,
     title: "Specifications",

@@ -26,7 +26,7 @@ import { type Checked, inWords, linked, type Links, type Subject } from "./subje
 /** A result with its trace. */
 type Traced = PropertyResult & { readonly trace: Trace }
 
-/** The result whose trace is told: of the property that is named, or of the violated one. */
+/** The result whose trace is shown: that of the named property, or else the violated one. */
 const tracedOf = ({ configuration, report, suite }: Outcome, property?: string): Traced => {
   const result = report.properties.find(({ name, verdict }) =>
     property === undefined ? verdict === "violated" : name === property
@@ -48,11 +48,11 @@ const wayTo = (
   const made = model?.(constants)
   const good = typeof reaches === "function" ? variables({}).reachable(reaches) : made?.properties[reaches]
   if (made === undefined || good === undefined) {
-    throw new Error(`the good case of ${name} names an unknown configuration or property`)
+    throw new Error(`the normal case of ${name} names an unknown configuration or property`)
   }
   const sought = made.withProperties?.({ good }) ?? { ...made, properties: { good } }
   const [result] = Effect.runSync(check(sought)).properties
-  if (result?.trace === undefined) throw new Error(`the good case of ${name} is never reached`)
+  if (result?.trace === undefined) throw new Error(`the normal case of ${name} is never reached`)
   return [sought, result as Traced]
 }
 
@@ -84,7 +84,7 @@ const fragmentOf = (model: Model<any>, trace: Trace): string => {
   }
 }
 
-/** The good case of a protocol, if its page has one. */
+/** The diagram of a protocol's normal case, if its page has one. */
 export const goodCase = (subject: Subject): string => {
   const { suite } = subject
   const { good, looks = {} } = suite?.page ?? {}
@@ -109,12 +109,12 @@ ${traceMarkup(diagram)}
   }</ul></figure>`
 }
 
-/** How the code of a variant differs, and what is said of that: by the function that makes its model, or by its row in the suite. */
+/** The code of a variant, with its comment: the function that makes its model, or its row in the suite. */
 export const changeOf = ({ suiteFile }: Subject, { model, outcome }: Checked) =>
   suiteFile?.functions.find(({ name }) => name === model.name) ??
     suiteFile?.rows.find(({ name }) => name === outcome.configuration)
 
-/** A story in general terms, for a suite that tells none: the comment at its row is its headline. */
+/** A generic story, for a suite without a page. The comment at the configuration's row is its headline. */
 const general = (subject: Subject, checked: Checked): Story => {
   const { configuration } = checked.outcome
   const said = changeOf(subject, checked)?.prose.split(/(?<=\.)\s/)[0] ?? ""
@@ -128,7 +128,7 @@ const general = (subject: Subject, checked: Checked): Story => {
   }
 }
 
-/** A story, folded unless it is the first. */
+/** A story as a collapsible section. */
 export const storyMarkup = (subject: Subject, checked: Checked, links: Links, isOpen: boolean): string => {
   const { outcome } = checked
   const { configuration, model, suite } = outcome
@@ -151,7 +151,7 @@ export const storyMarkup = (subject: Subject, checked: Checked, links: Links, is
       : [`<p>${escaped(forever.replace(/^then (.)/, (_, first: string) => first.toUpperCase()))}.</p>`],
     ...story.rule === undefined ? [] : [`<p><b>Broken rule:</b> ${said(story.rule)}</p>`],
     ...story.helps === undefined ? [] : [`<p><b>Mitigation:</b> ${said(story.helps)}</p>`],
-    `<p class="quiet">${FAILURE_KINDS[kind].about}</p>`,
+    `<p class="quiet">${FAILURE_KINDS[kind].label}. ${FAILURE_KINDS[kind].about}</p>`,
   ]
   const explorer = `../explore.html?${suite}/${configuration}${fragmentOf(model, trace)}`
   return folded(

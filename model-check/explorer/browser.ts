@@ -58,7 +58,7 @@ const below = ({ changes, says, sentence, violates }: StepInWords, violated: Rea
   element(
     "small",
     {},
-    ...lines(sentence === undefined ? changes : [says]),
+    ...lines(sentence === undefined ? changes : sentence === `${says}.` ? [] : [says]),
     ...violates.filter((name) => !violated.has(name)).map((name) =>
       element("div", { class: "bad" }, `violates ${name}`)
     ),

@@ -14,6 +14,7 @@ main > header { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center 
 h1 { font-size: 1.35rem; line-height: 1.2; margin: 0 auto 0 0 } h2 { font-size: 1rem; margin: 1.25rem 0 .5rem } h3 { font-size: .9rem; margin: 1rem 0 .5rem }
 #parts { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0 2rem }
 @media (min-width: 60rem) { #parts { grid-template-columns: minmax(0, 10fr) minmax(0, 6fr) minmax(0, 13fr) } #happened { order: -1 } #way { max-height: 75vh; overflow: auto } }
+@media (min-width: 88rem) { #parts { grid-template-columns: minmax(31.5rem, 10fr) minmax(0, 6fr) minmax(0, 13fr) } }
 #way .trace { overflow: clip } #way .trace > svg { position: sticky; top: 0; z-index: 1; background: var(--stone) }
 ul { list-style: none; margin: 0; padding: 0 }
 button, input, select { font: inherit; color: inherit; background: var(--ground); border: 1px solid var(--line); border-radius: 6px; padding: .35rem .75rem }

@@ -68,8 +68,8 @@ interface Label {
 /** In pixels: the narrowest rail on which labels are shown, the lowest row, and the width and height of a character. */
 const [LABELLED_RAIL, LOWEST_ROW, LABEL_CHARACTER, LABEL_HEIGHT] = [210, 44, 7, 14]
 
-/** Where along its arrow a label may stand if the preferred place is taken. */
-const OTHER_PLACES = [0.5, 0.7, 0.3, 0.85, 1]
+/** The places along its arrow where a label may stand, the best first. */
+const LABEL_PLACES = [0.5, 0.7, 0.3, 0.85, 1]
 
 /**
  * Places the labels greedily so that none overlaps another at the narrowest width. Delivered messages go first, and a
@@ -85,14 +85,13 @@ const labelsOf = (diagram: SpaceTime): ReadonlyArray<Label> => {
   const labelled = new Set<string>()
   const rank = ({ how }: Message): number => ["arrives", "lost", "underway"].indexOf(how)
   for (const message of diagram.messages.toSorted((one, other) => rank(one) - rank(other))) {
-    const { from, how, label, sentAt, to } = message
+    const { from, label, sentAt, to } = message
     const side = JSON.stringify([from, sentAt, label, Math.sign(to - from)])
     if (labelled.has(side)) continue
     const [start, end] = wayOf(diagram, message) as [Point, Point]
     const text = cut(label, 24)
-    const preferred = how === "arrives" && Math.abs(from - to) > 1 ? 0.5 / Math.abs(from - to) : 0.5
     const near = labels.filter(({ at }) => at[1] > start[1] - 1 && at[1] < end[1] + 1)
-    const free = [preferred, ...OTHER_PLACES].map((part): Label => ({ text, at: between(start, end, part) }))
+    const free = LABEL_PLACES.map((part): Label => ({ text, at: between(start, end, part) }))
       .find((candidate) => !near.some((other) => overlaps(candidate, other)))
     if (free === undefined) continue
     labelled.add(side)

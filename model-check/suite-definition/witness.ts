@@ -38,7 +38,10 @@ export const FAULT_KINDS: ReadonlyArray<string> = [
  */
 export interface Pairwise<K = any> {
   /** For each feature, a predicate that is true in a state in which the feature is in use, or has been used. */
-  readonly features?: { readonly [name: string]: (state: AnyState, constants: K) => boolean }
+  readonly features?: {
+    /** The predicate of the feature with this name. */
+    readonly [name: string]: (state: AnyState, constants: K) => boolean
+  }
   /**
    * Whether a step does the protocol's work: a participant decides, a client acquires the lock, a request completes.
    * Every witness ends with such a step.

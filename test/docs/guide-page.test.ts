@@ -27,7 +27,7 @@ describe("a guide", () => {
   it("has GitHub's anchors, and a search entry per section", () => {
     const { outline, search } = pageOf(
       "docs/a.md",
-      "# A\n\nIntro.\n\n## `--set`, and TLA+\n\nOne.\n\n## Limits\n\n## Limits\n\nTwo & more.",
+      "---\ntitle: A\n---\n\n# A\n\nIntro.\n\n## `--set`, and TLA+\n\nOne.\n\n## Limits\n\n## Limits\n\nTwo & more.",
     )
     expect(outline?.map(({ id }) => id)).toEqual(["--set-and-tla", "limits", "limits-1"])
     expect(search?.map(({ text, url }) => [url, text])).toEqual([

@@ -79,7 +79,10 @@ export const searcher = (json: string): (query: string) => ReadonlyArray<Found> 
       // Of `model` and `Model`, the spelling that was typed comes first.
       return isNamed ? WEIGHTS[kind] + (title === query.trim() && kind === "api" ? 0.75 : 0) : 0
     }
-    return (exact.length > 0 ? exact : search(0.25)).map(({ id }) => index.getStoredFields(id) as Found)
-      .toSorted((one, other) => rank(other) - rank(one)).slice(0, MOST_RESULTS)
+    const found = (exact.length > 0 ? exact : search(0.25)).map(({ id }) => index.getStoredFields(id) as Found)
+      .toSorted((one, other) => rank(other) - rank(one))
+    // An option that several interfaces inherit is listed once.
+    return [...Map.groupBy(found, ({ excerpt, title }) => `${title} ${excerpt}`).values()].map(([first]) => first!)
+      .slice(0, MOST_RESULTS)
   }
 }
