@@ -396,7 +396,14 @@ export const raftClusterSuite: Suite = suite({
     ),
     {
       ...covering(
-        holds("crash-two-candidates", { ...changing, crashes: 1 }, claiming(crashing(), safe, achieves)),
+        holds(
+          "crash-two-candidates",
+          { ...changing, crashes: 1 },
+          claiming(crashing(), safe, achieves),
+          1230691,
+          5740819,
+          42,
+        ),
         "leaderChange + crashRecovery",
       ),
       long: true,
