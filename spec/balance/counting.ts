@@ -21,7 +21,7 @@ export const accounted = ({ always, backends }: BalancedSystem): Always =>
     return (connections[backend] ?? 0) === s.load[backend]
   })
 
-/** What a backend has to do for its weight, against another: both sides are multiplied by both weights. */
+/** Compares the loads of two backends per unit of weight, by cross-multiplying. */
 const hasLess = (
   load: State<LoadBalancingVariables>["load"],
   one: BalancedSystem["backends"][number],

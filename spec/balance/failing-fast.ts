@@ -81,7 +81,7 @@ export const failingFast = <S extends Membership, C>(
     readonly ejection?: OutlierEjection
   },
 ): FailingFastSystem => {
-  /** Of whatever state: nobody looks into it here. */
+  /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = given as Balancer<any, unknown> as Balancer<Membership, unknown>
   const names = backends.map(({ name }) => name)
   const language: Language<FailingFastVariables> = variables({

@@ -81,7 +81,7 @@ export const highestScore = ({ always, backends, keys, outcomes }: BalancedSyste
     return backends.every(({ name }) => !isHealthy(s, name) || (chosen !== null && score(name) <= score(chosen)))
   })
 
-/** What there is in the table for those that are healthy; nothing if none is. */
+/** The table for the healthy backends, which is empty if there are none. */
 const tableIn = (s: Observed, backends: BalancedSystem["backends"], size: number): ReadonlyArray<string> => {
   const healthy = backends.map(({ name }) => name).filter((name) => isHealthy(s, name))
   return healthy.length === 0 ? [] : maglevTable(healthy, size)
@@ -133,8 +133,8 @@ export const takenInTurn = ({ always }: BalancedSystem): Always =>
       list.filter((place) => table[place] === candidates[index])
         .map((place, round) => [place, round * candidates.length + index])
     ))
-    // What a backend has passed over was taken before it came to its next place. (Backwards, since behind its last
-    // place it took nothing.)
+    // Every slot that a backend skipped was already taken when it took its next one. The list is read backwards, since
+    // the backend took nothing after its last slot.
     return lists.every((list, index) => {
       let next = Infinity
       return list.toReversed().every((place) => {

@@ -145,7 +145,7 @@ export const loadBalancing = <S extends Membership, C>(
       C
     >,
 ): BalancedSystem => {
-  /** Of whatever state: nobody looks into it here. */
+  /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = given as Balancer<any, unknown> as Balancer<Membership, unknown>
   const names = backends.map(({ name }) => name)
   const language: Language<LoadBalancingVariables> = variables({
@@ -180,7 +180,7 @@ export const loadBalancing = <S extends Membership, C>(
         if (total(s.load) >= inFlight) return false
         const asked = { key, candidates: candidatesOf(s) }
         const chance = balancer.chances(s.balancer, asked)[outcome]
-        // Without a candidate, no dice are thrown.
+        // Without a candidate, there is no random choice.
         if (chance === undefined && outcome > 0) return false
         const { backend, state } = balancer.choose(s.balancer, asked, chance?.choice)
         return backend === null ? { refused: true } : {

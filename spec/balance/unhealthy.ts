@@ -95,7 +95,7 @@ export interface HealthCheckedSystem extends Omit<Language<HealthVariables>, "mo
 const next = ({ succeeded, times }: typeof InARow.Type, result: boolean, most: number): typeof InARow.Type =>
   result === succeeded ? { succeeded, times: Math.min(most, times + 1) } : { succeeded: result, times: 1 }
 
-/** Who is believed to be healthy, and is not ejected. */
+/** Whether a backend is marked healthy and is not ejected. */
 const isAble = (s: Observed, backend: string): boolean =>
   (s.health[backend] as Health).healthy && !s.ejections.ejected.includes(backend)
 
@@ -127,7 +127,7 @@ const isAble = (s: Observed, backend: string): boolean =>
  */
 export const withHealthChecks = <S extends Membership, C>(definition: HealthChecked<S, C>): HealthCheckedSystem => {
   const { backends, check, ejection, failures, fall, inFlight, panic, rise } = definition
-  /** Of whatever state: nobody looks into it here. */
+  /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = definition.balancer as Balancer<any, unknown> as Balancer<Membership, unknown>
   const names = backends.map(({ name }) => name)
   const language: Language<HealthVariables> = variables({

@@ -80,7 +80,7 @@ export type TransitVariables = InFlightVariables
  * @category Timers
  */
 export const failStop = (model: Model<any>): Model<any> => {
-  // A timer that is named after no process waits for nobody, so it never fires.
+  // A timer that is not named after a process watches none, so it never fires.
   const isDown = (s: State<FailStopVariables>, process: string): boolean =>
     process in s.status && ["down", "stopped", "wiped"].includes(s.status[process] as string)
   const isCutOff = (s: State<FailStopVariables>, one: string, other: string): boolean =>

@@ -59,7 +59,7 @@ export const instancesAgree = (
   const agree = (s: Observed, one: string, other: string): boolean =>
     s.decision[one] === "none" || s.decision[other] === "none" || s.decision[one] === s.decision[other]
   return {
-    // Of one acceptor there are no two.
+    // With a single acceptor, there is no pair to compare.
     ...acceptors.length > 1 && {
       oneValuePerBallot: always(
         { instance: participants, one: acceptors, other: acceptors },

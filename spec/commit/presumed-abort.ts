@@ -31,7 +31,7 @@ import { participantsOf } from "./atomic-commitment.ts"
 type Participant = StateOf<ReturnType<typeof presumedAbortParticipant>>
 type Step = GhostStep<Participant>
 
-/** What a participant has decided: the last record that it has written about it. */
+/** A participant's decision: the last decision record that it has written. */
 const decided = (decision: Decision, { before, reaction: { state } }: Step): Decision => {
   if (state.commitRecord && !before.commitRecord) return "committed"
   return state.abortRecord && !before.abortRecord ? "aborted" : decision
@@ -109,7 +109,7 @@ export const forgetting = (system: RememberedPresumedAbort): Properties => {
   const Participant = participantsOf(system) as ReadonlyArray<ParticipantName>
   const hasForgotten = (s: Observed, name: "coordinator" | ParticipantName): boolean =>
     s.phase[name] === "forgotten" && s.status[name] === "up"
-  /** What a participant may find in its log: all that it has written, or less. */
+  /** The logs that a participant can recover: all its records, or only some of them. */
   const logs = (s: Observed, p: ParticipantName): ReadonlyArray<Participant> => {
     const log = s.state[p]
     const lost = s.unforced.where({ _tag: "Unforced", process: p })

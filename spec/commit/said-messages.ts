@@ -40,7 +40,7 @@ type Message = typeof PaxosCommitMessage.Type
 type Specified = typeof PaxosCommitMsg.Type
 type Value = typeof Val.Type
 
-/** What an instance chooses, in the order of the values of {@link Voting}. */
+/** The values that an instance can choose, in the order of the values of {@link Voting}. */
 const VALUES: ReadonlyArray<Value> = ["prepared", "aborted"]
 
 const saysSomething = (command: Command): command is Command & { readonly message: Message } =>

@@ -90,7 +90,7 @@ export const replicatedLog = (
     readonly requests: number
   },
 ): Properties => ({
-  // Of one request there can be no two logs.
+  // With a single request, two logs cannot disagree.
   ...requests > 1 && {
     prefixAgreement: always(
       { pair: servers.flatMap((one, index) => servers.slice(index + 1).map((other) => ({ one, other }))) },

@@ -74,7 +74,7 @@ export const withVotes = (
     ghosts: { votes: votesCast(quorums.members), told: ballotTold(names("p", proposals.length)) },
   })
 
-/** What is observed, the promise of each acceptor, and what proposers are at. */
+/** The variables that the properties read, including the acceptors' promises and the proposers' states. */
 type PaxosVariables = Pick<CommonVariables<Processes>, "state"> & DecreeVariables & {
   readonly promised: RecordOf<string, Schema.Schema<number>>
 }
@@ -106,7 +106,7 @@ export const singleDecree = (
 ): Properties => {
   const values = proposals.map(({ value }) => value)
   const retries = proposals.reduce((sum, { rounds }) => sum + (rounds === "unbounded" ? Infinity : rounds) - 1, 0)
-  // Each ballot after the first ones is by at most so many above the highest that there was.
+  // Each retry exceeds the highest earlier ballot by at most the number of proposers.
   const ballots = proposals.length * (1 + retries)
   const abstract = Voting(
     { acceptors: quorums.members.length, values: values.length, ballots },

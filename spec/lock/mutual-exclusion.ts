@@ -199,7 +199,7 @@ export const becomesFree = (
   return system.deadlockFree((s) => Server.every((server) => s.owner[server] === null))
 }
 
-/** The state of a server: who owns the lock. */
+/** The state of a server, with the owner of the lock. */
 interface Owned {
   readonly owner: string | null
 }

@@ -14,7 +14,7 @@ type OptimisticLock = ReturnType<typeof optimisticLock>
 /** A state of the model. */
 type Observed = Parameters<NonNullable<Parameters<OptimisticLock["model"]>[1]>>[0]
 
-/** What clients add, by their order. */
+/** The number that each client adds. */
 type Updates = ReadonlyArray<number>
 
 const clientsOf = (updates: Updates) => updates.map((update, index) => ({ name: `c${index + 1}` as const, update }))

@@ -10,7 +10,7 @@ import { type Always, type GhostStep, type Language, type Processes, type Record
 import { withGhost } from "../with-ghost.ts"
 import { lockServersOf } from "./mutual-exclusion.ts"
 
-/** A server: who owns the lock. */
+/** The state of a server, with the owner of the lock. */
 interface Owned {
   readonly owner: string | null
 }

@@ -36,8 +36,8 @@ export const resourcesOf = ({ definition }: { readonly definition: { readonly pr
     .map(({ name }) => name)
 
 /**
- * What is remembered of a resource: who was the last that began to use it, and whether another than that has ever
- * written it.
+ * The ghost state of a resource: the last client that started to use it, and whether another client has ever written it
+ * instead.
  */
 const Sections = Schema.Struct({ last: Schema.NullOr(Schema.String), interleaved: Schema.Boolean })
 
@@ -76,7 +76,10 @@ export const exclusiveAtResource = (
 ): Always =>
   system.always({ resource: resourcesOf(system) }, (s, { resource }) => s.sections[resource]?.interleaved === false)
 
-/** What is remembered of a resource: who has read what is there now, and whether it was ever written by who had not. */
+/**
+ * The ghost state of a resource: the clients that have read its current value, and whether any other client ever
+ * overwrote it.
+ */
 const Readers = Schema.Struct({ readers: Schema.Array(Schema.String), lost: Schema.Boolean })
 
 /**
@@ -91,7 +94,7 @@ export const withReaders = withGhost("readers", resourcesOf, {
     const reader = answered(step, "Value")
     const writer = answered(step, "Written")
     if (reader !== undefined) return { ...before, readers: [...new Set([...before.readers, reader])].toSorted() }
-    // Who writes knows what is there then.
+    // The writer knows the new value.
     if (writer !== undefined) return { readers: [writer], lost: before.lost || !before.readers.includes(writer) }
     return before
   },

@@ -100,7 +100,7 @@ export const consistentHashing = (
   if (percent !== undefined && (!Number.isSafeInteger(percent) || percent < 100)) {
     throw new InvalidDefinition({ reason: `a bound of ${percent} % of the average; give a whole number from 100` })
   }
-  // Points in the same place stand in the order of the names, whoever joined first.
+  // Points at the same position are ordered by name, regardless of the order of joining.
   const circleOf = (members: ReadonlyArray<string>): State["circle"] =>
     members.toSorted().flatMap((backend) =>
       Array.from({ length: points }, (_, index) => ({ at: hashOf(`${backend} ${index}`), backend }))

@@ -70,7 +70,7 @@ const dueAt = (state: State, { candidates }: RoutedRequest, { name }: Backend, a
   return { ...state, due: state.due.toSpliced(behind + 1, 0, { name, at }) }
 }
 
-/** Those who are no candidates any more are gone, and those who have become some are due within one of their turns. */
+/** Removes the backends that are no longer candidates, and schedules each new candidate within one of its turns. */
 const withCandidates = (state: State, request: RoutedRequest): State => {
   const stays = (name: string): boolean => request.candidates.some((candidate) => candidate.name === name)
   const left = {
@@ -86,7 +86,7 @@ const withCandidates = (state: State, request: RoutedRequest): State => {
   }, left)
 }
 
-/** Where nobody is left in a round, the next one begins. */
+/** Starts the next round if this one has no backend left. */
 const withRound = (state: State, { candidates }: RoutedRequest): State =>
   state.waiting.length + state.due.length > 0 ? state : {
     ...state,

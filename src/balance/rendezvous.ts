@@ -57,7 +57,7 @@ export const rendezvous = balancer<Membership>({
   start: (members) => ({ members }),
   choose: (state, { candidates, key }) => {
     const hash = hashOf(key)
-    // Of equal scores, the first by name: whoever lists the candidates in another order must choose the same.
+    // Ties are broken by name, so the order of the candidates does not affect the choice.
     const backend = candidates.map(({ name }) => name).toSorted()
       .reduce((highest, name) => score(hash, name) > score(hash, highest) ? name : highest)
     return { state, backend }

@@ -58,7 +58,7 @@ export const roundRobin = balancer<State>({
   ignoresWeights: true,
   state: RoundRobinState,
   start: (members) => ({ members, next: 0 }),
-  /** Who stands behind the one that leaves moves up. */
+  /** The backends after the one that leaves move up by one position. */
   leave: ({ members, next }, backend) => {
     const left = members.filter((member) => member !== backend)
     const moved = members.indexOf(backend) < next ? next - 1 : next

@@ -77,7 +77,7 @@ export const smoothWeightedRoundRobin = balancer<State>({
   },
   choose: ({ current, members }, { candidates }) => {
     const raised = candidates.map(({ name, weight }) => ({ name, owed: (current[name] as number) + weight }))
-    // Of equals, the first.
+    // Ties go to the first backend.
     const greatest = raised.reduce((best, one) => one.owed > best.owed ? one : best)
     const total = candidates.reduce((sum, { weight }) => sum + weight, 0)
     const next = Object.fromEntries(raised.map(({ name, owed }) => [name, owed]))

@@ -124,7 +124,7 @@ export const tutorialCoordinator = (
       next({ ...state, gathers: "commits", awaited: participants }, cancelTimer("answers"), callAll("Commit")),
     tells: (state: State) => end(state, callAll("Commit"), reply("committed")),
   }
-  /** It goes on when all have answered, whatever they did. */
+  /** Continues once all participants have responded, whatever the responses are. */
   const gather = (state: State, from: string, refuses: boolean) => {
     if (!state.awaited.includes(from)) return ignore
     const awaited = state.awaited.filter((name) => name !== from)

@@ -105,19 +105,19 @@ export const PaxosMessage = Schema.TaggedUnion({
  */
 export const PaxosDecided = Schema.TaggedStruct("Decided", { value: Schema.String })
 
-/** What a proposer is at: nothing, or phase 1 or 2 of a ballot. */
+/** A proposer's phase: idle, or phase 1 or 2 of a ballot. */
 const Phase = Schema.TaggedUnion({
   Idle: {},
   /**
-   * Who has promised, by name and not in the order of arrival, which makes no difference; and the highest vote that
-   * they have reported.
+   * The acceptors that have promised (sorted, since the order of arrival is irrelevant), and their highest reported
+   * vote.
    */
   Preparing: {
     ballot: Schema.Int,
     promised: Schema.Array(Schema.String),
     highest: Schema.NullOr(PaxosVote),
   },
-  /** What was proposed, and who has voted for it. */
+  /** The proposed value, and the acceptors that have voted for it. */
   Proposing: { ballot: Schema.Int, value: Schema.String, accepted: Schema.Array(Schema.String) },
 })
 
@@ -174,13 +174,13 @@ export const paxosAcceptor = ({ negativeAnswers = true }: { readonly negativeAns
   const { next, process, send } = acceptor
   const refuse = (state: MachineState<typeof acceptor>, proposer: string) =>
     negativeAnswers ? next(state, send(proposer, { _tag: "Preempted", ballot: state.promised })) : ignore
-  // What it is asked again it answers again: its answer may have been lost.
+  // A repeated request gets a new response, because the first one may have been lost.
   return process({
     initial: { promised: -1, vote: null },
     receive: {
       Prepare: (state, { ballot }, { from }) => {
         if (ballot < state.promised) return refuse(state, from)
-        // If it has voted in this ballot, whoever leads it is past phase 1.
+        // If it has voted in this ballot, the proposer is past phase 1.
         if (ballot === state.vote?.ballot) return ignore
         return next({ ...state, promised: ballot }, send(from, { _tag: "Promise", ballot, vote: state.vote }))
       },
@@ -244,16 +244,19 @@ export const paxosProposer = ({ index, proposers, quorums, rounds = "unbounded",
         const promised = [...phase.promised, from].toSorted()
         const highest = later(phase.highest, vote)
         if (!hasQuorum(quorums.phase1, promised)) return next({ ...state, phase: { ...phase, promised, highest } })
-        // Why the value of the highest vote? So that this holds (P2b of the paper): *if v is chosen in a ballot b,
-        // whatever is proposed in a higher ballot is v.* By induction: let v be chosen in b < ballot, and let all
-        // proposals in between be v. - A quorum voted for v in b. It shares an acceptor with the quorum that has
-        // promised here. - That acceptor voted in b before it promised; after the promise it would have refused. So it
-        // reports its vote in b, or a later one. Hence the highest vote reported is in a ballot from b up to this one. -
-        // In those ballots nothing but v was proposed. So the highest vote is for v. If no vote is reported, then
-        // nothing was chosen in a lower ballot, nor can be: a quorum takes no part there any more. Any lower vote may
-        // be for a value that never was chosen. Of three acceptors, a1 votes alone for v1 in ballot 0; a2 and a3 choose
-        // v2 in ballot 1; then the leader of ballot 2 hears from a1 and a2. Whoever takes the v1 of a1 chooses a second
-        // value (`sabotage-lower-vote-taken`); so does who takes no heed of votes at all (`sabotage-votes-ignored`).
+        // Proposing the value of the highest vote maintains P2b of the paper: *if v is chosen in ballot b, every
+        // proposal in a higher ballot is v.* By induction, let v be chosen in b < ballot, and let all proposals in
+        // between be v.
+        // - A quorum voted for v in b. It shares an acceptor with the quorum that has promised here.
+        // - That acceptor voted in b before it promised, since it rejects b afterwards. It reports that vote or a later
+        //   one, so the highest reported vote is in a ballot from b up to this one.
+        // - Only v was proposed in those ballots, so the highest vote is for v.
+        //
+        // If no vote is reported, no value was or can be chosen in a lower ballot, because a quorum has promised not to
+        // vote there. A lower vote may be for a value that was never chosen. Example: a1 alone votes for v1 in ballot
+        // 0, a2 and a3 choose v2 in ballot 1, and the leader of ballot 2 receives promises from a1 and a2. Proposing
+        // the v1 of a1 would choose a second value (`sabotage-lower-vote-taken`), as would ignoring the votes
+        // (`sabotage-votes-ignored`).
         const value = highest?.value ?? own
         return next(
           { ...state, phase: { _tag: "Proposing", ballot, value, accepted: [] } },

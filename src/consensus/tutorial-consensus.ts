@@ -89,7 +89,7 @@ export const tutorialVoter = ({ changes }: { readonly changes?: boolean | undefi
 const proposer = machine({
   durable: { decided: Schema.NullOr(Schema.String) },
   volatile: {
-    /** Who has accepted its value, by name. */
+    /** The voters that have accepted its value. */
     accepted: Schema.Array(Schema.String),
   },
   messages: TutorialConsensusMessage,

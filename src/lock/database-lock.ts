@@ -135,7 +135,7 @@ export const lockingDatabase = (lock: DatabaseLock) => {
           ? next({ ...state, owner: from }, locked(from, state))
           : next({ ...state, queue: [...state.queue, from] })
       },
-      // Where nobody locks, nobody waits either.
+      // Without a lock, no client waits.
       WriteAndRelease: (state, { value }, { from }) =>
         andThen(next({ ...state, value }, send(from, { _tag: "Committed" })), release),
     },

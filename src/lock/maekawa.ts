@@ -194,7 +194,7 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
       },
       Failed: (state, _, { from }) => relinquish({ ...state, failed: including(state.failed, from) }, state.inquired),
       Inquire: (state, _, { from }) => {
-        // Who has the lock, or has released it, has given the answer or will.
+        // A node that holds the lock answers the inquiry with its release, which it may already have sent.
         if (state.phase !== "waiting" || !state.locked.includes(from)) return ignore
         return state.failed.length > 0
           ? relinquish(state, [from])

@@ -144,7 +144,7 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
   const { next, process, send, setTimer } = ensemble
   type State = MachineState<typeof ensemble>
 
-  /** Nodes are deleted, and whoever watches one is told, once. */
+  /** Deletes nodes, and notifies each of their watchers once. */
   const deleting = (state: State, isDeleted: (node: State["nodes"][number]) => boolean) => {
     const deleted = new Set(state.nodes.filter(isDeleted).map(({ number }) => number))
     const told = state.watches.filter(({ number }) => deleted.has(number))

@@ -53,7 +53,7 @@ export const paxosCommitAcceptor = ({ leaders, participants }: PaxosCommitRoles)
       Phase2a: (state, { ballot, values }, { from }) => {
         if (ballot < state.promised) return ignore
         const aborts = Object.values(values).includes("aborted")
-        // Where one aborts, it does not matter that others are prepared.
+        // Once one instance aborts, the prepared votes of the others do not matter.
         if (!aborts && Object.values(state.accepted).some(({ value }) => value === "aborted")) return ignore
         const proposed = aborts ? values : { ...state.proposed, ...values }
         if (!aborts && !participants.every((name) => name in proposed)) return next({ ...state, proposed })

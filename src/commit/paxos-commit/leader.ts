@@ -82,14 +82,14 @@ export const paxosCommitLeader = (
     )
   }
 
-  /** What it must propose in an instance: what was accepted in the highest ballot, or else *aborted*. */
+  /** The value to propose in an instance: the one accepted in the highest ballot, or else *aborted*. */
   const latest = (promises: State["promises"], participant: string): Value =>
     Object.values(promises)
       .flatMap((accepted) => accepted[participant] ?? [])
       .reduce<Accepted>((one, other) => one.ballot < other.ballot ? other : one, { ballot: -1, value: "aborted" })
       .value
 
-  /** What an instance has chosen: a value that a majority has accepted in one ballot. */
+  /** The chosen value of an instance: one that a majority has accepted in one ballot. */
   const choice = (accepts: State["accepts"], participant: string): Value | undefined => {
     const reports = Object.values(accepts).flatMap((accepted) => accepted[participant] ?? [])
     return reports.find(({ ballot }) => reports.filter((other) => other.ballot === ballot).length >= majority)?.value

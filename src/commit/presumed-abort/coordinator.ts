@@ -67,9 +67,9 @@ export const presumedAbortCoordinator = (
   const cancelTimers = participants.map((name) => cancelTimer(name))
   const without = (names: ReadonlyArray<string>, name: string) => names.filter((other) => other !== name)
 
-  /** Nobody is awaited, and nothing need be known. */
+  /** The volatile state of a coordinator that has forgotten the transaction. */
   const forgetting = { phase: "forgotten", awaited: [], prepared: [] } as const
-  /** Whoever is prepared or has not voted must be told; who has voted no, or has only read, need not. */
+  /** Sends `Abort` to the participants that are prepared or have not voted. The others have already finished. */
   const abort = (state: State, except?: string) =>
     next(
       { ...state, ...forgetting, abortRecord: true },
@@ -88,7 +88,7 @@ export const presumedAbortCoordinator = (
   const counted = (state: State, from: string, prepared: ReadonlyArray<string>) => {
     const awaited = without(state.awaited, from)
     if (awaited.length > 0) return next({ ...state, awaited, prepared }, cancelTimer(from))
-    // Where all have only read, there is nothing to commit, and nothing to remember.
+    // If all participants are read-only, there is nothing to commit or to log.
     return prepared.length > 0
       ? announce(state, prepared)
       : next({ ...state, ...forgetting }, cancelTimers, reply("committed"))
@@ -96,7 +96,7 @@ export const presumedAbortCoordinator = (
   const hasNotVoted = ({ awaited, phase }: State, name: string) => phase === "voting" && awaited.includes(name)
   const onTimeout = (name: string) => (state: State) => {
     if (state.phase === "voting") return abort(state)
-    // It is committing, for whoever forgets has no timers.
+    // The coordinator is committing, because it has no timers once it has forgotten the transaction.
     if (state.patience === 0) return ignore
     return next({ ...state, patience: oneLess(state.patience) }, send(name, { _tag: "Commit" }), setTimer(name))
   }

@@ -78,7 +78,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
   type State = MachineState<typeof participant>
 
   const tell = (_tag: "Yes" | "No" | "ReadOnly" | "Ack" | "DecisionRequest") => send(coordinator, { _tag })
-  /** What it has done is undone. */
+  /** Rolls the transaction back. */
   const aborted = (state: State): State => ({ ...state, abortRecord: true, phase: "forgotten" })
   const requestDecision = (state: State) => {
     if (state.patience === 0) return next(state)

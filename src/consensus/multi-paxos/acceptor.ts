@@ -34,8 +34,8 @@ export const acceptor = (negativeAnswers: boolean): MachineRole<typeof server> =
       Prepare: (state, { ballot, slot }, { from }) => {
         if (ballot < state.promised) return refuse(state, from)
         const after = { ...state, promised: ballot }
-        // If it has voted in this ballot, whoever leads it is past phase 1: it is a heartbeat. Else its answer may have
-        // been lost.
+        // If it has voted in this ballot, the leader is past phase 1 and this is a heartbeat. Otherwise its promise may
+        // have been lost.
         if (state.votes.some((vote) => vote.ballot === ballot)) return next(after)
         const votes = state.votes.filter((vote) => vote.slot >= slot)
         return next(after, send(from, { _tag: "Promise", ballot, votes }))

@@ -55,7 +55,7 @@ export const leader = ({ object, quorums, rounds, self }: {
     )
   }
 
-  /** What a quorum has voted for is chosen. */
+  /** Marks the proposals that a quorum has voted for as chosen. */
   const choose = (state: State): Step => {
     const { role } = state
     if (role._tag !== "Leader") return next(state)

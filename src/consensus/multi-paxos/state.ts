@@ -8,12 +8,12 @@ import { machine, type MachineCommand, type MachineState } from "../../system/ma
 import type { Next } from "../../system/process.ts"
 import { ChosenEntry, LogEntry, LogMessage, SlotVote } from "./message.ts"
 
-/** What a server is at besides voting. */
+/** A server's role, besides being an acceptor. */
 const Role = Schema.TaggedUnion({
   Follower: {},
   /**
-   * Who has promised, by name and not in the order of arrival, which makes no difference; and the highest votes that
-   * they have reported.
+   * The servers that have promised (sorted, since the order of arrival is irrelevant), and their highest reported
+   * votes.
    */
   Candidate: {
     ballot: Schema.Int,
@@ -22,7 +22,7 @@ const Role = Schema.TaggedUnion({
     promised: Schema.Array(Schema.String),
     votes: Schema.Array(SlotVote),
   },
-  /** What it has proposed and is not chosen yet, and who has voted for it. */
+  /** The proposals that are not chosen yet, each with the servers that have voted for it. */
   Leader: {
     ballot: Schema.Int,
     /** The slot that its candidacy began with. */

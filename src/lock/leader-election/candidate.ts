@@ -97,7 +97,7 @@ export const leaderElectionCandidate = (
         if (version < state.version) return ignore
         const isNew = version !== state.version
         const seen: State = { ...state, version, isOver: state.isOver && !isNew }
-        // Who does not look at the stamp, does not look at the clock.
+        // The clock is read only if timestamps are compared.
         const now = judgedBy === "stamp" ? context.now : 0
         const isOver = judgedBy === "stamp" ? now >= stamp + duration : seen.isOver
         const since = isNew ? [setTimer("over", duration)] : []
@@ -125,7 +125,7 @@ export const leaderElectionCandidate = (
       over: (state) => next({ ...state, isOver: true }),
       deadline: (state) => next({ ...state, phase: "waiting" }),
     },
-    // What it has asked before may be answered yet; it does not listen to that.
+    // It ignores responses to requests from before the crash.
     restart: (state) => next(state, look),
     exhausted: (state) => state.phase !== "holding" && !mayUpdate(state),
     observed: ["phase"],

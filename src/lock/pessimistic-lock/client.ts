@@ -63,10 +63,7 @@ export const pessimisticLockClient = (
   const timerOf = (extension: number) => extension % 2 === 0 ? "even" : "odd"
   const cancelTimers = [cancelTimer("even"), cancelTimer("odd")]
   const idle = (state: State): State => ({ ...state, phase: "idle", extension: 0, asked: 0 })
-  /**
-   * Also when it sees on its clock that the term has ended of a lease that it is told of: who was paused may hear of it
-   * before its timers fire.
-   */
+  /** Also used if a grant arrives after its term has ended: a paused client can receive it before its timers fire. */
   const givenBack = (state: State) =>
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
   // Also when the term of an extension ends that is not confirmed: that of the lease that it has began earlier.

@@ -48,7 +48,7 @@ export const pessimisticLockServer = (lease: number) => {
         if (state.owner === null) {
           return next({ owner: from, request }, send(from, { _tag: "Granted", request }), setTimer("expire", lease))
         }
-        // Who has asked twice is told again; the lease goes on.
+        // A duplicated request gets the same response, and does not restart the lease.
         const isOwner = state.owner === from && state.request === request
         return next(state, send(from, { _tag: isOwner ? "Granted" : "Refused", request }))
       },

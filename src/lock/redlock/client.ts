@@ -100,12 +100,12 @@ export const redlockClient = (
         if (!isAwaited(state, request, from)) return ignore
         const after = { ...state, granted: state.granted + 1 }
         if (after.granted < quorum) return askNext(after)
-        // Who was paused may be given the answer before the timer that was due long ago.
+        // After a pause, the response can arrive before an overdue timer fires.
         return isDue?.("end") ? giveBack(after) : next({ ...after, phase: "holding" }, cancelTimer("next"))
       },
       Nil: (state, { request }, { from }) => isAwaited(state, request, from) ? goWithout(state) : ignore,
     },
-    // Where it has held the lock, the keys end by themselves.
+    // The keys of a client that has held the lock expire automatically.
     timers: {
       end: (state) => state.phase === "waiting" ? giveBack(state) : next(idle(state)),
       next: goWithout,

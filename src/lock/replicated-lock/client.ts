@@ -48,8 +48,7 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
 
   const serverOf = ({ failedOver }: State) => failedOver ? replica : primary
   /**
-   * Whether this is the answer that it waits for. Who has asked the replica listens to the primary no more: it may be
-   * told twice.
+   * Whether this is the awaited response. After failing over, the client ignores the primary, since both may respond.
    */
   const isAwaited = (state: State, from: string) => state.phase === "waiting" && from === serverOf(state)
   return process({

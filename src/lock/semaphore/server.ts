@@ -79,7 +79,7 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
         // A request from before a crash of the client may arrive after a later one.
         const isStale = [...state.held, ...state.queue].some((one) => one.client === from && one.request > request)
         if (isStale) return ignore
-        // Who asks again relies on no lease that it had before, and waits for no other.
+        // A new request replaces the client's earlier lease or queued request.
         const others = state.queue.filter((one) => one.client !== from)
         const queue = [...others, { client: from, request, mode }]
         return andThen(next({ ...ended(state, from), queue }, cancelTimer(from)), grant)
