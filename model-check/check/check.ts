@@ -216,7 +216,9 @@ const audited = Effect.fnUntraced(function*(model: Model<any>, { generated }: Re
 
 /** Explores other models in the same way, within other limits. */
 const exploredAgain = (options: CheckOptions) => {
-  const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...how } = options
+  const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
+  // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
+  const how: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs" } : same
   return (model: Model<any>, limits: CheckOptions): Effect.Effect<Report> =>
     Effect.catch(explored(model, { ...how, ...limits }, false), ({ report }) => Effect.succeed(report))
 }

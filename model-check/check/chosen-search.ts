@@ -13,6 +13,7 @@ import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { Progress, Report } from "../engine/report.ts"
+import { SymbolicSearch } from "../engine/symbolic/symbolic-search.ts"
 import { openFolder } from "../engine/threads/checkpoint-folder.ts"
 import { storedIdentityOf } from "../engine/threads/identity.ts"
 import { onlyAlone, ParallelSearch } from "../engine/threads/parallel-search.ts"
@@ -66,10 +67,12 @@ export interface CheckOptions
    * - `bfs` (default): breadth-first, which finds shortest counterexamples;
    * - `dfs`: depth-first;
    * - `dfid`: depth-first iterative deepening, which finds shortest counterexamples with a small frontier;
+   * - `symbolic`: explores sets of states as decision diagrams, which reaches far larger state spaces if actions read
+   *   few variables. Counterexamples are shortest, but liveness properties stay `incomplete`;
    * - `walk`: guided random walks, limited by `walks` and `depth`. The verdict is never `holds`. A counterexample is
    *   shrunk, but may not be the shortest.
    */
-  readonly search?: "bfs" | "dfs" | "dfid" | "walk"
+  readonly search?: "bfs" | "dfs" | "dfid" | "symbolic" | "walk"
   /**
    * Searches a large state space on several threads, with the same verdicts, counts and trace lengths as one thread.
    * The first 500,000 states are explored on one thread. A counterexample found later is searched for again on one
@@ -236,6 +239,8 @@ export const searchOf = (
         ...(scheduler !== undefined && { scheduler }),
         ...(replay !== undefined && { replay }),
       })
+    case "symbolic":
+      return new SymbolicSearch(model, options)
     case "dfid":
       return new DeepeningSearch(model, options)
     default: {

@@ -50,7 +50,7 @@ export interface PropertyResult<S = PlainState> {
   readonly verdict: Verdict
   /** The arguments for which it is violated (`always`, `step`) or was reached (`reachable`). */
   readonly parameters?: { readonly [name: string]: unknown }
-  /** A counterexample, which is a shortest one with `bfs` and `dfid`; for `reachable`, a witness trace. */
+  /** A counterexample, which is a shortest one with `bfs`, `dfid` and `symbolic`; for `reachable`, a witness trace. */
   readonly trace?: Trace<S>
   /**
    * For an infinite counterexample: how it satisfies each fairness assumption. Empty if no action is declared `fair`.
@@ -71,6 +71,7 @@ export interface PropertyResult<S = PlainState> {
 export interface ActionCoverage {
   readonly name: string
   readonly enabled: number
+  /** 0 for symbolic search, in which no action is the first to reach a state. */
   readonly fresh: number
 }
 
@@ -134,6 +135,11 @@ export interface Progress {
   /** The number of distinct states found; 0 for random walks, which do not count them. */
   readonly distinct: number
   /**
+   * For symbolic search only: `distinct` as a decimal string, which is exact above 2⁵³ too. This search counts `generated`
+   * when it ends, and has no queue. Its `depth` is 0 unless it proceeds level by level.
+   */
+  readonly distinctExact?: string
+  /**
    * The number of initial states, plus one per enabled action instance in each expanded state, including stuttering
    * steps. For random walks, the number of steps.
    */
@@ -182,6 +188,8 @@ export interface Report<S = PlainState> extends Progress {
   readonly vacuous?: ReadonlyArray<Vacuous>
   /** The milestones that were reached. Present only if the whole state space was explored. */
   readonly reached?: ReadonlyArray<string>
+  /** The properties that symbolic search cannot decide. They are `incomplete`, and a remark gives each reason. */
+  readonly undecided?: ReadonlyArray<string>
   /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
   /** The assumptions on which the verdicts depend, besides the model's actions. Absent if there are none. */

@@ -76,3 +76,20 @@ export const SMALLEST_HEAP = 2 ** 22
 export const LARGEST_HEAP = 2 ** 28
 /** It builds so many states at once. */
 export const BUILT = 1_024
+
+/** The initial size of the tables of decision diagrams; a power of two. */
+export const DIAGRAM_TABLE = 1 << 10
+/** The maximum number of entries in a cache of operations on diagrams. */
+export const LARGEST_CACHE = 1 << 23
+/** Garbage is collected above this many nodes, or earlier if memory is short. */
+export const COLLECT_AFTER = 1 << 21
+/** The steps of an operation on diagrams between two points at which it can pause. */
+export const DIAGRAM_WORK = 1 << 12
+/** The walks before a round of symbolic search end after this many steps without a new path. */
+export const WARM_UP_STEPS = 3_000
+/**
+ * Symbolic search leaves a property undecided after this many calls of its functions, or this many cases in one set. Unlike
+ * the other thresholds, these two can turn a verdict into `incomplete`.
+ */
+export const PROPERTY_CALLS = 1 << 18
+export const PROPERTY_CASES = 1 << 24

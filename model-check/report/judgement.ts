@@ -31,8 +31,11 @@ export interface Outcome {
  *
  * @category Reports
  */
-export interface Judged
-  extends Pick<Report, "verdict" | "stopped" | "distinct" | "generated" | "depth" | "walks" | "symmetric">
+export interface Judged extends
+  Pick<
+    Report,
+    "verdict" | "stopped" | "distinct" | "generated" | "depth" | "walks" | "symmetric" | "distinctExact" | "undecided"
+  >
 {
   readonly properties: ReadonlyArray<{
     readonly name: string
@@ -62,7 +65,8 @@ const verdictOf = (verdict: Verdict, details: ReadonlyArray<string>): string =>
 
 /**
  * Lists the differences between a report and the expected result, one sentence each; empty if they agree. Random walks
- * cannot prove `holds`, so they meet that expectation if all of them finish without a violation.
+ * cannot prove `holds`, so they meet that expectation if all of them finish without a violation. Properties that
+ * symbolic search leaves undecided are not compared.
  *
  * @example
  * ```ts
@@ -83,7 +87,12 @@ export const differences = (report: Judged, expected: Expected): ReadonlyArray<s
       .filter(({ kind, verdict }) => kind === "reachable" && verdict !== "holds")
       .map(({ name }) => `no walk reached ${name}`)
   }
-  if (report.verdict !== expected.verdict) {
+  // A property that the chosen search cannot decide contradicts no expectation.
+  const { undecided = [] } = report
+  const isOtherwiseHeld = report.stopped === undefined &&
+    report.properties.every(({ name, verdict }) => verdict === "holds" || undecided.includes(name))
+  if (isOtherwiseHeld && expected.verdict === "violated" && undecided.includes(expected.property)) return []
+  if ((isOtherwiseHeld && undecided.length > 0 ? "holds" : report.verdict) !== expected.verdict) {
     const stopped = report.stopped === undefined || report.stopped === "violation" ? [] : [`stopped: ${report.stopped}`]
     const wanted = expected.verdict === "holds" ? [] : [expected.property]
     return [
@@ -98,7 +107,7 @@ export const differences = (report: Judged, expected: Expected): ReadonlyArray<s
     const counts = [
       ["distinct states", report.distinct, isWhole ? expected.distinct : undefined],
       ["generated states", report.generated, isWhole ? expected.generated : undefined],
-      ["levels", report.depth, expected.depth],
+      ["levels", report.depth, report.distinctExact !== undefined && report.depth === 0 ? undefined : expected.depth],
     ] as const
     return counts
       .filter(([, found, wanted]) => wanted !== undefined && found !== wanted)

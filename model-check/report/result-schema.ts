@@ -11,6 +11,8 @@ import { ConstantValue } from "../suite-definition/constant.ts"
 const Values = Schema.Record(Schema.String, Schema.Unknown)
 const Verdict = Schema.Literals(["holds", "violated", "incomplete"])
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
+/** A count that may exceed 2⁵³, and is then rounded. */
+const Large = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 const NonNegative = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 
 /**
@@ -93,17 +95,17 @@ export const CheckResult = Schema.Struct({
   coverage: Schema.Array(
     Schema.Struct({
       name: Schema.String,
-      enabled: Count.annotate({ description: "how often the action was enabled" }),
+      enabled: Large.annotate({ description: "how often the action was enabled" }),
       fresh: Count.annotate({ description: "how many states it was the first to reach" }),
     }),
   ),
-  stuttering: Count.annotate({
+  stuttering: Large.annotate({
     description: "the number of states in which actions are enabled but none changes the state",
   }),
   symmetric: Schema.optionalKey(Schema.Array(Schema.Array(Schema.String))).annotate({
     description: "with symmetry reduction: the groups of names that were permuted",
   }),
-  outside: Schema.optionalKey(Count).annotate({
+  outside: Schema.optionalKey(Large).annotate({
     description: "the number of states outside the model's constraint, which are counted and checked but not expanded",
   }),
   withinConstraint: Schema.optionalKey(Schema.Literal(true)).annotate({
@@ -128,14 +130,20 @@ export const CheckResult = Schema.Struct({
     kind: Schema.Literals(ASSUMPTION_KINDS),
     description: Schema.String,
   }))).annotate({ description: "the assumptions on which the verdicts depend; absent if there are none" }),
-  distinct: Count.annotate({ description: "distinct states; 0 for random walks, which do not count them" }),
-  generated: Count.annotate({
+  undecided: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
+    description: "the properties that symbolic search cannot decide; a remark gives each reason",
+  }),
+  distinct: Large.annotate({ description: "distinct states; 0 for random walks, which do not count them" }),
+  distinctExact: Schema.optionalKey(Schema.String.check(Schema.isPattern(/^\d+$/))).annotate({
+    description: "for symbolic search: distinct states as a decimal string, since numbers are rounded above 2^53",
+  }),
+  generated: Large.annotate({
     description:
       "initial states, plus one per enabled action instance of each distinct state; for random walks, the number of steps",
   }),
   depth: Count.annotate({
     description:
-      "the number of levels, with the initial states as level 1; for random walks, the number of states in the longest walk",
+      "the number of levels, with the initial states as level 1; for random walks, the number of states in the longest walk; 0 if symbolic search did not proceed level by level",
   }),
   walks: Schema.optionalKey(Count).annotate({ description: "for random walks: the number of walks" }),
   seconds: NonNegative,

@@ -46,15 +46,22 @@ export const plain: Paint = (_, text) => text
 
 /**
  * Formats an integer with thousands separators. Avoids `Intl`, which takes longer to load than a small check takes to
- * run.
+ * run. A count above 2⁵³ is not exact, and is shown as `6.53e+77`.
  */
-export const count = (number: number): string => String(number).replaceAll(/\B(?=(?:\d{3})+$)/g, ",")
+export const count = (number: number): string =>
+  number > Number.MAX_SAFE_INTEGER ? number.toExponential(2) : separated(String(number))
+
+const separated = (digits: string): string => digits.replaceAll(/\B(?=(?:\d{3})+$)/g, ",")
 
 let magnitudes: Intl.NumberFormat | undefined
 
 /** Counts that change ten times a second are read as magnitudes. */
 const magnitude = (count: number): string =>
-  (magnitudes ??= new Intl.NumberFormat("en-US", { notation: "compact", maximumSignificantDigits: 4 })).format(count)
+  count >= 1e15
+    ? count.toExponential(2)
+    : (magnitudes ??= new Intl.NumberFormat("en-US", { notation: "compact", maximumSignificantDigits: 4 })).format(
+      count,
+    )
 
 const seconds = (time: number): string => `${time.toFixed(time < 10 ? 2 : 1)} s`
 
@@ -78,7 +85,8 @@ const STOPPED: { readonly [why in Stopped]: string } = {
 
 /** Formats a table with two spaces between columns. Numeric columns are right-aligned. */
 export const columns = (head: ReadonlyArray<string>, rows: ReadonlyArray<ReadonlyArray<string>>): string => {
-  const isNumber = (column: number) => rows.length > 0 && rows.every((row) => /^[\d.,]*$/.test(row[column] ?? ""))
+  const isNumber = (column: number) =>
+    rows.length > 0 && rows.every((row) => /^[\d.,]*(e\+\d+)?$/.test(row[column] ?? ""))
   const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => widthOf(row[column] ?? ""))))
   const aligned = (cell: string, column: number): string => {
     const space = " ".repeat((widths[column] ?? 0) - widthOf(cell))
@@ -145,6 +153,17 @@ const growingLines = ({ growing = [], properties }: ReportInWords, paint: Paint)
   ].map((line) => `  ${paint("yellow", line)}`)
 }
 
+const TRY_SYMBOLIC = "the actions read few variables, so symbolic search may get further: try --search symbolic"
+
+/**
+ * Whether an explicit search hit a limit on a model that suits decision diagrams. Few calls per state show that actions read
+ * little of the state; growing numbers and queues suggest an infinite state space, which no search can finish.
+ */
+const suitsDiagrams = (report: ReportInWords): boolean =>
+  report.distinctExact === undefined && ["max-states", "max-seconds", "memory"].includes(report.stopped ?? "") &&
+  report.distinct > 100 * report.userCalls && (report.growing ?? []).every(({ how }) => how === "more") &&
+  report.properties.some(({ kind, verdict }) => verdict === "incomplete" && !LIVENESS.has(kind))
+
 const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<string> =>
   lines.map((line) => " ".repeat(width) + line)
 
@@ -172,7 +191,9 @@ export const showConstants = (constants: ConstantsOf): string =>
 
 const showExpected = (expected: Expected): string =>
   expected.verdict === "holds"
-    ? expected.fuzz === undefined ? "holds" : `fuzzed: no violation in ${count(expected.fuzz.walks)} walks`
+    ? expected.fuzz === undefined
+      ? expected.search === undefined ? "holds" : "holds, by symbolic search"
+      : `fuzzed: no violation in ${count(expected.fuzz.walks)} walks`
     : `violates ${expected.property}${expected.steps === undefined ? "" : ` in ${steps(expected.steps)}`}`
 
 /** `suite/configuration`, or the name of the model if it is not in a suite. */
@@ -222,14 +243,17 @@ const runFields = ({ chosen, notAsExpected, position, seconds }: RunProgress): R
  */
 export const progressLine = (name: string, progress: Progress, run?: RunProgress, width = Infinity): string => {
   const { depth, distinct, generated, memoryBytes, queue, seconds, walks } = progress
+  // Symbolic search has no queue, and counts transitions only when it ends.
+  const isSymbolic = progress.distinctExact !== undefined
   const rate = magnitude(seconds > 0 ? generated / seconds : 0)
   const fields = [
     ...(run === undefined ? [] : runFields(run)),
-    ...(walks === undefined
+    ...(isSymbolic ? [`${magnitude(distinct)} distinct`] : walks === undefined
       ? [`${magnitude(distinct)} distinct`, `${rate} generated/s`]
       : [`${magnitude(walks)} walks`, `${rate} steps/s`]),
     name,
-    ...(walks === undefined ? [`depth ${depth}`, `queue ${magnitude(queue)}`] : []),
+    ...(isSymbolic && depth > 0 ? [`depth ${depth}`] : []),
+    ...(walks === undefined && !isSymbolic ? [`depth ${depth}`, `queue ${magnitude(queue)}`] : []),
     showByteSize(memoryBytes),
   ]
   return fields.reduce((line, field) => {
@@ -365,8 +389,16 @@ const upToWords = (lists: ReadonlyArray<ReadonlyArray<string>> = []): string => 
 }
 
 /** How much was explored. */
-const exploredWords = ({ depth, distinct, generated, symmetric, walks }: ReportInWords): string =>
-  walks === undefined
+const exploredWords = (
+  { depth, distinct, distinctExact, generated, stopped, symmetric, walks }: ReportInWords,
+): string =>
+  distinctExact !== undefined
+    ? [
+      `${separated(distinctExact)} distinct ${distinct === 1 ? "state" : "states"}`,
+      ...(stopped === undefined || stopped === "violation" ? [`${count(generated)} generated`] : []),
+      ...(depth > 0 ? [`depth ${depth}`] : []),
+    ].join(", ")
+    : walks === undefined
     ? `${count(distinct)} distinct ${distinct === 1 ? "state" : "states"}${upToWords(symmetric)}, ${
       count(generated)
     } generated, depth ${depth}`
@@ -399,13 +431,14 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
     `  ${exploredWords(report)}, ${seconds(report.seconds)}, ${showByteSize(report.peakMemoryBytes)}, ${
       count(report.userCalls)
     } ${report.userCalls === 1 ? "call" : "calls"} to model functions`,
-    ...(report.walks !== undefined ? [] : [
+    ...(report.walks !== undefined || report.distinctExact !== undefined ? [] : [
       `  probability that a fingerprint collision hid a state: ${
         collisionProbability === 0 ? "0" : `at most ${collisionProbability.toExponential(1)}`
       }`,
     ]),
     ...(complete || stopped === "violation" ? [] : [`  ${paint("yellow", `stopped: ${reasonOf(report)}`)}`]),
     ...growingLines(report, paint),
+    ...(suitsDiagrams(report) ? [`  ${paint("yellow", TRY_SYMBOLIC)}`] : []),
     ...outsideLines(report, paint),
     ...stutteringLines(outcome, paint),
     ...vacuousLines(report, paint),

@@ -42,6 +42,8 @@ export type Expected =
      * no walk violates a property and every `reachable` property is reached.
      */
     readonly fuzz?: Fuzzing
+    /** Explores the configuration with symbolic search instead of the default, because it is too large to enumerate. */
+    readonly search?: "symbolic"
   }
   /** The named property is violated, and the shortest counterexample has `steps` steps. */
   | { readonly verdict: "violated"; readonly property: string; readonly steps?: number }
@@ -52,7 +54,11 @@ export const isFuzzed = (expected: Expected): boolean => expected.verdict === "h
 /** The expected result when constants are overridden: pinned counts apply only to the configuration's own constants. */
 export const withoutCounts = (expected: Expected): Expected =>
   expected.verdict === "holds"
-    ? { verdict: "holds", ...expected.fuzz !== undefined && { fuzz: expected.fuzz } }
+    ? {
+      verdict: "holds",
+      ...expected.fuzz !== undefined && { fuzz: expected.fuzz },
+      ...expected.search !== undefined && { search: expected.search },
+    }
     : { verdict: "violated", property: expected.property }
 
 /**
@@ -144,6 +150,20 @@ export const fuzzed = <K = {}>(
   fuzz: Fuzzing,
   ...covers: ReadonlyArray<string>
 ): Row<K> => ({ name, constants, model, expected: { verdict: "holds", fuzz }, covers })
+
+/** A long-running configuration that holds and needs symbolic search, as a row of its suite. */
+export const symbolic = <K = {}>(
+  name: string,
+  constants: NoInfer<K>,
+  model: (constants: K) => Model<any>,
+  distinct: number,
+): Row<K> & { readonly long: true } => ({
+  name,
+  constants,
+  model,
+  expected: { verdict: "holds", distinct, search: "symbolic" },
+  long: true,
+})
 
 /** Adds witnesses to a row: each combination, such as `"join + crashStop"`, must occur in one run. */
 export const covering = <R extends Row<any>>(row: R, ...covers: ReadonlyArray<string>): R => ({

@@ -58,7 +58,7 @@ export { assertRefines, type LoggedTrace, type TraceAssertionOptions } from "./t
  * @category Model checking
  */
 export interface TestOptions extends Omit<CheckOptions, "search" | "walks" | "depth" | "replay" | "scheduler"> {
-  readonly search?: "bfs" | "dfs" | "dfid"
+  readonly search?: "bfs" | "dfs" | "dfid" | "symbolic"
 }
 
 /**

@@ -14,6 +14,9 @@ export const LARGE = new URL("large-configurations.txt", import.meta.url).pathna
 /** The part of a report that is expected: the counts, or the violated property and the length of its counterexample. */
 export const outcome = (report: Report, expected: Expected): object => {
   if (expected.verdict === "holds") {
+    if (expected.search !== undefined) {
+      return { ...report, search: report.distinctExact === undefined ? "explicit" : "symbolic" }
+    }
     if (expected.fuzz === undefined) return report
     const wrong = report.properties.filter(({ kind, verdict }) =>
       verdict !== (kind === "reachable" ? "holds" : "incomplete")

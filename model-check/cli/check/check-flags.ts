@@ -51,9 +51,9 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     Flag.withDefault({}),
   ),
   all: toggle("all", "includes long-running configurations, which otherwise run only if named"),
-  search: Flag.Literals("search", ["bfs", "dfs", "dfid", "walk"]).pipe(
+  search: Flag.Literals("search", ["bfs", "dfs", "dfid", "symbolic", "walk"]).pipe(
     Flag.withDescription(
-      "search strategy: breadth-first (default; shortest counterexamples), depth-first, depth-first iterative deepening, or guided random walks (fuzzing, which never proves a property)",
+      "search strategy: breadth-first (default; shortest counterexamples), depth-first, depth-first iterative deepening, symbolic (decision diagrams, for very large state spaces; no liveness), or guided random walks (fuzzing, which never proves a property)",
     ),
     Flag.withDefault("bfs" as const),
   ),

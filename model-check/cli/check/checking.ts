@@ -49,7 +49,7 @@ const NOT_OF_WALKS = { maxDepth: "max-depth", maxStates: "max-states", exact: "e
 
 /** Depth-first search promises neither the depth nor, unless it is iterative, shortest counterexamples. */
 const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected => {
-  if (search === "bfs") return expected
+  if (search === "bfs" || search === "symbolic") return expected
   if (expected.verdict === "violated") {
     return search === "dfid"
       ? expected

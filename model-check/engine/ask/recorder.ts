@@ -122,6 +122,8 @@ export class Recorder {
   written: Writing = NOTHING_WRITTEN
   /** What is shown instead of the states that were loaded, if anything is. */
   shown: Shown | undefined
+  /** Called before a recorded run first reads a field. It may load other states that agree with the earlier reads. */
+  beforeRead: ((field: number) => void) | undefined
   /** What a function was refused in this run, which it may have caught. */
   compared: ComparedWhole | undefined
   /** While it matters which parts of the state a function looks into: those that it is given. */
@@ -210,12 +212,12 @@ export class Recorder {
 
   #readBefore(side: Side, field: number): number {
     if (this.shown !== undefined) return this.shown.read(side, field)
-    const number = this.loaded(side, field)
     if (this.#isRecorded && this.#read[side][field] !== this.#run) {
+      this.beforeRead?.(field)
       this.#read[side][field] = this.#run
-      this.log.push(2 * field + side, number)
+      this.log.push(2 * field + side, this.loaded(side, field))
     }
-    return number
+    return this.loaded(side, field)
   }
 
   /** Reads a whole set or bag, and returns its members, as fields. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { Model } from "../../../src/model/model.ts"
 import type { Sought } from "../../../src/model/property.ts"
 import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
 import type { Question, Questions } from "../ask/question.ts"
@@ -139,24 +139,6 @@ export class Checks {
     const at = record * stride
     this.#questions.about(current.words[at + NUMBER] as number, -1)
     return this.predicates.isWithin(current.words, at + HEADER)
-  }
-
-  /** Why a property of this name says nothing, if it does: it was never put to the test. */
-  vacuity(name: string, property: Property): string | undefined {
-    if (property.about === "behaviours" || property.about === "graph") return undefined
-    if (this.predicates.tested.has(name)) {
-      const blind = this.#questions.blind(name)
-      return this.predicates.premises.get(name) === false
-        ? "its premise was never true"
-        : blind === undefined
-        ? undefined
-        : `it accesses ${blind} but never reads its contents; === is always false for two objects in the state`
-    }
-    if (property.about === "ends") return "no behaviour terminates"
-    if (property.about === "states") return "its parameters never had a value"
-    return Object.keys(property.parameters).length === 0
-      ? "no step changes the state"
-      : "its parameters had no value in any step"
   }
 
   /** Calls of the functions of more abstract models. */

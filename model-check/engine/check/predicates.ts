@@ -7,7 +7,7 @@
  * @module
  */
 import { type Asked, InitialStateOutside, InvalidDefinition, NotBoolean } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { Model, Property } from "../../../src/model/model.ts"
 import {
   type DeadlockFree,
   PREMISE,
@@ -184,6 +184,24 @@ export class Predicates implements KnownByOutcome {
   refuseOutside(words: Int32Array, index: number): void {
     if (this.isWithin(words, 0)) return
     throw new InitialStateOutside({ model: this.#model, number: index + 1, trace: this.#questions.trace() })
+  }
+
+  /** The reason why a property is vacuous, if it was never exercised. */
+  vacuity(name: string, property: Property): string | undefined {
+    if (property.about === "behaviours" || property.about === "graph") return undefined
+    if (this.tested.has(name)) {
+      const blind = this.#questions.blind(name)
+      return this.premises.get(name) === false
+        ? "its premise was never true"
+        : blind === undefined
+        ? undefined
+        : `it accesses ${blind} but never reads its contents; === is always false for two objects in the state`
+    }
+    if (property.about === "ends") return "no behaviour terminates"
+    if (property.about === "states") return "its parameters never had a value"
+    return Object.keys(property.parameters).length === 0
+      ? "no step changes the state"
+      : "its parameters had no value in any step"
   }
 
   /** Stops asking for a property: it is decided. */

@@ -120,6 +120,22 @@ export class Refinement implements KnownByOutcome {
     return this.#abstract.questions.userCalls
   }
 
+  /** The questions of the mapping, one per part of the abstract state. */
+  get mappings(): ReadonlyArray<Question> {
+    return this.#parts.map(({ question }) => question)
+  }
+
+  /** The trees that record in which states a step is allowed. */
+  get stepTrees(): DecisionTrees {
+    return this.#trees
+  }
+
+  /** The tree of the steps with an outcome; `undefined` if they write nothing that the mapping has read. */
+  stepTree(outcome: number): number | undefined {
+    this.#revalidate()
+    return this.#stepOf(outcome)?.tree
+  }
+
   /** Whether an initial state maps to one of the abstract model. */
   initial(words: Int32Array): boolean {
     this.#before.vector = words.slice()

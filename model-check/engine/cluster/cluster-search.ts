@@ -295,7 +295,8 @@ export class ClusterSearch implements Search {
   progress(): Progress {
     const own = this.#runner.search.progress()
     const all = [own, ...this.#session.told.filter((_, runner) => runner !== this.#cluster.runners.self)]
-    const sum = (figure: Exclude<keyof Progress, "walks">) => all.reduce((sum, told) => sum + told[figure], 0)
+    const sum = (figure: Exclude<keyof Progress, "walks" | "distinctExact">) =>
+      all.reduce((sum, told) => sum + told[figure], 0)
     const counts = this.#others !== undefined
       ? own
       : { distinct: sum("distinct"), generated: sum("generated"), depth: Math.max(...all.map(({ depth }) => depth)) }

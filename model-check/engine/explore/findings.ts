@@ -4,7 +4,7 @@
  * @module
  */
 import { assumptionsOf } from "../../../src/model/assumption.ts"
-import type { Milestone, Model } from "../../../src/model/model.ts"
+import type { Milestone, Model, Property } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
 import type { Followers } from "../check/followers.ts"
@@ -22,6 +22,48 @@ export const remarksOn = (
   const remarks = (model.remarks ?? []).filter((remark) => milestones.has(remark))
   const assumptions = assumptionsOf(model)
   return { ...(remarks.length > 0 && { remarks }), ...(assumptions.length > 0 && { assumptions }) }
+}
+
+/**
+ * After a complete search: the properties, actions and milestones that were never exercised, and the milestones reached.
+ *
+ * @param vacuity - returns the reason why a property is vacuous, if it is.
+ * @param anybody - maps the names that symmetry reduction does not distinguish to one text.
+ */
+export const exercised = (
+  model: Model<any>,
+  coverage: ReadonlyArray<ActionCoverage>,
+  milestones: ReadonlySet<string>,
+  vacuity: (name: string, property: Property) => string | undefined,
+  anybody = (text: string): string => text,
+): Required<Pick<Report, "reached" | "vacuous">> => {
+  const reached = new Set(Array.from(milestones, anybody))
+  const isReached = ({ name }: Milestone) => reached.has(anybody(name))
+  const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anybody(name)] : []))
+  const all = model.milestones ?? []
+  return {
+    reached: all.filter(isReached).map(({ name }) => name),
+    vacuous: [
+      ...Object.entries(model.properties).flatMap(([name, property]): ReadonlyArray<Vacuous> => {
+        const reason = vacuity(name, property)
+        return reason === undefined
+          ? []
+          : [{ kind: "property", name, reason, ...(property.about === "ends" && { mayBe: true }) }]
+      }),
+      ...coverage.filter(({ name }) => !enabled.has(anybody(name))).map(({ name }): Vacuous => ({
+        kind: "action",
+        name,
+        reason: "it was never enabled",
+        ...(model.actions[name]?.fault === "in a step" && { mayBe: true }),
+      })),
+      ...all.filter((milestone) => !isReached(milestone)).map(({ name, needs, otherwise }): Vacuous => ({
+        kind: "milestone",
+        name,
+        reason: otherwise,
+        ...(needs !== undefined && { needs }),
+      })),
+    ],
+  }
 }
 
 /** The names up to which states were counted, if there are any, and what is to be said of that. */
@@ -118,35 +160,9 @@ export class Findings {
     // What one of some alike names does, the others do in states that count as the same.
     const { names } = this.#alike
     const anybody = (text: string): string => names?.anonymized(text) ?? text
-    const reached = new Set(Array.from(milestones, anybody))
-    const isReached = ({ name }: Milestone) => reached.has(anybody(name))
-    const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anybody(name)] : []))
-    const all = this.#model.milestones ?? []
-    return {
-      reached: all.filter(isReached).map(({ name }) => name),
-      vacuous: [
-        ...Object.entries(this.#model.properties).flatMap(([name, property]): ReadonlyArray<Vacuous> => {
-          const reason = property.about === "cycles"
-            ? this.#liveness.vacuity(name)
-            : this.#checks.vacuity(name, property)
-          return reason === undefined
-            ? []
-            : [{ kind: "property", name, reason, ...(property.about === "ends" && { mayBe: true }) }]
-        }),
-        ...coverage.filter(({ name }) => !enabled.has(anybody(name))).map(({ name }): Vacuous => ({
-          kind: "action",
-          name,
-          reason: "it was never enabled",
-          ...(this.#model.actions[name]?.fault === "in a step" && { mayBe: true }),
-        })),
-        ...all.filter((milestone) => !isReached(milestone)).map(({ name, needs, otherwise }): Vacuous => ({
-          kind: "milestone",
-          name,
-          reason: otherwise,
-          ...(needs !== undefined && { needs }),
-        })),
-      ],
-    }
+    const vacuity = (name: string, property: Property): string | undefined =>
+      property.about === "cycles" ? this.#liveness.vacuity(name) : this.#checks.predicates.vacuity(name, property)
+    return exercised(this.#model, coverage, milestones, vacuity, anybody)
   }
 
   /**

@@ -51,7 +51,7 @@ export const validate = (options: SearchOptions): void => {
   const { search = "bfs" } = options
   if (search !== "bfs" && search !== "dfs") {
     throw new InvalidDefinition({
-      reason: `search must be "bfs", "dfs", "dfid" or "walk", but is ${show(search)}`,
+      reason: `search must be "bfs", "dfs", "dfid", "symbolic" or "walk", but is ${show(search)}`,
     })
   }
   for (const name of ["maxDepth", "maxStates", "maxSeconds", "memory", "expectedStates"] as const) {

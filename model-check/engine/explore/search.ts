@@ -1,6 +1,6 @@
 /**
- * The interface between `check` and the search strategies: explicit, iterative deepening, random simulation, multi-threaded
- * and distributed.
+ * The interface between `check` and the search strategies: explicit, iterative deepening, random simulation, symbolic,
+ * multi-threaded and distributed.
  *
  * @module
  */

@@ -1,0 +1,305 @@
+/**
+ * Case analysis: runs a check on every state of a set, once per distinct sequence of reads.
+ *
+ * A check depends on few fields, so the set is first projected onto those. Each field that the check reads then splits the
+ * projection into cases. Where a decision tree has no answer for a case, the model's function is called.
+ *
+ * **A function only ever sees values that occur together in a state of the set.** Its input is a member of the projection.
+ * If it reads any other field, the input is first completed to a member of the whole set. So every error and milestone
+ * belongs to a reachable state.
+ *
+ * @module
+ */
+import type { DecisionTrees } from "../ask/decision-tree.ts"
+import type { Question } from "../ask/question.ts"
+import { after, type Written } from "../step/outcomes.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { DIAGRAM_WORK } from "../thresholds.ts"
+import { EMPTY, type Task } from "./diagrams.ts"
+import { cofactors, project } from "./projection.ts"
+import { ANY } from "./relation.ts"
+import { type State, type StateSets, successor } from "./state-sets.ts"
+
+/** A check to run on every state of a set. */
+export interface Check {
+  /** The fields that it is known to read. The analysis adds those that it turns out to read. */
+  readonly fields: Set<number>
+  /** Adds the fields that its trees have come to read. Called before each projection. */
+  readonly refresh: () => void
+  /** Checks the current case. It may be interrupted at any read, and repeated. */
+  readonly run: () => void
+  /** Whether the remaining cases no longer matter. */
+  readonly isOver: () => boolean
+  /** If present: a held projection whose cases have all passed, and are skipped. The analysis extends it. */
+  passed?: number
+}
+
+/** Interrupts a check that reads a field outside the projection. Preallocated, to avoid capturing a stack trace. */
+const UNPROJECTED = new Error("the field is not in the projection")
+
+/** Completing an input searches the whole set. After this many, it is cheaper to project onto more fields. */
+const MOST_COMPLETIONS = 8
+/** A group of checks gets its own projection if it needs less than this fraction of the levels of the enclosing one. */
+const NARROWER = 0.7
+
+/** A field that splits the projection, its cofactors, and the position of the current one. */
+interface Split {
+  readonly field: number
+  readonly cofactors: ReadonlyArray<number>
+  at: number
+}
+
+interface Planned {
+  readonly check: Check
+  readonly levels: ReadonlyArray<number>
+  readonly key: string
+}
+
+const agrees = (state: State, pattern: State): boolean => {
+  for (let field = 0; field < pattern.length; field++) {
+    if (pattern[field] !== ANY && pattern[field] !== state[field]) return false
+  }
+  return true
+}
+
+/** Runs checks on the sets of one model. The methods other than {@link run} are for the running check. */
+export class CaseAnalysis {
+  readonly #transitions: Transitions
+  readonly #sets: StateSets
+  #set = EMPTY
+  /** The running check, the levels of its projection, and that projection. */
+  #check: Check | undefined
+  #levels: ReadonlySet<number> = new Set()
+  #projection = EMPTY
+  readonly #splits: Array<Split> = []
+  /** Per field: its value in the current case, or `ANY`. */
+  #values = new Int32Array(0)
+  /** The searches for a complete state during the running check, and the latest result in this set. */
+  #completions = 0
+  #completed: State | undefined
+
+  constructor(transitions: Transitions, sets: StateSets) {
+    this.#transitions = transitions
+    this.#sets = sets
+    sets.diagrams.hold(() => [
+      this.#set,
+      this.#projection,
+      ...this.#splits.flatMap((split) => split.cofactors.filter((_, at) => at % 2 === 1)),
+    ])
+  }
+
+  /**
+   * Runs checks on all states of an admitted set.
+   *
+   * @throws a ModelError.
+   */
+  *run(set: number, checks: ReadonlyArray<Check>): Task {
+    if (set === EMPTY) return
+    this.#set = set
+    this.#completed = undefined
+    this.#values = new Int32Array(this.#sets.levelOf.length).fill(ANY)
+    for (let open = checks; open.length > 0;) {
+      const planned = open.filter((check) => !check.isOver()).map((check) => this.#plan(check))
+      const again: Array<Check> = []
+      planned.sort((one, other) => one.key < other.key ? -1 : Number(one.key > other.key))
+      yield* this.#divide(planned, set, Infinity, again)
+      open = again
+    }
+    this.#set = EMPTY
+  }
+
+  /** Whether a check is running. */
+  get isRunning(): boolean {
+    return this.#check !== undefined
+  }
+
+  /** The value of a field in the current case. The first read of a field splits the case. */
+  readonly read = (field: number): number => {
+    if (field >= this.#values.length) return 0
+    if (this.#values[field] !== ANY) return this.#values[field]
+    const level = this.#sets.levelOf[field]
+    if (!this.#levels.has(level)) {
+      this.#check!.fields.add(field)
+      throw UNPROJECTED
+    }
+    const split = { field, cofactors: cofactors(this.#sets.diagrams, this.#rest, level), at: 0 }
+    this.#splits.push(split)
+    return this.#values[field] = split.cofactors[0]
+  }
+
+  /** The answer of a tree in the current case, or -1. With `writes`, the tree is about that step. */
+  lookUp(trees: DecisionTrees, tree: number, writes?: Written): number {
+    let node = trees.next(tree, 0, 0)
+    while (node > 0) {
+      const read = trees.fieldAt(node)
+      const value = writes === undefined ? this.read(read) : this.#readAfter(read >> 1, (read & 1) === 0 ? [] : writes)
+      node = trees.next(tree, node, value)
+    }
+    return -1 - node
+  }
+
+  /** Whether a step changes the state in the current case. */
+  changes(writes: Written): boolean {
+    // Fields that are already split come first, since they often decide without another split.
+    for (const mayRead of [false, true]) {
+      for (let at = 0; at < writes.length; at += 2) {
+        if (writes[at + 1] < 0) return true
+        if ((mayRead || this.#values[writes[at]] !== ANY) && this.read(writes[at]) !== writes[at + 1]) return true
+      }
+    }
+    return false
+  }
+
+  /**
+   * Calls `ask` with a packed state of the current case, and with its successor if `writes` is given.
+   *
+   * @throws a ModelError.
+   */
+  call<A>(writes: Written | undefined, ask: (before: Int32Array, after: Int32Array) => A): A {
+    const sets = this.#sets
+    const { layout, questions: { recorder } } = this.#transitions
+    const pattern = this.#pattern()
+    if (writes !== undefined) sets.admitStep(writes)
+    layout.settle()
+    const vectors = (state: State): readonly [Int32Array, Int32Array] => {
+      const before = sets.pack(state)
+      return [before, writes === undefined ? before : sets.pack(successor(layout, state, writes))]
+    }
+    recorder.beforeRead = (field) => {
+      if (pattern[field] !== ANY) return
+      recorder.beforeRead = undefined
+      // The completed state agrees with the pattern, and so with everything that the function has read.
+      const [before, next] = vectors(this.#complete(pattern))
+      recorder.load(0, before, 0)
+      recorder.load(1, next, 0)
+    }
+    try {
+      return ask(...vectors(writes === undefined ? pattern : pattern.map((value) => Math.max(value, 0))))
+    } finally {
+      recorder.beforeRead = undefined
+    }
+  }
+
+  /** Teaches a question's tree one path that extends the current case. */
+  learn(question: Question, writes?: Written): void {
+    const { questions } = this.#transitions
+    this.call(
+      writes,
+      (before, next) =>
+        question.steps ? questions.answerStep(question, before, 0, next, 0) : questions.answer(question, before, 0),
+    )
+  }
+
+  /** A state of the set that belongs to the current case. It is the state on which {@link call} runs. */
+  state(): State {
+    return this.#complete(this.#pattern())
+  }
+
+  /** The members of the projection that agree with the current case, without the fields that are split. */
+  get #rest(): number {
+    const last = this.#splits.at(-1)
+    return last === undefined ? this.#projection : last.cofactors[last.at + 1]
+  }
+
+  /** A member of the projection in the current case. All other fields are `ANY`. */
+  #pattern(): State {
+    const pattern = this.#values.slice()
+    for (const level of this.#levels) {
+      const field = this.#sets.fieldAt[level]
+      if (pattern[field] === ANY) pattern[field] = 0
+    }
+    return this.#sets.pick(this.#rest, pattern)
+  }
+
+  #complete(pattern: State): State {
+    const last = this.#completed
+    if (last !== undefined && agrees(last, pattern)) return last
+    this.#completions++
+    const state = this.#completed = this.#sets.find(this.#set, pattern)
+    if (state === undefined) throw new Error("internal error: a member of a projection has no state")
+    return state
+  }
+
+  #readAfter(field: number, writes: Written): number {
+    for (let at = 0; at < writes.length; at += 2) {
+      if (writes[at] === field) return writes[at + 1] < 0 ? after(this.read(field), writes[at + 1]) : writes[at + 1]
+    }
+    return this.read(field)
+  }
+
+  /** The key sorts checks with similar fields together: first by their values, such as a local state, then by elements. */
+  #plan(check: Check): Planned {
+    const { fieldAt, levelOf } = this.#sets
+    const { slotOf, valueField } = this.#transitions.layout
+    check.refresh()
+    const levels = [...check.fields].filter((field) => field < levelOf.length).map((field) => levelOf[field])
+      .toSorted((one, other) => other - one)
+    const values = levels.filter((level) => valueField[slotOf[fieldAt[level]]] >= 0)
+    const text = (some: ReadonlyArray<number>): string => some.map((level) => 1e6 + level).join()
+    return { check, levels, key: `${text(values)} ${text(levels)}` }
+  }
+
+  /** Projects by halving the list of checks, so that most projections start from a much smaller set than the whole. */
+  *#divide(planned: ReadonlyArray<Planned>, from: number, width: number, again: Array<Check>): Task {
+    if (planned.every(({ check }) => check.isOver())) return
+    const { diagrams } = this.#sets
+    const levels = new Set<number>()
+    for (const one of planned) for (const level of one.levels) levels.add(level)
+    const isUniform = planned[0].key === planned[planned.length - 1].key
+    const narrows = levels.size < (isUniform ? width : NARROWER * width)
+    const projection = narrows ? yield* project(diagrams, from, levels) : from
+    const release = diagrams.hold(() => [projection])
+    if (isUniform) {
+      for (const { check } of planned) if (!(yield* this.#enumerate(check, projection, levels))) again.push(check)
+    } else {
+      const middle = planned.length >> 1
+      for (const half of [planned.slice(0, middle), planned.slice(middle)]) {
+        yield* this.#divide(half, projection, narrows ? levels.size : width, again)
+      }
+    }
+    release()
+  }
+
+  /** Runs a check on each case of a projection. Returns false if it must be repeated with more fields. */
+  *#enumerate(check: Check, projection: number, levels: ReadonlySet<number>): Task<boolean> {
+    const { diagrams } = this.#sets
+    const { questions } = this.#transitions
+    this.#projection = diagrams.difference(projection, check.passed ?? EMPTY)
+    if (this.#projection === EMPTY || check.isOver()) return true
+    this.#check = check
+    this.#levels = levels
+    this.#completions = 0
+    let isComplete = true
+    let cases = 0
+    do {
+      const calls = questions.userCalls
+      try {
+        check.run()
+      } catch (error) {
+        if (error !== UNPROJECTED) throw error
+        isComplete = false
+      }
+      if (questions.userCalls > calls || ++cases % DIAGRAM_WORK === 0) yield
+    } while (!check.isOver() && (isComplete || this.#completions < MOST_COMPLETIONS) && this.#nextCase())
+    for (const { field } of this.#splits.splice(0)) this.#values[field] = ANY
+    this.#check = undefined
+    if (isComplete && check.passed !== undefined && !check.isOver()) {
+      check.passed = diagrams.union(check.passed, projection)
+    }
+    yield
+    return isComplete
+  }
+
+  #nextCase(): boolean {
+    for (let split = this.#splits.at(-1); split !== undefined; split = this.#splits.at(-1)) {
+      split.at += 2
+      if (split.at < split.cofactors.length) {
+        this.#values[split.field] = split.cofactors[split.at]
+        return true
+      }
+      this.#values[split.field] = ANY
+      this.#splits.pop()
+    }
+    return false
+  }
+}

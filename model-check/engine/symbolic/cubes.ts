@@ -1,0 +1,156 @@
+/**
+ * Converts decision trees to cubes. Each path of an action's tree is a guard, and its leaf lists the writes, so the trees
+ * are a partitioned transition relation, as in LTSmin (Kant et al., TACAS 2015). The relation is partial: it covers only
+ * the paths learned so far.
+ *
+ * @module
+ */
+import { DISABLED } from "../abi.ts"
+import type { Question } from "../ask/question.ts"
+import { after } from "../step/outcomes.ts"
+import { kindOf } from "../step/step-kind.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { ADD, ANY, type Cube, type Literal, SET, UNLESS } from "./relation.ts"
+import type { StateSets } from "./state-sets.ts"
+
+/** A path of a tree that does not end in the answer 0 (disabled, or false). */
+export interface Path {
+  readonly answer: number
+  /** A test for each field that the path reads. */
+  readonly guard: Cube
+}
+
+/** A path of an action that may change the state. */
+export interface Move {
+  readonly instance: number
+  readonly cube: Cube
+}
+
+/** The approximate bytes per literal of a path, including its copies in moves and relations. */
+const LITERAL_BYTES = 200
+
+interface Converted {
+  /** Grows whenever the tree learns a path or reads a newly discovered element. */
+  readonly version: number
+  readonly paths: ReadonlyArray<Path>
+  readonly bytes: number
+  moves?: ReadonlyArray<Move>
+}
+
+/** The cubes of a model's trees. Each tree is converted again only if it has changed. */
+export class Cubes {
+  readonly #transitions: Transitions
+  readonly #sets: StateSets
+  readonly #converted = new Map<Question, Converted>()
+
+  constructor(transitions: Transitions, sets: StateSets) {
+    this.#transitions = transitions
+    this.#sets = sets
+  }
+
+  /** Grows whenever the cubes of an action may have changed, or a field is added. */
+  get version(): number {
+    const { instances, layout } = this.#transitions
+    return instances.reduce((sum, { question }) => sum + this.#versionOf(question), layout.fieldCount)
+  }
+
+  /** The learned paths of a question about states. */
+  paths(question: Question): ReadonlyArray<Path> {
+    return this.#convert(question).paths
+  }
+
+  /** The learned steps of all instances. */
+  *moves(): Iterable<Move> {
+    for (const [instance, { question }] of this.#transitions.instances.entries()) {
+      const converted = this.#convert(question)
+      yield* converted.moves ??= converted.paths.flatMap((path) => {
+        const cube = this.#effect(path)
+        return cube.some(({ operand, operation }) => operation === SET || operand > 0) ? [{ instance, cube }] : []
+      })
+    }
+  }
+
+  /**
+   * The guards under which a step of one of these kinds (`step-kind.ts`) exists. If the kinds include stuttering steps, they
+   * must include the corresponding changing steps.
+   */
+  *guards(kinds: number): Iterable<Cube> {
+    const { faults, instances } = this.#transitions
+    for (const { question } of instances) {
+      for (const path of this.paths(question)) {
+        if ((kinds & kindOf(true, faults[path.answer])) === 0) continue
+        const effect = this.#effect(path)
+        const alwaysChanges = effect.some(({ operand, operation, read }) =>
+          operation === SET ? read !== ANY : operand > 0
+        )
+        if (alwaysChanges || (kinds & kindOf(false, faults[path.answer])) !== 0) yield path.guard
+        else {
+          // A write to a field that was not read changes the state only where the field has another value.
+          for (const literal of effect) {
+            if (literal.operation === SET) yield [...path.guard, { ...literal, operation: UNLESS }]
+          }
+        }
+      }
+    }
+  }
+
+  /** The guard of a path together with its writes. */
+  #effect({ answer, guard }: Path): Cube {
+    const literals = new Map(guard.map((literal) => [literal.field, literal]))
+    const writes = this.#transitions.outcomes[answer]
+    for (let at = 0; at < writes.length; at += 2) {
+      const [field, written] = [writes[at], writes[at + 1]]
+      const read = literals.get(field)?.read ?? ANY
+      if (written < 0) literals.set(field, { field, read, operation: ADD, operand: after(0, written) })
+      else if (written !== read) literals.set(field, { field, read, operation: SET, operand: written })
+    }
+    return [...literals.values()]
+  }
+
+  #versionOf({ tree }: Question): number {
+    const { trees } = this.#transitions.questions
+    return trees.paths(tree) + trees.reads(tree).size
+  }
+
+  #convert(question: Question): Converted {
+    const known = this.#converted.get(question)
+    const version = this.#versionOf(question)
+    if (known?.version === version) return known
+    const paths = this.#list(question.tree)
+    const bytes = LITERAL_BYTES * paths.reduce((sum, { guard }) => sum + guard.length, 0)
+    this.#transitions.layout.memory.take(bytes - (known?.bytes ?? 0))
+    const converted = { version, paths, bytes }
+    this.#converted.set(question, converted)
+    return converted
+  }
+
+  #list(tree: number): ReadonlyArray<Path> {
+    const { trees } = this.#transitions.questions
+    const paths: Array<Path> = []
+    const guard: Array<Literal> = []
+    /** The unvisited branches: a node or leaf, the length of the guard above it, and the test that leads to it. */
+    const open: Array<readonly [node: number, depth: number, test?: Literal]> = [[trees.next(tree, 0, 0), 0]]
+    for (let branch = open.pop(); branch !== undefined; branch = open.pop()) {
+      const [node, depth, test] = branch
+      guard.length = depth
+      if (test !== undefined) guard.push(test)
+      if (node <= 0) {
+        if (-1 - node > DISABLED) paths.push({ answer: -1 - node, guard: [...guard] })
+        continue
+      }
+      const field = trees.fieldAt(node)
+      // Two searches of a set can both read an element that was discovered after the path was learned.
+      const earlier = guard.find((literal) => literal.field === field)
+      if (earlier !== undefined) open.push([trees.next(tree, node, earlier.read), guard.length])
+      else {
+        for (let read = this.#sets.greatest[field] ?? 0; read >= 0; read--) {
+          const child = trees.next(tree, node, read)
+          if (child > 0 || -1 - child > DISABLED) {
+            open.push([child, guard.length, { field, read, operation: ADD, operand: 0 }])
+          }
+        }
+      }
+    }
+    return paths
+  }
+}

@@ -1,0 +1,376 @@
+/**
+ * Zero-suppressed multi-valued decision diagrams, which represent sets of vectors of natural numbers.
+ *
+ * A node has a level, from 1 upwards, and a sorted list of edges `(value, child)` to non-empty nodes of lower levels. A
+ * level that a path skips has the value 0, so adding a level leaves every diagram valid. Nodes are unique: two sets are
+ * equal if and only if their nodes are.
+ *
+ * No operation recurses, since a model may have thousands of levels. Long operations are {@link Task}s. Garbage is
+ * collected only while a task is suspended, so a node that is used across a `yield` must be {@link Diagrams.hold | held}.
+ *
+ * @module
+ */
+import type { Memory } from "../memory.ts"
+import { COLLECT_AFTER, DIAGRAM_TABLE } from "../thresholds.ts"
+import { mix, OperationCache } from "./operation-cache.ts"
+
+/** A computation that yields wherever its time slice may end and garbage may be collected. */
+export type Task<A = void> = Generator<undefined, A, undefined>
+
+/** The empty set. */
+export const EMPTY = 0
+/** The set of the vector of zeros, at which every path ends. */
+export const ZEROS = 1
+
+/** The words of a node. `FIRST` and `END` delimit its edges; in a free node, `FIRST` is the next free node. */
+const LEVEL = 0
+const FIRST = 1
+const END = 2
+const HASH = 3
+const NODE = 4
+const FREE = -1
+
+/** The approximate bytes per node, with its edges and its share of all tables, while these grow. */
+const NODE_BYTES = 256
+
+const UNION = 0
+const DIFFERENCE = 1
+/** The position of the implicit edge `(0, node)` that a node has at a level above its own. It ends at position 0. */
+const IMPLICIT = -2
+const NO_VALUE = 2 ** 30
+
+/** The nodes of all sets of one search. */
+export class Diagrams {
+  /** Pairs of a value and a child. The array is replaced when a node is made. */
+  edges: Int32Array<ArrayBuffer>
+  /** The number of nodes in use, including garbage. */
+  size = 0
+  /** The number of garbage collections so far. */
+  collections = 0
+  /** The results of firing relations, as `(set, relation, level)`. */
+  readonly images: OperationCache
+
+  readonly #memory: Memory
+  readonly #combined: OperationCache
+  #nodes: Int32Array<ArrayBuffer>
+  /** Per node: the last traversal that visited it, and its position in that traversal. */
+  #visits: Int32Array<ArrayBuffer>
+  #traversal = 0
+  /** The unique table: open addressing, at most half full. */
+  #unique: Int32Array<ArrayBuffer>
+  #nodeEnd = ZEROS + 1
+  #edgeEnd = 0
+  #free = 0
+  #survivors = 0
+  /** The edges of the nodes under construction, innermost last. */
+  readonly #pending: Array<number> = []
+  #top = 0
+  readonly #frames: Array<number> = []
+  readonly #holders = new Set<() => Iterable<number>>()
+
+  constructor(memory: Memory) {
+    this.#memory = memory
+    this.#nodes = memory.words(NODE * DIAGRAM_TABLE)
+    this.#visits = memory.words(2 * DIAGRAM_TABLE)
+    this.#unique = memory.words(DIAGRAM_TABLE)
+    this.edges = memory.words(DIAGRAM_TABLE)
+    this.#combined = new OperationCache(memory)
+    this.images = new OperationCache(memory)
+  }
+
+  /** The level of a node; 0 for the two terminals. */
+  level(node: number): number {
+    return this.#nodes[NODE * node + LEVEL]
+  }
+
+  /** The position of a node's first edge in {@link edges}. */
+  first(node: number): number {
+    return this.#nodes[NODE * node + FIRST]
+  }
+
+  /** The position after its last edge. */
+  end(node: number): number {
+    return this.#nodes[NODE * node + END]
+  }
+
+  /** Starts a node. Add its edges in ascending order of value, and pass the result to {@link close}. */
+  open(): number {
+    return this.#top
+  }
+
+  /** Adds an edge to the innermost open node. */
+  edge(value: number, child: number): void {
+    if (child === EMPTY) return
+    this.#pending[this.#top++] = value
+    this.#pending[this.#top++] = child
+  }
+
+  /**
+   * Returns the unique node with the edges that were added since `base`.
+   *
+   * @throws LimitReached
+   */
+  close(level: number, base: number): number {
+    const pending = this.#pending
+    const length = this.#top - base
+    this.#top = base
+    if (length === 0) return EMPTY
+    if (length === 2 && pending[base] === 0) return pending[base + 1]
+    // The stored hash omits the level, so that levels can be renumbered in place.
+    let hash = length
+    for (let at = base; at < base + length; at++) hash = mix(hash, pending[at])
+    const { edges } = this
+    const nodes = this.#nodes
+    const unique = this.#unique
+    const mask = unique.length - 1
+    let slot = mix(hash, level) & mask
+    for (; unique[slot] !== 0; slot = (slot + 1) & mask) {
+      const record = NODE * unique[slot]
+      if (nodes[record + HASH] !== hash || nodes[record + LEVEL] !== level) continue
+      const first = nodes[record + FIRST]
+      if (nodes[record + END] - first !== length) continue
+      let same = 0
+      while (same < length && edges[first + same] === pending[base + same]) same++
+      if (same === length) return unique[slot]
+    }
+    const node = unique[slot] = this.#allocate(level, hash, base, length)
+    if (2 * this.size > mask) this.#rehash(2 * unique.length)
+    return node
+  }
+
+  union(one: number, other: number): number {
+    const known = this.#known(UNION, one, other)
+    return known >= 0 ? known : this.#combine(UNION, one, other)
+  }
+
+  /** The members of `one` that are not in `other`. */
+  difference(one: number, other: number): number {
+    const known = this.#known(DIFFERENCE, one, other)
+    return known >= 0 ? known : this.#combine(DIFFERENCE, one, other)
+  }
+
+  /**
+   * The nodes of a set at level `lowest` or above, children first. Until the next traversal, {@link position} gives the
+   * index of each in this list.
+   */
+  nodesOf(set: number, lowest = 1): ReadonlyArray<number> {
+    const listed: Array<number> = []
+    if (this.level(set) < lowest) return listed
+    this.startTraversal()
+    const { edges } = this
+    const path = [set, this.first(set)]
+    while (path.length > 0) {
+      const node = path[path.length - 2]
+      const at = path[path.length - 1]
+      if (at === this.end(node)) {
+        this.#visits[2 * node + 1] = listed.push(node) - 1
+        path.pop()
+        path.pop()
+        continue
+      }
+      path[path.length - 1] = at + 2
+      const child = edges[at + 1]
+      if (this.level(child) >= lowest && this.visit(child)) path.push(child, this.first(child))
+    }
+    return listed
+  }
+
+  /** See {@link nodesOf}. */
+  position(node: number): number {
+    return this.#visits[2 * node + 1]
+  }
+
+  /** Marks all nodes as unvisited. */
+  startTraversal(): void {
+    this.#traversal = (this.#traversal + 1) | 0
+  }
+
+  /** Marks a node as visited, and returns whether it was unvisited. */
+  visit(node: number): boolean {
+    if (this.#visits[2 * node] === this.#traversal) return false
+    this.#visits[2 * node] = this.#traversal
+    return true
+  }
+
+  /** Protects the sets that `roots` returns at each collection, until the returned function is called. */
+  hold(roots: () => Iterable<number>): () => void {
+    this.#holders.add(roots)
+    return () => void this.#holders.delete(roots)
+  }
+
+  /** Whether enough nodes were made since the last collection to make another worthwhile. */
+  get isCrowded(): boolean {
+    return this.size > Math.max(2 * this.#survivors, Math.min(COLLECT_AFTER, this.#memory.limit / NODE_BYTES))
+  }
+
+  /** Frees every node that no held set contains (mark and sweep). The others keep their numbers. */
+  collect(): void {
+    const used = this.#mark()
+    const edges = this.#memory.words(Math.max(DIAGRAM_TABLE, used + (used >> 1)))
+    const nodes = this.#nodes
+    const isLive = (node: number): boolean => node <= ZEROS || this.#visits[2 * node] === this.#traversal
+    this.#edgeEnd = this.#free = this.size = 0
+    for (let node = this.#nodeEnd - 1; node > ZEROS; node--) {
+      const record = NODE * node
+      if (isLive(node)) {
+        const first = this.#edgeEnd
+        for (let at = nodes[record + FIRST]; at < nodes[record + END]; at++) edges[this.#edgeEnd++] = this.edges[at]
+        nodes[record + FIRST] = first
+        nodes[record + END] = this.#edgeEnd
+        this.size++
+      } else {
+        nodes[record + LEVEL] = FREE
+        nodes[record + FIRST] = this.#free
+        this.#free = node
+      }
+    }
+    this.#memory.free(this.edges)
+    this.edges = edges
+    this.#survivors = this.size
+    this.collections++
+    this.#rehash(this.#unique.length)
+    this.#combined.retain((one, other, result) => isLive(one) && isLive(other) && isLive(result))
+    this.images.retain((set, _, result) => isLive(set) && isLive(result))
+  }
+
+  /** Renumbers the levels of all nodes, to make room for new levels. The mapping must preserve their order. */
+  relevel(renumbered: (level: number) => number): void {
+    const nodes = this.#nodes
+    for (let record = NODE * (ZEROS + 1); record < NODE * this.#nodeEnd; record += NODE) {
+      if (nodes[record + LEVEL] !== FREE) nodes[record + LEVEL] = renumbered(nodes[record + LEVEL])
+    }
+    this.#rehash(this.#unique.length)
+    this.images.clear()
+  }
+
+  /** Visits the nodes of all held sets, and returns the number of words in their edges. */
+  #mark(): number {
+    this.startTraversal()
+    const open: Array<number> = []
+    for (const roots of this.#holders) for (const root of roots()) if (root > ZEROS && this.visit(root)) open.push(root)
+    let used = 0
+    for (let node = open.pop(); node !== undefined; node = open.pop()) {
+      used += this.end(node) - this.first(node)
+      for (let at = this.first(node); at < this.end(node); at += 2) {
+        const child = this.edges[at + 1]
+        if (child > ZEROS && this.visit(child)) open.push(child)
+      }
+    }
+    return used
+  }
+
+  #allocate(level: number, hash: number, base: number, length: number): number {
+    const first = this.#edgeEnd
+    if (first + length > this.edges.length) this.edges = this.#memory.grown(this.edges, first + length)
+    let node = this.#free
+    if (node !== 0) this.#free = this.first(node)
+    else {
+      node = this.#nodeEnd
+      if (NODE * node >= this.#nodes.length - NODE || 2 * node >= this.#visits.length - 2) {
+        this.#nodes = this.#memory.grown(this.#nodes, NODE * (node + 1))
+        this.#visits = this.#memory.grown(this.#visits, 2 * (node + 1))
+      }
+      this.#nodeEnd++
+    }
+    const { edges } = this
+    for (let at = 0; at < length; at++) edges[first + at] = this.#pending[base + at]
+    const nodes = this.#nodes
+    nodes[NODE * node + LEVEL] = level
+    nodes[NODE * node + FIRST] = first
+    nodes[NODE * node + END] = this.#edgeEnd = first + length
+    nodes[NODE * node + HASH] = hash
+    this.size++
+    return node
+  }
+
+  #rehash(slots: number): void {
+    if (slots === this.#unique.length) this.#unique.fill(0)
+    else {
+      const larger = this.#memory.words(slots)
+      this.#memory.free(this.#unique)
+      this.#unique = larger
+    }
+    const nodes = this.#nodes
+    const unique = this.#unique
+    for (let node = ZEROS + 1; node < this.#nodeEnd; node++) {
+      const level = nodes[NODE * node + LEVEL]
+      if (level === FREE) continue
+      let slot = mix(nodes[NODE * node + HASH], level) & (slots - 1)
+      while (unique[slot] !== 0) slot = (slot + 1) & (slots - 1)
+      unique[slot] = node
+    }
+  }
+
+  /** The result of an operation if it is trivial or cached; otherwise -1. */
+  #known(operation: number, one: number, other: number): number {
+    if (other === EMPTY) return one
+    if (operation === DIFFERENCE) {
+      return one === other || one === EMPTY
+        ? EMPTY
+        : this.#combined.get(one, other, operation)
+    }
+    if (one === other || one === EMPTY) return other
+    return one < other ? this.#combined.get(one, other, operation) : this.#combined.get(other, one, operation)
+  }
+
+  /** Merges the edge lists of two nodes, depth first, with an explicit stack. */
+  #combine(operation: number, one: number, other: number): number {
+    const frames = this.#frames
+    let depth = 0
+    let base = this.#top
+    /** The next edge of each operand; -1 until the operands have been entered. */
+    let left = -1
+    let right = -1
+    descend: for (;;) {
+      const level = Math.max(this.level(one), this.level(other))
+      const leftEnd = this.level(one) === level ? this.end(one) : 0
+      const rightEnd = this.level(other) === level ? this.end(other) : 0
+      if (left === -1) {
+        left = leftEnd === 0 ? IMPLICIT : this.first(one)
+        right = rightEnd === 0 ? IMPLICIT : this.first(other)
+      }
+      const { edges } = this
+      while (left < leftEnd || right < rightEnd) {
+        const leftValue = left >= leftEnd ? NO_VALUE : left === IMPLICIT ? 0 : edges[left]
+        const rightValue = right >= rightEnd ? NO_VALUE : right === IMPLICIT ? 0 : edges[right]
+        let leftChild = EMPTY
+        let rightChild = EMPTY
+        if (leftValue <= rightValue) {
+          leftChild = left === IMPLICIT ? one : edges[left + 1]
+          left += 2
+        }
+        if (rightValue <= leftValue) {
+          rightChild = right === IMPLICIT ? other : edges[right + 1]
+          right += 2
+        }
+        const value = Math.min(leftValue, rightValue)
+        const child = this.#known(operation, leftChild, rightChild)
+        if (child >= 0) {
+          this.edge(value, child)
+          continue
+        }
+        frames[depth++] = one
+        frames[depth++] = other
+        frames[depth++] = left
+        frames[depth++] = right
+        frames[depth++] = base
+        frames[depth++] = value
+        one = leftChild
+        other = rightChild
+        left = -1
+        base = this.#top
+        continue descend
+      }
+      const result = this.close(level, base)
+      if (operation === UNION && other < one) this.#combined.set(other, one, operation, result)
+      else this.#combined.set(one, other, operation, result)
+      if (depth === 0) return result
+      this.edge(frames[--depth], result)
+      base = frames[--depth]
+      right = frames[--depth]
+      left = frames[--depth]
+      other = frames[--depth]
+      one = frames[--depth]
+    }
+  }
+}

@@ -1,0 +1,366 @@
+/**
+ * Evaluates a model's actions and properties on sets of states.
+ *
+ * A property whose function has too many distinct sequences of reads is abandoned. It is then *undecided*, and the search
+ * continues without it.
+ *
+ * @module
+ */
+import { ImpureFunction, InputMutated, isModelError, NeverEqual } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import { ALLOWED, DISABLED } from "../abi.ts"
+import type { Question } from "../ask/question.ts"
+import { type EndPredicate, type Predicate, Predicates } from "../check/predicates.ts"
+import { Refinement } from "../check/refinement.ts"
+import type { Written } from "../step/outcomes.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { PROPERTY_CALLS, PROPERTY_CASES } from "../thresholds.ts"
+import { CaseAnalysis, type Check } from "./case-analysis.ts"
+import { EMPTY, type Task } from "./diagrams.ts"
+import type { State, StateSets } from "./state-sets.ts"
+
+/** A state, and one step from it unless `instance` is -1. */
+export interface Place {
+  readonly state: State
+  readonly instance: number
+}
+
+/** A counterexample or witness. It has no predicate if the property is a refinement. */
+export interface Finding extends Place {
+  readonly predicate?: Predicate
+}
+
+/** The tree of an action or of the constraint became too large to keep, so the transition relation cannot be built. */
+export class TreeAbandoned extends Error {
+  constructor({ asked }: Question) {
+    super(`the ${asked.kind} ${asked.name} reads too much of the state for symbolic search`)
+  }
+}
+
+/** Whether an error comes from a call that would throw it again. Impurity is detected only by sampling. */
+export const isRepeatable = (error: unknown): boolean =>
+  isModelError(error) && "asked" in error &&
+  !(error instanceof ImpureFunction || error instanceof NeverEqual || error instanceof InputMutated)
+
+const NEEDS_GRAPH = "symbolic search does not build the state graph"
+const READS_TOO_MUCH = "it reads too much of the state for symbolic search"
+
+const STUTTER: Written = []
+
+/** The checks of one symbolic search. */
+export class Examiner {
+  readonly predicates: Predicates
+  /** The findings so far, by property. A property is not evaluated while it has one. */
+  readonly findings = new Map<string, Finding>()
+  /** The properties that cannot be shown to hold, with the reason. */
+  readonly undecided = new Map<string, string>()
+  /** The properties that are no longer evaluated. */
+  readonly skipped = new Set<string>()
+
+  readonly #transitions: Transitions
+  readonly #sets: StateSets
+  readonly #cases: CaseAnalysis
+  readonly #refinements: ReadonlyArray<Refinement>
+  /** The checks that depend on one tree. They persist, so that each skips the cases that it has passed. */
+  readonly #checks = new Map<Question, Check>()
+  /** Per property: the paths learned so far, and the cases of the current analysis. */
+  readonly #calls = new Map<string, number>()
+  readonly #caseCounts = new Map<string, number>()
+  /** The initial state or the instance that is being examined, for the trace of an error. */
+  #initial: State | undefined
+  #instance = -1
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, transitions: Transitions, sets: StateSets) {
+    this.#transitions = transitions
+    this.#sets = sets
+    this.#cases = new CaseAnalysis(transitions, sets)
+    this.predicates = new Predicates(transitions, model)
+    const properties = Object.entries(model.properties)
+    this.#refinements = properties.flatMap(([name, property]) =>
+      property.about === "behaviours" ? [new Refinement(transitions, name, property, 0)] : []
+    )
+    for (const [name, property] of properties) {
+      if (property.about === "cycles" || property.about === "graph") this.undecided.set(name, NEEDS_GRAPH)
+      if (property.about === "behaviours" && property.liveness === true) {
+        this.undecided.set(name, `${NEEDS_GRAPH}, so it checks only the safety part of the refinement`)
+      }
+    }
+    sets.diagrams.hold(() => this.#checks.values().map(({ passed = EMPTY }) => passed))
+  }
+
+  /** The calls of the model's functions, including those of abstract models. */
+  get userCalls(): number {
+    return this.#refinements.reduce((sum, { userCalls }) => sum + userCalls, this.#transitions.questions.userCalls)
+  }
+
+  /** The state or step on which a function is being called, if it is being examined. */
+  get place(): Place | undefined {
+    if (this.#initial !== undefined) return { state: this.#initial, instance: -1 }
+    return this.#cases.isRunning ? { state: this.#cases.state(), instance: this.#instance } : undefined
+  }
+
+  /** Drops all sets, before the levels are reordered. */
+  forgetSets(): void {
+    this.#checks.clear()
+  }
+
+  /** Checks an initial state against the constraint and the refinements. */
+  initial(state: State, index: number): void {
+    this.#initial = state
+    this.predicates.refuseOutside(this.#sets.settled(state), index)
+    for (const refinement of this.#refinements) {
+      if (!this.#isOpen(refinement.property) || refinement.initial(this.#sets.settled(state))) continue
+      this.findings.set(refinement.property, { state, instance: -1 })
+    }
+    this.#initial = undefined
+  }
+
+  /** Completes the tree of the constraint for a set. */
+  *constraint(set: number, constraint: Question): Task {
+    yield* this.#run(set, [this.#complete(constraint)])
+  }
+
+  /** Completes the trees of all actions for a set. */
+  *actions(set: number): Task {
+    const { instances } = this.#transitions
+    // A call can discover an element, and with it new instances.
+    for (let done = 0; done < instances.length;) {
+      const added = instances.slice(done)
+      done = instances.length
+      yield* this.#run(set, added.map(({ question }) => this.#complete(question)))
+    }
+  }
+
+  /** Evaluates the state predicates on a set. */
+  *states(set: number): Task {
+    const { states } = this.predicates
+    for (let done = 0; done < states.length;) {
+      const added = states.slice(done)
+      done = states.length
+      yield* this.#run(set, added.map((predicate) => this.#stateCheck(predicate)))
+    }
+  }
+
+  /** The deadlock properties that are still evaluated. */
+  get ends(): ReadonlyArray<EndPredicate> {
+    return this.predicates.ends.filter(({ property }) => this.#isOpen(property))
+  }
+
+  /** Evaluates a deadlock property on the states that have no way out. */
+  *end(stuck: number, predicate: EndPredicate): Task {
+    yield* this.#run(stuck, [this.#stateCheck(predicate)])
+  }
+
+  /** Evaluates the step predicates and refinements on all steps from a set, for which the actions must be complete. */
+  *steps(set: number): Task {
+    const { trees } = this.#transitions.questions
+    // Instances and predicates that appear from here on range over elements that no state of the set has.
+    const instances = [...this.#transitions.instances.entries()].filter(([, { writes }]) => writes.size > 0)
+    const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
+      instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
+
+    // A property counts as exercised once its function has run, so the first call must be for a real step.
+    const { steps, tested } = this.predicates
+    for (const predicate of [...steps]) {
+      const isOver = (): boolean => tested.has(predicate.property) || !this.#isOpen(predicate.property)
+      if (!isOver()) {
+        yield* this.#run(set, instances.map(([instance]) => ({ ...this.#stepCheck(predicate, instance), isOver })))
+      }
+    }
+
+    // To a predicate, a step that writes nothing that it reads looks like a stuttering step. If it accepts stuttering in
+    // every state of the set, only the other steps need to be examined.
+    const predicates = steps.filter(({ property }) => tested.has(property) && this.#isOpen(property))
+    const rejectStutter = new Set<Predicate>()
+    yield* this.#run(set, predicates.map((predicate) => this.#stutterCheck(predicate, rejectStutter)))
+    yield* this.#run(
+      set,
+      predicates.flatMap((predicate) => {
+        const reads = trees.reads(predicate.question.tree)
+        const isVisible = (field: number): boolean => rejectStutter.has(predicate) || reads.has(2 * field + 1)
+        return writing(isVisible).map((instance) => this.#stepCheck(predicate, instance))
+      }),
+    )
+
+    for (const refinement of this.#refinements) {
+      const { mappings, property } = refinement
+      // Once the mapping is complete for the set, a step that writes nothing that it reads is an abstract stutter.
+      yield* this.#run(set, mappings.map((question) => this.#complete(question, property)))
+      const isVisible = (field: number): boolean => mappings.some(({ tree }) => trees.reads(tree).has(2 * field))
+      yield* this.#run(set, writing(isVisible).map((instance) => this.#refinementCheck(refinement, instance)))
+    }
+  }
+
+  /** Whether a refinement still rejects the initial state or step of a finding, when it is evaluated again. */
+  refutes(property: string, words: Int32Array, outcome: number | undefined): boolean {
+    const refinement = this.#refinements.find((one) => one.property === property)!
+    for (const question of refinement.mappings) this.#transitions.questions.crossCheck(question, words, 0)
+    return !(outcome === undefined ? refinement.initial(words) : refinement.allows(outcome, words, 0))
+  }
+
+  *#run(set: number, checks: ReadonlyArray<Check>): Task {
+    this.#caseCounts.clear()
+    yield* this.#cases.run(set, checks)
+  }
+
+  #isOpen(property: string): boolean {
+    return !this.findings.has(property) && !this.skipped.has(property)
+  }
+
+  #abandon(property: string): void {
+    this.skipped.add(property)
+    this.undecided.set(property, READS_TOO_MUCH)
+  }
+
+  /** Counts one unit of work against a property's budget, and abandons the property if that is exhausted. */
+  #charge(property: string, spent: Map<string, number>, budget: number): void {
+    const total = (spent.get(property) ?? 0) + 1
+    spent.set(property, total)
+    if (total > budget) this.#abandon(property)
+  }
+
+  /** A check that depends on the trees of these questions, on behalf of a property if one is given. */
+  #check(questions: ReadonlyArray<Question>, property: string | undefined, run: () => void, instance = -1): Check {
+    const { trees } = this.#transitions.questions
+    const fields = new Set<number>()
+    return {
+      fields,
+      refresh: () => {
+        for (const { tree } of questions) for (const read of trees.reads(tree)) fields.add(read >> 1)
+      },
+      run: () => {
+        this.#instance = instance
+        run()
+        if (property !== undefined) this.#charge(property, this.#caseCounts, PROPERTY_CASES)
+      },
+      isOver: () => property !== undefined && !this.#isOpen(property),
+    }
+  }
+
+  #persistent(question: Question, property: string | undefined, run: () => void): Check {
+    let check = this.#checks.get(question)
+    if (check === undefined) {
+      this.#checks.set(question, check = { ...this.#check([question], property, run), passed: EMPTY })
+    }
+    return check
+  }
+
+  /**
+   * The answer to a question about states in the current case; -1 if its property was abandoned.
+   *
+   * @throws {@link TreeAbandoned} if the question belongs to no property.
+   */
+  #answer(question: Question, property?: string): number {
+    for (;;) {
+      if (question.direct) {
+        if (property === undefined) throw new TreeAbandoned(question)
+        this.#abandon(property)
+        return -1
+      }
+      const known = this.#cases.lookUp(this.#transitions.questions.trees, question.tree)
+      if (known >= 0) return known
+      this.#cases.learn(question)
+      if (property !== undefined) this.#charge(property, this.#calls, PROPERTY_CALLS)
+    }
+  }
+
+  #complete(question: Question, property?: string): Check {
+    return this.#persistent(question, property, () => void this.#answer(question, property))
+  }
+
+  #stateCheck(predicate: Predicate): Check {
+    const { decisive, property, question } = predicate
+    return this.#persistent(question, property, () => {
+      if (this.#answer(question, property) !== decisive) return
+      this.findings.set(property, { state: this.#cases.state(), instance: -1, predicate })
+    })
+  }
+
+  /** The answer of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` refuses a call. */
+  #answerStep({ property, question }: Predicate, writes: Written, mayLearn: () => boolean): number {
+    for (;;) {
+      if (question.direct) {
+        this.#abandon(property)
+        return -1
+      }
+      const known = this.#cases.lookUp(this.#transitions.questions.trees, question.tree, writes)
+      if (known >= 0 || !mayLearn()) return known
+      this.#cases.learn(question, writes)
+      this.#charge(property, this.#calls, PROPERTY_CALLS)
+    }
+  }
+
+  /** Adds a predicate to `rejecting` unless it accepts every stuttering step. Such steps are hypothetical: none is reported. */
+  #stutterCheck(predicate: Predicate, rejecting: Set<Predicate>): Check {
+    const { decisive, property, question } = predicate
+    const check = this.#check([question], property, () => {
+      try {
+        const answer = this.#answerStep(predicate, STUTTER, () => !this.#satisfiesPremise(predicate))
+        if (answer < 0 || answer === decisive) rejecting.add(predicate)
+      } catch (error) {
+        if (!isRepeatable(error)) throw error
+        rejecting.add(predicate)
+      }
+    })
+    return { ...check, isOver: () => check.isOver() || rejecting.has(predicate) }
+  }
+
+  /** Whether stuttering would be the first step to satisfy a predicate's premise, and so hide that it is vacuous. */
+  #satisfiesPremise({ property, question }: Predicate): boolean {
+    const { premises } = this.predicates
+    if (premises.get(property) !== false) return false
+    const { recorder } = this.#transitions.questions
+    try {
+      this.#cases.call(STUTTER, (before, next) => {
+        recorder.load(0, before, 0)
+        recorder.load(1, next, 0)
+        recorder.begin()
+        question.answer()
+      })
+      return premises.get(property) === true
+    } finally {
+      premises.set(property, false)
+    }
+  }
+
+  #stepCheck(predicate: Predicate, instance: number): Check {
+    const { instances, outcomes } = this.#transitions
+    const { question } = instances[instance]
+    return this.#check([question, predicate.question], predicate.property, () => {
+      const outcome = this.#answer(question)
+      if (outcome === DISABLED) return
+      const changes = (): boolean => this.#cases.changes(outcomes[outcome])
+      if (this.#answerStep(predicate, outcomes[outcome], changes) !== predicate.decisive || !changes()) return
+      this.findings.set(predicate.property, { state: this.#cases.state(), instance, predicate })
+    }, instance)
+  }
+
+  #refinementCheck(refinement: Refinement, instance: number): Check {
+    const { instances, outcomes } = this.#transitions
+    const { question } = instances[instance]
+    const { mappings, property, stepTrees } = refinement
+    const visited = new Set<number>()
+    const check = this.#check([question], property, () => {
+      const outcome = this.#answer(question)
+      if (outcome === DISABLED) return
+      while (this.#isOpen(property)) {
+        if (mappings.some(({ direct }) => direct)) return this.#abandon(property)
+        const tree = refinement.stepTree(outcome)
+        if (tree === undefined) return
+        visited.add(tree)
+        if (this.#cases.lookUp(stepTrees, tree) === ALLOWED) return
+        // The refinement maps the whole state, so it needs a complete one.
+        const state = this.#cases.state()
+        this.#sets.admitStep(outcomes[outcome])
+        if (!refinement.allows(outcome, this.#sets.settled(state), 0)) this.findings.set(property, { state, instance })
+        else this.#charge(property, this.#calls, PROPERTY_CALLS)
+      }
+    }, instance)
+    const refresh = (): void => {
+      check.refresh()
+      for (const tree of visited) for (const read of stepTrees.reads(tree)) check.fields.add(read >> 1)
+    }
+    return { ...check, refresh }
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * The layers of a symbolic breadth-first search, and the reconstruction of shortest traces from them.
+ *
+ * @module
+ */
+import { ImpureFunction } from "../../../src/model/errors.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import type { Transitions } from "../step/transitions.ts"
+import type { Cubes } from "./cubes.ts"
+import type { Examiner, Finding, Place } from "./examiner.ts"
+import { ADD, ANY, type Cube } from "./relation.ts"
+import { type State, type StateSets, successor } from "./state-sets.ts"
+
+/** A behaviour: its states, and the instance that leads from each to the next. */
+export interface Behaviour {
+  readonly states: ReadonlyArray<State>
+  readonly instances: ReadonlyArray<number>
+}
+
+/** The pattern of the states from which a cube leads to a state; `undefined` if there are none. */
+const predecessors = (state: State, cube: Cube, fields: number): State | undefined => {
+  const before = cube.map(({ field, operand, operation, read }) => {
+    const value = state[field] ?? 0
+    if (operation !== ADD) return value === operand ? read : undefined
+    return value >= operand && (read === ANY || read === value - operand) ? value - operand : undefined
+  })
+  if (before.includes(undefined)) return undefined
+  const pattern = new Int32Array(fields)
+  pattern.set(state)
+  cube.forEach(({ field }, at) => pattern[field] = before[at]!)
+  return pattern
+}
+
+/** The layers that a search has left behind. The states being examined are one step beyond the last. */
+export class Layers {
+  /** Per depth, from the initial states: the states that were expanded. */
+  readonly expanded: Array<number> = []
+
+  readonly #transitions: Transitions
+  readonly #sets: StateSets
+  readonly #cubes: Cubes
+
+  constructor(transitions: Transitions, sets: StateSets, cubes: Cubes) {
+    this.#transitions = transitions
+    this.#sets = sets
+    this.#cubes = cubes
+    sets.diagrams.hold(() => this.expanded)
+  }
+
+  /** A shortest behaviour that ends with a state or step of the current layer. It calls no model function. */
+  behaviourTo({ instance, state }: Place): Behaviour {
+    const { instances, layout, outcomes, questions: { trees } } = this.#transitions
+    const states = [state]
+    const taken: Array<number> = []
+    for (const layer of this.expanded.toReversed()) {
+      const previous = this.#predecessor(states[0], layer)
+      states.unshift(previous.state)
+      taken.unshift(previous.instance)
+    }
+    if (instance >= 0) {
+      states.push(
+        successor(layout, state, outcomes[trees.walk(instances[instance].question.tree, this.#sets.pack(state), 0)]),
+      )
+      taken.push(instance)
+    }
+    return { states, instances: taken }
+  }
+
+  /** A behaviour as plain data. */
+  trace({ instances, states }: Behaviour): Trace {
+    const { instances: all, layout } = this.#transitions
+    return {
+      steps: states.map((state, index) => {
+        const asked = index === 0 ? undefined : all[instances[index - 1]].question.asked
+        const plain = layout.plain(this.#sets.pack(state), 0)
+        return { action: asked?.name ?? null, parameters: asked?.parameters ?? {}, state: plain }
+      }),
+    }
+  }
+
+  /**
+   * Replays the behaviour of a finding through the model's functions, bypassing the decision trees and the diagrams.
+   *
+   * @returns the outcome of each step.
+   * @throws ImpureFunction if a function now gives a different result.
+   */
+  replay(
+    examiner: Examiner,
+    property: string,
+    { instance, predicate }: Finding,
+    behaviour: Behaviour,
+  ): ReadonlyArray<number> {
+    const { instances, layout, outcomes, questions } = this.#transitions
+    const { states } = behaviour
+    const vector = (index: number): Int32Array => this.#sets.settled(states.at(index)!)
+    const taken = behaviour.instances.map((one, index) => {
+      const words = vector(index)
+      questions.crossCheck(instances[one].question, words, 0)
+      const outcome = this.#transitions.outcome(one, words, 0)
+      const isStep = outcome > 0 &&
+        successor(layout, states[index], outcomes[outcome]).every((value, field) =>
+          value === (states[index + 1][field] ?? 0)
+        )
+      if (!isStep) {
+        throw new Error(`internal error: step ${index + 1} of the trace of ${property} is not a step of the model`)
+      }
+      return outcome
+    })
+    const last = vector(-1)
+    const from = instance < 0 ? last : vector(-2)
+    if (predicate === undefined) {
+      if (examiner.refutes(property, from, instance < 0 ? undefined : taken.at(-1))) return taken
+      throw new Error(`internal error: the trace of ${property} does not violate it`)
+    }
+    const { decisive, question } = predicate
+    questions.recorder.load(0, from, 0)
+    questions.recorder.load(1, last, 0)
+    questions.recorder.begin()
+    const answer = question.answer()
+    if (answer === decisive) return taken
+    const [first, second] = [question.show(decisive), question.show(answer)]
+    throw new ImpureFunction({ asked: question.asked, first, second, trace: this.trace(behaviour) })
+  }
+
+  #predecessor(state: State, layer: number): Place {
+    for (const { cube, instance } of this.#cubes.moves()) {
+      const pattern = predecessors(state, cube, this.#transitions.layout.fieldCount)
+      const found = pattern && this.#sets.find(layer, pattern)
+      if (found !== undefined) return { state: found, instance }
+    }
+    throw new Error("internal error: a state has no predecessor in the previous layer")
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * A lossy, direct-mapped cache of operations on decision diagrams (the "computed table").
+ *
+ * @module
+ */
+import type { Memory } from "../memory.ts"
+import { DIAGRAM_TABLE, LARGEST_CACHE } from "../thresholds.ts"
+
+/** An entry is three operands and the result. Its first operand is a non-empty set, so zeros mark a free entry. */
+const ENTRY = 4
+
+/** One round of a multiplicative hash. */
+export const mix = (hash: number, word: number): number => {
+  const mixed = Math.imul(hash ^ word, 0x9e3779b1)
+  return mixed ^ (mixed >>> 15)
+}
+
+/** Maps three integers to a node. It grows with use, as far as memory allows. */
+export class OperationCache {
+  readonly #memory: Memory
+  #entries: Int32Array<ArrayBuffer>
+  #mask = DIAGRAM_TABLE - 1
+  /** Insertions since the cache last grew or was cleared. */
+  #inserted = 0
+
+  constructor(memory: Memory) {
+    this.#memory = memory
+    this.#entries = memory.words(ENTRY * DIAGRAM_TABLE)
+  }
+
+  /** The cached result, or -1. */
+  get(first: number, second: number, third: number): number {
+    const entries = this.#entries
+    const at = this.#place(first, second, third)
+    return entries[at] === first && entries[at + 1] === second && entries[at + 2] === third ? entries[at + 3] : -1
+  }
+
+  set(first: number, second: number, third: number, result: number): void {
+    if (++this.#inserted > this.#mask >> 1) this.#grow()
+    this.#store(first, second, third, result)
+  }
+
+  clear(): void {
+    this.#entries.fill(0)
+    this.#inserted = 0
+  }
+
+  /** Drops the entries that fail a test, such as those that mention a freed node. */
+  retain(isValid: (first: number, second: number, result: number) => boolean): void {
+    const entries = this.#entries
+    for (let at = 0; at < entries.length; at += ENTRY) {
+      if (entries[at] !== 0 && !isValid(entries[at], entries[at + 1], entries[at + 3])) entries[at] = 0
+    }
+  }
+
+  #place(first: number, second: number, third: number): number {
+    return ENTRY * (mix(mix(mix(1, first), second), third) & this.#mask)
+  }
+
+  #store(first: number, second: number, third: number, result: number): void {
+    const entries = this.#entries
+    const at = this.#place(first, second, third)
+    entries[at] = first
+    entries[at + 1] = second
+    entries[at + 2] = third
+    entries[at + 3] = result
+  }
+
+  #grow(): void {
+    const old = this.#entries
+    this.#inserted = 0
+    // A cache is optional, so it leaves most of the remaining memory to the nodes.
+    if (this.#mask + 1 >= LARGEST_CACHE || !this.#memory.fits(8 * old.byteLength)) return
+    this.#entries = this.#memory.words(2 * old.length)
+    this.#mask = 2 * this.#mask + 1
+    for (let at = 0; at < old.length; at += ENTRY) {
+      if (old[at] !== 0) this.#store(old[at], old[at + 1], old[at + 2], old[at + 3])
+    }
+    this.#memory.free(old)
+  }
+}

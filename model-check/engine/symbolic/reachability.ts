@@ -1,0 +1,366 @@
+/**
+ * Symbolic reachability with a transition relation that is learned on the fly.
+ *
+ * A *round* saturates the states found so far under the known steps, and then completes the decision trees for the result.
+ * When a round learns no new step, the set is exactly the reachable states.
+ *
+ * Saturation does not know the depth of a state. A breadth-first search over *layers* therefore provides the traces. It also
+ * replaces saturation under a constraint or a depth limit.
+ *
+ * @module
+ */
+import { isModelError, NoInitialState } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import { CHANGE, STUTTER } from "../abi.ts"
+import type { Faults } from "../explore/minimal-faults.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import { Memory } from "../memory.ts"
+import type { Stopped } from "../report.ts"
+import { faulty } from "../step/step-kind.ts"
+import { compile, type Transitions } from "../step/transitions.ts"
+import { cardinality, matches, rounded } from "./counting.ts"
+import { Cubes } from "./cubes.ts"
+import { type Diagrams, EMPTY, type Task } from "./diagrams.ts"
+import { Examiner, TreeAbandoned } from "./examiner.ts"
+import { Layers } from "./layers.ts"
+import { type Cube, type Relation, Relations } from "./relation.ts"
+import { image, saturate } from "./saturation.ts"
+import { type State, StateSets } from "./state-sets.ts"
+import { extendedOrder, variableOrder } from "./variable-order.ts"
+import { WarmUp } from "./warm-up.ts"
+
+/** The levels are reordered, and saturation restarts, when the number of fields has grown by this factor. */
+const REORDER = 2
+/** Steps and deadlocks are examined in the last round, and in this round and its doubles in case there is no last. */
+const FIRST_FULL_ROUND = 8
+
+/** The replayed trace that decides a property. */
+export interface Evidence {
+  readonly parameters: { readonly [name: string]: unknown }
+  readonly trace: Trace
+  readonly faults: Faults
+}
+
+/** The counts of a symbolic search. */
+export class Totals {
+  distinct = 0n
+  /** Per action: how often it was enabled. These, `stuttering` and `outside` are counted when the search ends. */
+  enabled: ReadonlyArray<number> = []
+  stuttering = 0
+  outside = 0
+  /** The number of layers; 0 if the states were found by saturation. */
+  depth = 0
+  stopped: Stopped | undefined
+}
+
+/** One symbolic exploration of a model. */
+export class Reachability {
+  readonly memory = new Memory()
+  readonly transitions: Transitions
+  readonly diagrams: Diagrams
+  readonly examiner: Examiner
+  readonly evidence = new Map<string, Evidence>()
+  readonly totals = new Totals()
+  /** Whether an error would come with a shortest trace, which is the case except during walks and saturation. */
+  hasTraces = true
+
+  readonly #model: Model<any>
+  readonly #options: SearchOptions
+  readonly #sets: StateSets
+  readonly #cubes: Cubes
+  readonly #layers: Layers
+  readonly #warmUp: WarmUp
+  readonly #relations = new Relations()
+  readonly #initial: Array<State> = []
+  /** The number of fields when the levels were last ordered. */
+  #ordered = 0
+  /** Relations by name, with the version of the cubes from which they were built. */
+  readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
+  /** The states found so far. */
+  #reached = EMPTY
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, options: SearchOptions) {
+    if (model.initial.length === 0) throw new NoInitialState({ model: model.name })
+    this.#model = model
+    this.#options = options
+    const transitions = this.transitions = compile(model, {
+      memory: this.memory,
+      onCall: options.onCall,
+      trace: () => this.#errorTrace(),
+    })
+    // The trees are the transition relation, so they are kept however seldom they are reused.
+    transitions.questions.states = Infinity
+    const sets = this.#sets = new StateSets(transitions.layout)
+    this.diagrams = sets.diagrams
+    this.examiner = new Examiner(model, transitions, sets)
+    this.#cubes = new Cubes(transitions, sets)
+    this.#layers = new Layers(transitions, sets, this.#cubes)
+    this.#warmUp = new WarmUp(transitions, this.examiner.predicates, sets)
+    this.diagrams.hold(() => [this.#reached])
+  }
+
+  /**
+   * Explores the model.
+   *
+   * @param seeksError - set if an earlier exploration met an error without a trace. This one then searches only by layers.
+   * @throws a ModelError; LimitReached; {@link TreeAbandoned}.
+   */
+  *run(seeksError: boolean): Task {
+    const { examiner } = this
+    const { constraint, initial } = this.#model
+    for (const index of initial.keys()) {
+      this.#initial.push(this.#sets.unpack(this.transitions.initial(this.#model, index)))
+    }
+    yield* this.#examineInitial()
+    this.memory.limit = this.#options.memory ?? Infinity
+    this.memory.ensure(0)
+
+    this.hasTraces = false
+    try {
+      yield* this.#warmUp.run(() => this.#initial[this.#warmUp.draw(initial.length)])
+    } catch (error) {
+      if (!seeksError || !isModelError(error)) throw error
+    }
+    const saturates = !seeksError && constraint === undefined && this.#options.maxDepth === undefined
+    const isSaturated = saturates && (yield* this.#saturate())
+    if (this.totals.stopped !== undefined) return
+    this.hasTraces = true
+
+    if (isSaturated) {
+      yield* this.#count(this.#reached)
+      if (examiner.findings.size === 0) return
+      // All other properties are settled.
+      for (const name of Object.keys(this.#model.properties)) {
+        if (!examiner.findings.has(name)) examiner.skipped.add(name)
+      }
+    }
+    examiner.findings.clear()
+    yield* this.#searchLayers(isSaturated)
+  }
+
+  *#examineInitial(): Task {
+    for (const [index, state] of this.#initial.entries()) {
+      this.examiner.initial(state, index)
+      yield
+    }
+  }
+
+  *#initialSet(): Task<number> {
+    let set = EMPTY
+    const release = this.diagrams.hold(() => [set])
+    for (const state of this.#initial) {
+      set = this.diagrams.union(set, this.#sets.singleton(state))
+      yield
+    }
+    release()
+    return set
+  }
+
+  /** Whether the search must stop because of a counterexample. */
+  get #isViolated(): boolean {
+    return this.#options.keepGoing !== true &&
+      this.examiner.findings.keys().some((name) => this.#model.properties[name].sought === "counterexample")
+  }
+
+  /** Orders all fields anew, which invalidates all sets. */
+  #reorder(): void {
+    this.#reached = EMPTY
+    this.examiner.forgetSets()
+    this.#built.clear()
+    this.#sets.arrange(variableOrder(this.transitions), false)
+    this.#ordered = this.transitions.layout.fieldCount
+  }
+
+  /** Gives levels to the fields that were discovered since the last call. */
+  #extend(): void {
+    const { fieldAt, levelOf } = this.#sets
+    if (levelOf.length === this.transitions.layout.fieldCount) return
+    this.#built.clear()
+    this.#sets.arrange(extendedOrder(this.transitions, fieldAt.slice(1)), true)
+  }
+
+  /** The relation of some cubes. It is valid until the next call. */
+  *#relation(name: string, cubes: () => Iterable<Cube>, version = this.#cubes.version): Task<Relation | undefined> {
+    this.#extend()
+    const known = this.#built.get(name)
+    if (known?.version === version) return known.relation
+    const relation = yield* this.#relations.of(cubes(), this.#sets.levelOf)
+    this.#built.set(name, { version, relation })
+    return relation
+  }
+
+  *#moves(): Task<Relation | undefined> {
+    // A tree that was abandoned during a walk has lost its paths.
+    const abandoned = this.transitions.instances.find(({ question }) => question.direct)
+    if (abandoned !== undefined) throw new TreeAbandoned(abandoned.question)
+    return yield* this.#relation("moves", () => Iterator.from(this.#cubes.moves()).map(({ cube }) => cube))
+  }
+
+  /** The states of a held set that have no step of these kinds. */
+  *#without(set: number, kinds: number): Task<number> {
+    const guards = yield* this.#relation(`guards ${kinds}`, () => this.#cubes.guards(kinds))
+    return this.diagrams.difference(set, yield* image(this.diagrams, set, guards))
+  }
+
+  /** Evaluates the properties of steps and of deadlocks on a held set, for which the actions must be complete. */
+  *#examineSteps(set: number): Task {
+    yield* this.examiner.steps(set)
+    for (const predicate of this.examiner.ends) {
+      yield* this.examiner.end(yield* this.#without(set, predicate.waysOut), predicate)
+    }
+  }
+
+  /** Records the size of the states found so far. Returns false if it exceeds the limit. */
+  *#isWithinLimit(): Task<boolean> {
+    this.totals.distinct = yield* cardinality(this.diagrams, this.#reached)
+    if (this.totals.distinct > (this.#options.maxStates ?? Infinity)) this.totals.stopped = "max-states"
+    return this.totals.stopped === undefined
+  }
+
+  /** Runs rounds. Returns true when all reachable states are examined, and false at a violation or a limit. */
+  *#saturate(): Task<boolean> {
+    const { diagrams, examiner } = this
+    const { layout } = this.transitions
+    const sets = this.#sets
+    /** Per field: the bound on the count of a bag's element, once saturation has exceeded the counts seen in walks. */
+    const bounds = new Map<number, number>()
+    const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
+    for (let round = 1, fullRound = FIRST_FULL_ROUND; !this.#isViolated; round++) {
+      if (round === 1 || layout.fieldCount > REORDER * this.#ordered) this.#reorder()
+      const examined = this.#reached
+      if (examined === EMPTY) this.#reached = yield* this.#initialSet()
+      const moves = yield* this.#moves()
+      const version = this.#cubes.version
+      const { overflowed, set } = yield* saturate(diagrams, this.#reached, moves, sets.fieldAt.map(boundOf))
+      for (const field of overflowed.map((level) => sets.fieldAt[level])) bounds.set(field, 2 * boundOf(field))
+      this.#reached = set
+      if (set !== examined) {
+        sets.admit(set)
+        yield* examiner.states(set)
+        if (this.#isViolated || !(yield* this.#isWithinLimit())) return false
+        yield* examiner.actions(set)
+      }
+      const isClosed = overflowed.length === 0 && (set === examined || version === this.#cubes.version)
+      if (isClosed || round === fullRound) {
+        fullRound *= 2
+        yield* this.#examineSteps(set)
+      }
+      if (isClosed) return !this.#isViolated
+      yield* this.#warmUp.run(() => sets.pick(set, new Int32Array(layout.fieldCount), this.#warmUp.draw))
+    }
+    return false
+  }
+
+  /**
+   * Searches breadth-first, and stops after the same level as the explicit search.
+   *
+   * @param onlyTraces - set if the actions are complete and the counts are known. The search then ends as soon as every
+   *   property that is not skipped has its trace.
+   */
+  *#searchLayers(onlyTraces: boolean): Task {
+    const { diagrams, examiner, totals } = this
+    const { maxDepth = Infinity } = this.#options
+    const isTraced = (): boolean =>
+      onlyTraces &&
+      Object.keys(this.#model.properties).every((name) => this.evidence.has(name) || examiner.skipped.has(name))
+    if (this.#reached === EMPTY) this.#reorder()
+    yield* this.#examineInitial()
+    this.#extend()
+    let layer = this.#reached = yield* this.#initialSet()
+    let within = EMPTY
+    let expanded = EMPTY
+    diagrams.hold(() => [layer, within, expanded])
+    for (let depth = 1; layer !== EMPTY; depth++) {
+      this.#sets.admit(layer)
+      yield* examiner.states(layer)
+      this.#gatherEvidence()
+      if (isTraced()) return
+      if (!onlyTraces) {
+        totals.depth = depth
+        const isWithinLimit = yield* this.#isWithinLimit()
+        if (this.#isViolated) totals.stopped = "violation"
+        else if (isWithinLimit && depth >= maxDepth) totals.stopped = "max-depth"
+        if (totals.stopped !== undefined) break
+      }
+      within = yield* this.#withinConstraint(layer)
+      if (!onlyTraces) {
+        totals.outside = rounded(totals.outside + rounded(yield* this.#size(diagrams.difference(layer, within))))
+        yield* examiner.actions(within)
+        expanded = diagrams.union(expanded, within)
+      }
+      yield* this.#examineSteps(within)
+      this.#gatherEvidence()
+      if (isTraced()) return
+      this.#layers.expanded.push(within)
+      layer = diagrams.difference(yield* image(diagrams, within, yield* this.#moves()), this.#reached)
+      this.#reached = diagrams.union(this.#reached, layer)
+    }
+    if (onlyTraces) throw new Error("internal error: the layers do not contain a state that saturation found")
+    yield* this.#count(expanded)
+  }
+
+  *#withinConstraint(set: number): Task<number> {
+    const { constraint } = this.examiner.predicates
+    if (constraint === undefined) return set
+    yield* this.examiner.constraint(set, constraint)
+    const paths = this.#cubes.paths(constraint)
+    // The paths change only by growing in number, or by reading a new field, which drops all relations.
+    const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
+    return yield* image(this.diagrams, set, relation)
+  }
+
+  *#size(set: number): Task<bigint> {
+    const release = this.diagrams.hold(() => [set])
+    const size = yield* cardinality(this.diagrams, set)
+    release()
+    return size
+  }
+
+  /** Counts the steps from a held set, and the states in which all of them stutter. */
+  *#count(expanded: number): Task {
+    const { diagrams, totals } = this
+    const { actions, instances } = this.transitions
+    if (expanded === EMPTY) return
+    this.#extend()
+    const byAction = Map.groupBy(instances, ({ action }) => action)
+    const enabling: Array<Relation | undefined> = []
+    for (const action of actions.keys()) {
+      const paths = (byAction.get(action) ?? []).flatMap(({ question }) => this.#cubes.paths(question))
+      enabling.push(yield* this.#relations.of(paths.map(({ guard }) => guard), this.#sets.levelOf))
+    }
+    totals.enabled = yield* matches(diagrams, expanded, enabling)
+
+    const changes = CHANGE | faulty(CHANGE)
+    const still = yield* this.#without(expanded, changes)
+    if (still === EMPTY) return
+    const release = diagrams.hold(() => [still])
+    const disabled = yield* this.#without(still, changes | STUTTER | faulty(STUTTER))
+    totals.stuttering = rounded(yield* this.#size(diagrams.difference(still, disabled)))
+    release()
+  }
+
+  /** Builds and replays the traces of the findings in the current layer. */
+  #gatherEvidence(): void {
+    const { actions, faults, instances } = this.transitions
+    for (const [property, finding] of this.examiner.findings) {
+      if (this.evidence.has(property)) continue
+      this.#sets.settled(finding.state)
+      const behaviour = this.#layers.behaviourTo(finding)
+      const outcomes = this.#layers.replay(this.examiner, property, finding, behaviour)
+      const faulted = behaviour.instances.filter((_, step) => faults[outcomes[step]])
+      const inSteps = faulted.some((one) => this.#model.actions[actions[instances[one].action]].fault === "in a step")
+      this.evidence.set(property, {
+        parameters: finding.predicate?.parameters ?? {},
+        trace: this.#layers.trace(behaviour),
+        faults: { count: faulted.length, inSteps },
+      })
+    }
+  }
+
+  #errorTrace(): Trace {
+    const place = this.hasTraces ? this.examiner.place : undefined
+    return place === undefined ? { steps: [] } : this.#layers.trace(this.#layers.behaviourTo(place))
+  }
+}

@@ -1,0 +1,234 @@
+/**
+ * Images and fixed points of sets under a relation. Ciardo, Lüttgen and Siminiceanu, *Saturation: An Efficient Iteration
+ * Strategy for Symbolic State-Space Generation* (TACAS 2001).
+ *
+ * A node is *saturated* if it is closed under all cubes that mention no higher level. Saturation closes each node as soon
+ * as it is built, from the bottom up, so intermediate diagrams stay close to the size of the final one. An image is the
+ * same traversal without the closing.
+ *
+ * The recursion descends strictly, so there is at most one call per level. Its frames are objects, which lets the
+ * computation pause, and makes its nodes visible to the garbage collector.
+ *
+ * @module
+ */
+import { DIAGRAM_WORK } from "../thresholds.ts"
+import { type Diagrams, EMPTY, type Task } from "./diagrams.ts"
+import { ADD, type Arc, type Relation, SET, UNSATURATED } from "./relation.ts"
+
+/** The node under construction at one level. */
+class Frame {
+  readonly level: number
+  /** The cubes whose highest level is this one, if the node is to be saturated. */
+  local: Relation | undefined = undefined
+  /** The greatest value that an increment may produce, and whether a step was dropped for exceeding it. */
+  bound = Infinity
+  overflowed = false
+  /** The highest level, up to this one, at which a local cube applies to the value 0; such a level cannot be skipped. */
+  unskippable = 0
+
+  /** The operands of the call, and the frame and value that receive its result. */
+  set = EMPTY
+  relation = UNSATURATED
+  caller: Frame | undefined = undefined
+  target = 0
+  /** The number of pending calls that belong to callers. */
+  base = 0
+  /** The child of each value, and the values that have one. */
+  readonly children: Array<number> = []
+  readonly values: Array<number> = []
+  /** The values whose children have grown since the local cubes were last fired from them, first in, first out. */
+  readonly queue: Array<number> = []
+  head = 0
+  readonly isQueued: Array<boolean> = []
+
+  constructor(level: number) {
+    this.level = level
+  }
+}
+
+/** One computation of an image or a fixed point. */
+class Firing {
+  readonly frames: ReadonlyArray<Frame>
+  result = EMPTY
+
+  readonly #diagrams: Diagrams
+  /** The calls that frames have yet to make: a set, a relation, and the value whose child gains the result. */
+  readonly #sets: Array<number> = []
+  readonly #relations: Array<Relation> = []
+  readonly #targets: Array<number> = []
+  #calls = 0
+  #current: Frame | undefined = undefined
+
+  constructor(diagrams: Diagrams, levels: number) {
+    this.#diagrams = diagrams
+    this.frames = Array.from({ length: levels + 1 }, (_, level) => new Frame(level))
+  }
+
+  *run(set: number, relation: Relation): Task<number> {
+    const release = this.#diagrams.hold(() => this.#roots())
+    this.result = this.#call(set, relation, this.frames.length - 1, 0)
+    while (!this.#advance(DIAGRAM_WORK)) yield
+    release()
+    return this.result
+  }
+
+  *#roots(): Iterable<number> {
+    yield* this.#sets.slice(0, this.#calls)
+    for (let frame = this.#current; frame !== undefined; frame = frame.caller) {
+      yield frame.set
+      for (const value of frame.values) yield frame.children[value]
+    }
+  }
+
+  /** Takes at most `steps` steps, and returns whether the computation is finished. */
+  #advance(steps: number): boolean {
+    for (let frame = this.#current; frame !== undefined; frame = this.#current) {
+      if (steps-- === 0) return false
+      if (this.#calls > frame.base) {
+        const call = --this.#calls
+        const target = this.#targets[call]
+        const known = this.#call(this.#sets[call], this.#relations[call], frame.level - 1, target)
+        if (known > EMPTY) this.#add(frame, target, known)
+      } else if (frame.head < frame.queue.length) {
+        const value = frame.queue[frame.head++]
+        frame.isQueued[value] = false
+        this.#fireArcs(frame, frame.local!, value, frame.children[value])
+      } else this.#return(frame)
+    }
+    return true
+  }
+
+  /** Returns the result of firing a relation on a set, saturated up to a level; or enters a frame and returns -1. */
+  #call(set: number, relation: Relation, upTo: number, target: number): number {
+    // The children of a saturated node are saturated.
+    if (relation.level === 0 && relation !== UNSATURATED) return set
+    const diagrams = this.#diagrams
+    const own = diagrams.level(set)
+    const level = Math.max(own, relation.level, this.frames[upTo].unskippable)
+    if (level === 0) return set
+    const known = diagrams.images.get(set, relation.id, level)
+    if (known >= 0) return known
+    const frame = this.frames[level]
+    frame.set = set
+    frame.relation = relation
+    frame.caller = this.#current
+    frame.target = target
+    frame.base = this.#calls
+    this.#current = frame
+    if (own < level) this.#fire(frame, relation, 0, set)
+    else {
+      const { edges } = diagrams
+      for (let at = diagrams.end(set) - 2, first = diagrams.first(set); at >= first; at -= 2) {
+        this.#fire(frame, relation, edges[at], edges[at + 1])
+      }
+    }
+    return -1
+  }
+
+  #fire(frame: Frame, relation: Relation, value: number, child: number): void {
+    if (relation.level < frame.level) return this.#defer(child, relation, value)
+    this.#fireArcs(frame, relation, value, child)
+    if (relation.rest !== undefined) this.#defer(child, relation.rest, value)
+  }
+
+  #fireArcs(frame: Frame, { always, byValue }: Relation, value: number, child: number): void {
+    const arcs = byValue.get(value)
+    if (arcs !== undefined) { for (let at = 0; at < arcs.length; at++) this.#fireArc(frame, arcs[at], value, child) }
+    for (let at = 0; at < always.length; at++) this.#fireArc(frame, always[at], value, child)
+  }
+
+  #fireArc(frame: Frame, { below, operand, operation }: Arc, value: number, child: number): void {
+    if (operation === SET) this.#defer(child, below, operand)
+    else if (operation === ADD) {
+      this.#defer(child, below, operand > 0 && value + operand > frame.bound ? -1 : value + operand)
+    } else if (value !== operand) this.#defer(child, below, value)
+  }
+
+  /** @param target - -1 if the step exceeds the bound. It is still fired, to learn whether it is enabled. */
+  #defer(set: number, relation: Relation, target: number): void {
+    const call = this.#calls++
+    this.#sets[call] = set
+    this.#relations[call] = relation
+    this.#targets[call] = target
+  }
+
+  #add(frame: Frame, value: number, set: number): void {
+    if (value < 0) {
+      frame.overflowed = true
+      return
+    }
+    const { children, isQueued } = frame
+    while (children.length <= value) {
+      children.push(EMPTY)
+      isQueued.push(false)
+    }
+    const before = children[value]
+    if (before === EMPTY) frame.values.push(value)
+    const after = children[value] = before === EMPTY ? set : this.#diagrams.union(before, set)
+    if (after === before || frame.local === undefined || isQueued[value]) return
+    isQueued[value] = true
+    frame.queue.push(value)
+  }
+
+  #return(frame: Frame): void {
+    const diagrams = this.#diagrams
+    const { caller, children, level, queue, values } = frame
+    if (values.length > 2) values.sort((one, other) => one - other)
+    else if (values.length === 2 && values[0] > values[1]) values.reverse()
+    const base = diagrams.open()
+    for (let at = 0; at < values.length; at++) {
+      diagrams.edge(values[at], children[values[at]])
+      children[values[at]] = EMPTY
+    }
+    // Popping keeps the capacity of an array, which setting its length to 0 would release.
+    while (values.length > 0) values.pop()
+    while (queue.length > 0) queue.pop()
+    frame.head = 0
+    const result = diagrams.close(level, base)
+    diagrams.images.set(frame.set, frame.relation.id, level, result)
+    this.#current = caller
+    if (caller === undefined) this.result = result
+    else if (result !== EMPTY) this.#add(caller, frame.target, result)
+  }
+}
+
+/** The successors of a set under a relation. */
+export function* image(diagrams: Diagrams, set: number, relation: Relation | undefined): Task<number> {
+  if (set === EMPTY || relation === undefined) return EMPTY
+  return yield* new Firing(diagrams, Math.max(diagrams.level(set), relation.level)).run(set, relation)
+}
+
+/** A fixed point, and the levels at which a step was dropped because it exceeded the bound. */
+export interface Saturated {
+  readonly set: number
+  readonly overflowed: ReadonlyArray<number>
+}
+
+/**
+ * The states that a relation reaches from a non-empty set.
+ *
+ * @param bounds - per level, from 0: the greatest value that an increment may produce. This keeps the result finite.
+ */
+export function* saturate(
+  diagrams: Diagrams,
+  set: number,
+  relation: Relation | undefined,
+  bounds: ReadonlyArray<number>,
+): Task<Saturated> {
+  const firing = new Firing(diagrams, bounds.length - 1)
+  const { frames } = firing
+  for (let local = relation; local !== undefined && local.level > 0; local = local.rest) {
+    frames[local.level].local = local
+  }
+  for (const frame of frames.slice(1)) {
+    const { level, local } = frame
+    frame.bound = bounds[level]
+    const appliesToZero = local !== undefined && (local.always.length > 0 || local.byValue.has(0))
+    frame.unskippable = appliesToZero ? level : frames[level - 1].unskippable
+  }
+  // Cached results are saturated under one relation, so they are valid neither before nor after.
+  diagrams.images.clear()
+  const saturated = yield* firing.run(set, UNSATURATED)
+  diagrams.images.clear()
+  return { set: saturated, overflowed: frames.filter(({ overflowed }) => overflowed).map(({ level }) => level) }
+}

@@ -1,0 +1,156 @@
+/**
+ * Sets of a model's states as decision diagrams, with one level per field of the layout, and conversions between these
+ * sets and single states.
+ *
+ * @module
+ */
+import type { Layout } from "../state/layout.ts"
+import { after, type Written } from "../step/outcomes.ts"
+import { Diagrams, EMPTY, ZEROS } from "./diagrams.ts"
+import { ANY } from "./relation.ts"
+
+/** A state: one number per field. Missing trailing fields are 0. In a *pattern*, a field may also be `ANY`. */
+export type State = Int32Array
+
+/** The state after a step. */
+export const successor = (layout: Layout, state: State, writes: Written): State => {
+  const next = new Int32Array(layout.fieldCount)
+  next.set(state)
+  for (let at = 0; at < writes.length; at += 2) next[writes[at]] = after(next[writes[at]], writes[at + 1])
+  return next
+}
+
+/** The diagrams of one model. A field that has no level yet is 0 in every set. */
+export class StateSets {
+  readonly diagrams: Diagrams
+  /** The field of each level. Level 0 has none. */
+  fieldAt: ReadonlyArray<number> = [-1]
+  /** The level of each field. */
+  levelOf: ReadonlyArray<number> = []
+  /** Per field: an upper bound on its values in every state that was packed or admitted. */
+  readonly greatest: Array<number> = []
+
+  readonly #layout: Layout
+
+  constructor(layout: Layout) {
+    this.#layout = layout
+    this.diagrams = new Diagrams(layout.memory)
+  }
+
+  /**
+   * Assigns the levels.
+   *
+   * @param order - all fields, from the bottom level up.
+   * @param keepsSets - whether the fields that already have levels keep their relative order. If not, all sets are invalid.
+   */
+  arrange(order: ReadonlyArray<number>, keepsSets: boolean): void {
+    const before = this.fieldAt
+    const levelOf = Array<number>(order.length).fill(0)
+    order.forEach((field, index) => levelOf[field] = index + 1)
+    this.fieldAt = [-1, ...order]
+    this.levelOf = levelOf
+    if (keepsSets) this.diagrams.relevel((level) => levelOf[before[level]])
+    else this.diagrams.collect()
+  }
+
+  /** The set of one state. */
+  singleton(state: State): number {
+    const { diagrams, fieldAt } = this
+    let node = ZEROS
+    for (let level = 1; level < fieldAt.length; level++) {
+      const base = diagrams.open()
+      diagrams.edge(state[fieldAt[level]] ?? 0, node)
+      node = diagrams.close(level, base)
+    }
+    return node
+  }
+
+  /** Writes the non-zero fields of a member of a non-empty set into a state. `choose` picks one of n edges. */
+  pick(set: number, state: State, choose: (edges: number) => number = () => 0): State {
+    const { diagrams } = this
+    for (let node = set; node !== ZEROS;) {
+      const first = diagrams.first(node)
+      const at = first + 2 * choose((diagrams.end(node) - first) / 2)
+      state[this.fieldAt[diagrams.level(node)]] = diagrams.edges[at]
+      node = diagrams.edges[at + 1]
+    }
+    return state
+  }
+
+  /** A member of a set that matches a pattern, if there is one. It visits each node at most once. */
+  find(set: number, pattern: State): State | undefined {
+    const { diagrams, fieldAt } = this
+    if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
+    /** Per level: the highest lower level at which the pattern is positive. An edge must not skip it. */
+    const required = [0]
+    for (let level = 0; level < fieldAt.length; level++) {
+      required.push(level > 0 && pattern[fieldAt[level]] > 0 ? level : required[level])
+    }
+    if (diagrams.level(set) < required[fieldAt.length]) return undefined
+    const { edges } = diagrams
+    diagrams.startTraversal()
+    /** Pairs of a node and the position after the edge that the search has taken from it. */
+    const path = [set, diagrams.first(set)]
+    while (path[path.length - 2] !== ZEROS) {
+      const node = path[path.length - 2]
+      const level = diagrams.level(node)
+      const wanted = pattern[fieldAt[level]] ?? 0
+      const end = diagrams.end(node)
+      let at = path[path.length - 1]
+      for (; at < end; at += 2) {
+        if (wanted !== ANY && wanted !== edges[at]) continue
+        if (diagrams.level(edges[at + 1]) >= required[level] && diagrams.visit(edges[at + 1])) break
+      }
+      if (at < end) {
+        path[path.length - 1] = at + 2
+        path.push(edges[at + 1], diagrams.first(edges[at + 1]))
+      } else if ((path.length -= 2) === 0) return undefined
+    }
+    const state = new Int32Array(this.#layout.fieldCount)
+    for (let at = 0; at < path.length - 2; at += 2) state[fieldAt[diagrams.level(path[at])]] = edges[path[at + 1] - 2]
+    return state
+  }
+
+  /** Makes room in the layout for every value in a set, since a diagram can increment a count beyond those seen before. */
+  admit(set: number): void {
+    const { diagrams } = this
+    for (const node of diagrams.nodesOf(set)) {
+      this.#admit(this.fieldAt[diagrams.level(node)], diagrams.edges[diagrams.end(node) - 2])
+    }
+  }
+
+  /** Makes room for the increments of a step from any admitted state. */
+  admitStep(writes: Written): void {
+    for (let at = 0; at < writes.length; at += 2) {
+      if (writes[at + 1] < 0) this.#layout.count(writes[at], after(this.greatest[writes[at]] ?? 0, writes[at + 1]))
+    }
+  }
+
+  /** Admits a state, lets the layout settle, and packs the state. No model function may be running. */
+  settled(state: State): Int32Array {
+    for (let field = 0; field < state.length; field++) if (state[field] > 0) this.#admit(field, state[field])
+    this.#layout.settle()
+    return this.pack(state)
+  }
+
+  /** Packs a state for which the layout already has room. `ANY` becomes 0. */
+  pack(state: State): Int32Array {
+    const layout = this.#layout
+    const words = new Int32Array(layout.stride)
+    for (let field = 0; field < state.length; field++) if (state[field] > 0) layout.set(words, 0, field, state[field])
+    return words
+  }
+
+  /** Unpacks a vector. */
+  unpack(words: Int32Array): State {
+    return Int32Array.from({ length: this.#layout.fieldCount }, (_, field) => this.#layout.get(words, 0, field))
+  }
+
+  #admit(field: number, value: number): void {
+    const { greatest } = this
+    while (greatest.length <= field) greatest.push(0)
+    if (value <= greatest[field]) return
+    greatest[field] = value
+    if (this.#layout.slots[this.#layout.slotOf[field]].kind === "bag") this.#layout.count(field, value)
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * Symbolic search: explores sets of states as decision diagrams, in time slices and within limits, and reports the results.
+ *
+ * It decides invariants, reachability, step properties, deadlock freedom and the safety part of refinements. Counts are
+ * exact, and traces are shortest. It cannot decide properties of the state graph, such as liveness.
+ *
+ * @module
+ */
+import { InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import { exercised, remarksOn } from "../explore/findings.ts"
+import type { Sample } from "../explore/levels.ts"
+import { type Faults, NONE } from "../explore/minimal-faults.ts"
+import { type SearchOptions, validate } from "../explore/search-options.ts"
+import type { Search } from "../explore/search.ts"
+import { LimitReached } from "../memory.ts"
+import { symmetricNamesOf } from "../reduce/symmetry.ts"
+import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import { rounded } from "./counting.ts"
+import type { Task } from "./diagrams.ts"
+import { isRepeatable, TreeAbandoned } from "./examiner.ts"
+import { Reachability } from "./reachability.ts"
+
+/** The options of a symbolic search. `seed`, `exact` and `expectedStates` have no effect, since it uses no fingerprints. */
+export type SymbolicOptions = Omit<SearchOptions, "search">
+
+/** One symbolic search of a model. */
+export class SymbolicSearch implements Search {
+  readonly #model: Model<any>
+  readonly #options: SymbolicOptions
+  readonly #task: Task
+  #reachability: Reachability
+  #isOver = false
+  #stopped: Stopped | undefined
+  #seconds = 0
+  /** The calls and the peak memory of an exploration that was replaced. */
+  #former = { userCalls: 0, peak: 0 }
+  readonly #remarks: Array<string> = []
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, options: SymbolicOptions = {}) {
+    validate(options)
+    if (model.numbers !== undefined) {
+      const reason =
+        `symbolic search does not support the view of the model ${model.name}, because renumbering reads ` +
+        "the whole state; use breadth-first search, or replace the view with a constraint"
+      throw new InvalidDefinition({ reason })
+    }
+    this.#model = model
+    this.#options = options
+    this.#remarks.push(...symmetricNamesOf(model, { symmetry: options.symmetry, isByState: true }).remarks)
+    this.#reachability = new Reachability(model, options)
+    this.#task = this.#explore()
+  }
+
+  /** The current exploration, for tests and benchmarks. */
+  get reachability(): Reachability {
+    return this.#reachability
+  }
+
+  /**
+   * Searches for about `milliseconds`. With 0, it does one unit of work, whose size does not depend on the clock.
+   *
+   * @returns whether the search is over.
+   * @throws a ModelError; the report until then is kept.
+   */
+  run(milliseconds: number): boolean {
+    const started = performance.now()
+    const { maxSeconds = Infinity } = this.#options
+    const deadline = started + Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds))
+    try {
+      while (!this.#isOver) {
+        this.#isOver = this.#task.next().done === true
+        const { diagrams } = this.#reachability
+        if (!this.#isOver && diagrams.isCrowded) diagrams.collect()
+        if (deadline < Infinity && performance.now() >= deadline) break
+      }
+    } catch (error) {
+      if (error instanceof TreeAbandoned) this.#remarks.push(`${error.message}; use breadth-first search`)
+      const isLimit = error instanceof LimitReached || error instanceof TreeAbandoned
+      this.#stopped ??= isLimit ? "memory" : "error"
+      this.#isOver = true
+      if (!isLimit) throw error
+    } finally {
+      this.#seconds += (performance.now() - started) / 1000
+    }
+    if (this.#seconds >= maxSeconds) this.stop("max-seconds")
+    return this.#isOver
+  }
+
+  stop(why: Stopped): void {
+    if (!this.#isOver) this.#stopped = why
+    this.#isOver = true
+  }
+
+  progress(): Progress {
+    const { examiner, memory, totals } = this.#reachability
+    return {
+      distinct: rounded(totals.distinct),
+      distinctExact: String(totals.distinct),
+      generated: rounded(totals.enabled.reduce((sum, enabled) => sum + enabled, this.#model.initial.length)),
+      depth: totals.depth,
+      queue: 0,
+      userCalls: this.#former.userCalls + examiner.userCalls,
+      memoryBytes: memory.held,
+      seconds: this.#seconds,
+    }
+  }
+
+  report(): Report {
+    const model = this.#model
+    const { evidence, examiner, memory, totals, transitions: { actions, milestones } } = this.#reachability
+    const stopped = this.#stopped ?? totals.stopped
+    const isComplete = this.#isOver && stopped === undefined
+    const undecided = [...examiner.undecided].filter(([name]) => !evidence.has(name))
+    const properties = Object.entries(model.properties).map(([name, { kind, sought }]): PropertyResult => {
+      const found = evidence.get(name)
+      if (found !== undefined) {
+        const { parameters, trace } = found
+        return { name, kind, verdict: sought === "example" ? "holds" : "violated", parameters, trace }
+      }
+      // A state that is not reachable within the constraint may be reachable beyond it.
+      const isDecided = isComplete && !examiner.undecided.has(name) &&
+        (sought === "counterexample" || totals.outside === 0)
+      return { name, kind, verdict: !isDecided ? "incomplete" : sought === "example" ? "violated" : "holds" }
+    })
+    const holds = isComplete && properties.every(({ verdict }) => verdict === "holds")
+    const coverage = actions.map((name, action) => ({ name, enabled: totals.enabled[action] ?? 0, fresh: 0 }))
+    const { remarks: ofModel = [], ...assumed } = remarksOn(model, milestones)
+    const remarks = [...undecided.map(([name, why]) => `${name} is undecided: ${why}`), ...this.#remarks, ...ofModel]
+    return {
+      model: model.name,
+      properties,
+      verdict: properties.some(({ verdict }) => verdict === "violated") ? "violated" : holds ? "holds" : "incomplete",
+      coverage,
+      stuttering: totals.stuttering,
+      ...(model.constraint !== undefined && { outside: totals.outside }),
+      ...(isComplete &&
+        exercised(
+          model,
+          coverage,
+          milestones,
+          (name, property) => examiner.undecided.has(name) ? undefined : examiner.predicates.vacuity(name, property),
+        )),
+      ...(undecided.length > 0 && { undecided: undecided.map(([name]) => name) }),
+      ...(remarks.length > 0 && { remarks }),
+      ...assumed,
+      ...this.progress(),
+      peakMemoryBytes: Math.max(this.#former.peak, memory.peak),
+      collisionProbability: 0,
+      ...(stopped !== undefined && { stopped }),
+    }
+  }
+
+  /** Saturation does not know the depth of a state, so there are no samples. */
+  samples(): ReadonlyArray<Sample> {
+    return []
+  }
+
+  faults(property: string): Faults {
+    return this.#reachability.evidence.get(property)?.faults ?? NONE
+  }
+
+  /** It holds only memory. */
+  end(): void {}
+
+  *#explore(): Task {
+    try {
+      yield* this.#reachability.run(false)
+    } catch (error) {
+      const { examiner, hasTraces, memory } = this.#reachability
+      if (hasTraces || !isModelError(error)) throw error
+      // A search by layers finds the shortest trace to the error, or a violation that comes before it. It compiles the
+      // model again, because the error may have interrupted the registration of an element.
+      this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
+      const again = this.#reachability = new Reachability(this.#model, this.#options)
+      yield* again.run(true)
+      // The error may rightly be missing if it came from a property that an earlier state had already decided.
+      if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
+    }
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * The order of the levels, chosen from the fields that each action instance reads and writes. Aloul, Markov and Sakallah,
+ * *FORCE: A Fast and Easy-To-Implement Variable-Ordering Heuristic* (GLSVLSI 2003).
+ *
+ * A diagram stays small if fields that change together are close. FORCE repeatedly moves each field to the mean centre of
+ * the instances that use it. It finds only a local optimum, so it starts from several orders.
+ *
+ * @module
+ */
+import type { Layout } from "../state/layout.ts"
+import type { Transitions } from "../step/transitions.ts"
+
+/** The fields that an instance uses, and how much it matters that they are close. */
+interface Edge {
+  readonly fields: ReadonlyArray<number>
+  readonly weight: number
+}
+
+const ITERATIONS = 30
+
+/**
+ * The distinct edges of the instances that can change the state. An action with many overlapping instances, such as one per
+ * quorum, gets no more weight than an action with one.
+ */
+const edgesOf = ({ instances, questions: { trees } }: Transitions): ReadonlyArray<Edge> =>
+  [...Map.groupBy(instances.filter(({ writes }) => writes.size > 0), ({ action }) => action).values()].flatMap(
+    (ofAction) => {
+      const distinct = new Map<string, ReadonlyArray<number>>()
+      for (const { question, writes } of ofAction) {
+        const used = new Set([...writes, ...trees.reads(question.tree).values().map((read) => read >> 1)])
+        const fields = [...used].toSorted((one, other) => one - other)
+        if (fields.length > 1) distinct.set(fields.join(), fields)
+      }
+      const uses = new Map<number, number>()
+      for (const fields of distinct.values()) for (const field of fields) uses.set(field, (uses.get(field) ?? 0) + 1)
+      return Array.from(distinct.values(), (fields) => {
+        const overlap = fields.reduce((least, field) => Math.min(least, uses.get(field)!), Infinity)
+        return { fields, weight: 1 / (overlap * (fields.length - 1)) }
+      })
+    },
+  )
+
+/** The position of each field in an order; equally, the order for these positions. */
+const inverse = (order: ReadonlyArray<number>): ReadonlyArray<number> => {
+  const positions = Array<number>(order.length).fill(0)
+  order.forEach((field, position) => positions[field] = position)
+  return positions
+}
+
+/** Per field: the number of edges that contain it. */
+const degreesOf = (edges: ReadonlyArray<Edge>, fields: number): ReadonlyArray<number> => {
+  const degrees = Array<number>(fields).fill(0)
+  for (const edge of edges) for (const field of edge.fields) degrees[field]++
+  return degrees
+}
+
+/**
+ * Per field: the mean centre of its edges, or NaN if it has none. Fields without a position are ignored. A field that many
+ * edges share, such as a fault budget, says little about where an edge belongs, so it has little weight.
+ */
+const pulls = (
+  edges: ReadonlyArray<Edge>,
+  degrees: ReadonlyArray<number>,
+  positions: ReadonlyArray<number>,
+): Float64Array => {
+  const sums = new Float64Array(degrees.length)
+  const weights = new Float64Array(degrees.length)
+  for (const edge of edges) {
+    let sum = 0
+    let weight = 0
+    for (const field of edge.fields) {
+      if (field >= positions.length) continue
+      sum += positions[field] / degrees[field]
+      weight += 1 / degrees[field]
+    }
+    if (weight === 0) continue
+    for (const field of edge.fields) {
+      sums[field] += edge.weight * sum / weight
+      weights[field] += edge.weight
+    }
+  }
+  return sums.map((sum, field) => sum / weights[field])
+}
+
+/** The sum of the spans of the edges, and the sum of their highest positions. */
+const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { span: number; top: number } => {
+  const positions = inverse(order)
+  let [span, top] = [0, 0]
+  for (const edge of edges) {
+    let [lowest, highest] = [Infinity, 0]
+    for (const field of edge.fields) {
+      lowest = Math.min(lowest, positions[field])
+      highest = Math.max(highest, positions[field])
+    }
+    span += edge.weight * (highest - lowest)
+    top += edge.weight * highest
+  }
+  return { span, top }
+}
+
+/** The order with the least span that FORCE reaches from a start. */
+const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): ReadonlyArray<number> => {
+  const degrees = degreesOf(edges, start.length)
+  let [order, best, least] = [start, start, measure(edges, start).span]
+  for (let iteration = 0; iteration < ITERATIONS; iteration++) {
+    const positions = inverse(order)
+    const pulled = pulls(edges, degrees, positions).map((pull, field) => Number.isNaN(pull) ? positions[field] : pull)
+    order = order.toSorted((one, other) => pulled[one] - pulled[other])
+    const { span } = measure(edges, order)
+    if (span < least) [best, least] = [order, span]
+  }
+  return best
+}
+
+/** The strings and keys in a value. */
+const wordsIn = (value: unknown): ReadonlyArray<string> =>
+  typeof value === "string"
+    ? [value]
+    : typeof value === "object" && value !== null
+    ? Object.values(value).flatMap(wordsIn)
+    : []
+
+/** Groups the fields by the record keys that they mention, which are usually process names. Shared fields come first. */
+const byOwner = (layout: Layout): ReadonlyArray<number> => {
+  const records = layout.slots.filter(({ path, place }) => path.length > (place === undefined ? 1 : 2))
+  const local = records.filter(({ path }) => path[0] === "state")
+  const keys = [...new Set((local.length > 0 ? local : records).map(({ path }) => String(path[1])))]
+  const ranks = new Map(keys.map((key, rank) => [key, keys.length - rank]))
+  const sortKeys = layout.slotOf.map((slot, field) => {
+    const { path } = layout.slots[slot]
+    const key = String(path[1])
+    const element = layout.elementOf(field)
+    const { from, to } = Object(element) as { readonly from?: unknown; readonly to?: unknown }
+    const words = path.length === 1
+      ? wordsIn(from === undefined ? element : [from, to])
+      : ranks.has(key)
+      ? [key]
+      : key.split(/\W+/)
+    const owners = words.flatMap((word) => ranks.get(word) ?? [])
+    const group = owners.length === 0 ? 0 : (owners[0] + owners.at(-1)!) / 2
+    const pair = owners.length < 2 ? keys.length + 1 : Math.max(...owners)
+    return { field, group, pair, slot, text: element === undefined ? "" : layout.encode(slot, element) }
+  })
+  return sortKeys.toSorted((one, other) =>
+    one.group - other.group || one.pair - other.pair || other.slot - one.slot || (one.text < other.text ? 1 : -1)
+  ).map(({ field }) => field)
+}
+
+/** An order of all fields, from the bottom level up. */
+export const variableOrder = (transitions: Transitions): ReadonlyArray<number> => {
+  const { layout } = transitions
+  const edges = edgesOf(transitions)
+  const [best] = [byOwner(layout), [...layout.slotOf.keys()]].map((start) => force(edges, start))
+    .toSorted((one, other) => measure(edges, one).span - measure(edges, other).span)
+  // Saturation is fastest if most steps are local to low levels.
+  const reversed = best.toReversed()
+  return measure(edges, reversed).top < measure(edges, best).top ? reversed : best
+}
+
+/** Inserts newly discovered fields into an order, each near the fields that it is used with. */
+export const extendedOrder = (transitions: Transitions, order: ReadonlyArray<number>): ReadonlyArray<number> => {
+  const { fieldCount, slotOf } = transitions.layout
+  const edges = edgesOf(transitions)
+  const positions = inverse(order)
+  const pulled = pulls(edges, degreesOf(edges, fieldCount), positions)
+  const positionOf = (field: number): number => positions[field] ?? (Number.isNaN(pulled[field]) ? -1 : pulled[field])
+  return [...slotOf.keys()].toSorted((one, other) => positionOf(one) - positionOf(other))
+}

@@ -1,0 +1,93 @@
+/**
+ * Random walks that fill the decision trees of the actions. One round of the symbolic search learns only the steps from the
+ * states it already has, so without walks it would need a round for almost every level of the state space.
+ *
+ * @module
+ */
+import { DISABLED } from "../abi.ts"
+import type { Predicates } from "../check/predicates.ts"
+import { Gates } from "../step/gates.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { WARM_UP_STEPS } from "../thresholds.ts"
+import type { Task } from "./diagrams.ts"
+import { mix } from "./operation-cache.ts"
+import { type State, type StateSets, successor } from "./state-sets.ts"
+
+/** The maximum number of steps in a walk. */
+const DEPTH = 60
+/** The steps that a newly learned path adds to the budget. */
+const REWARD = 20
+/** The total steps of one warm-up, as a multiple of its budget. In an infinite state space, walks never stop learning. */
+const LONGEST = 16
+/** One step in this many repeats the call of an action, to detect impure functions. */
+const CROSS_CHECK = 64
+
+/** Walks through the reachable states of one model, deterministically. */
+export class WarmUp {
+  readonly #transitions: Transitions
+  readonly #predicates: Predicates
+  readonly #sets: StateSets
+  readonly #gates: Gates
+  #gated = 0
+  #draws = 0
+
+  constructor(transitions: Transitions, predicates: Predicates, sets: StateSets) {
+    this.#transitions = transitions
+    this.#predicates = predicates
+    this.#sets = sets
+    this.#gates = new Gates(transitions.layout)
+  }
+
+  /** A pseudo-random integer below `count`. */
+  readonly draw = (count: number): number => (mix(mix(1, ++this.#draws), count) >>> 0) % count;
+
+  /**
+   * Walks until new paths have become rare.
+   *
+   * @param start - returns a reachable state.
+   * @throws a ModelError.
+   */
+  *run(start: () => State): Task {
+    const { layout, questions } = this.#transitions
+    // A small model needs only a few steps.
+    const budget = (): number => Math.min(WARM_UP_STEPS, 4 * questions.userCalls + 1)
+    let state: State | undefined
+    for (let steps = 0, idle = 0, depth = 0; idle < budget() && steps < LONGEST * WARM_UP_STEPS; steps++) {
+      if (state === undefined || depth++ === DEPTH) [state, depth] = [start(), 0]
+      const calls = questions.userCalls
+      const outcomes = yield* this.#changing(state, steps % CROSS_CHECK === 0)
+      idle = questions.userCalls > calls && steps % CROSS_CHECK !== 0 ? Math.max(0, idle - REWARD) : idle + 1
+      state = outcomes.length === 0
+        ? undefined
+        : successor(layout, state, this.#transitions.outcomes[outcomes[this.draw(outcomes.length)]])
+    }
+  }
+
+  /** The outcomes of the steps that change a state. */
+  *#changing(state: State, crossChecks: boolean): Task<ReadonlyArray<number>> {
+    const { instances, outcomes, questions } = this.#transitions
+    const words = this.#sets.settled(state)
+    const changing: Array<number> = []
+    if (!this.#predicates.isWithin(words, 0)) return changing
+    for (; this.#gated < instances.length; this.#gated++) {
+      this.#gates.add(instances[this.#gated].members[0], this.#gated)
+    }
+    const open = this.#gates.scan(words, 0)
+    for (let at = 0; at < open; at++) {
+      const { question } = instances[this.#gates.instances[at]]
+      const calls = questions.userCalls
+      const outcome = questions.answer(question, words, 0)
+      if (questions.userCalls > calls) yield
+      if (outcome === DISABLED) continue
+      const writes = outcomes[outcome]
+      let same = 0
+      while (same < writes.length && (state[writes[same]] ?? 0) === writes[same + 1]) same += 2
+      if (same < writes.length) changing.push(outcome)
+    }
+    if (crossChecks && open > 0) {
+      questions.crossCheck(instances[this.#gates.instances[this.draw(open)]].question, words, 0)
+    }
+    yield
+    return changing
+  }
+}

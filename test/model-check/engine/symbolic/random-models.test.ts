@@ -1,0 +1,22 @@
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { inFull, models, replay } from "../../../replay.ts"
+import { agree, generators, limits, Reached } from "./agreement.ts"
+
+const KINDS = ["always", "step", "reachable", "deadlockFree", "refines"]
+
+it("agrees with explicit search in verdicts, trace lengths and counts on random models and systems", () => {
+  const reached = new Reached()
+  for (const { modelOf, what } of generators) {
+    fc.assert(
+      fc.property(modelOf, limits, (modelOf, limits) => {
+        fc.pre(agree(modelOf(), limits, 200, reached))
+        reached.add(what)
+      }),
+      { numRuns: models(20), ...replay },
+    )
+  }
+  const cases = [...KINDS.flatMap((kind) => [`${kind} holds`, `${kind} violated`]), "long traces", "over 20 states"]
+  const wanted = [...cases, "outside", "stuttering", "errors", "max-states", "memory"]
+  expect(wanted.filter((name) => reached.count(name) <= inFull(0))).toEqual([])
+}, 7_200_000)
