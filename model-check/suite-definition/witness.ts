@@ -90,6 +90,17 @@ const witness = <K>(
   }
 }
 
+/** Removes properties from a model. */
+export const withoutProperties = (model: Model<any>, names: ReadonlyArray<string>): Model<any> =>
+  names.length === 0 ? model : {
+    ...model,
+    properties: Object.fromEntries(Object.entries(model.properties).filter(([name]) => !names.includes(name))),
+  }
+
+/** The names of the witnesses of combinations that a model has. */
+export const witnessesOf = ({ properties }: Model<any>): ReadonlyArray<string> =>
+  Object.keys(properties).filter((name) => properties[name]!.kind === "reachable" && namesIn(name).length > 1)
+
 /**
  * Adds a witness for each combination to a model, as a property with the combination's name.
  *

@@ -5,6 +5,7 @@
  */
 import { InvalidDefinition, type Model, type Properties, type Property, type System } from "../../src/index.ts"
 import { type Row, violated } from "../suite-definition/suite.ts"
+import { withoutProperties } from "../suite-definition/witness.ts"
 import { type Sabotage, sabotage, showing } from "./sabotage.ts"
 
 /**
@@ -96,8 +97,5 @@ export const omitting =
     if (unknown !== undefined) {
       throw new InvalidDefinition({ reason: `${model.name} has no property ${unknown} to omit` })
     }
-    return {
-      ...model,
-      properties: Object.fromEntries(Object.entries(model.properties).filter(([name]) => !names.includes(name))),
-    }
+    return withoutProperties(model, names)
   }

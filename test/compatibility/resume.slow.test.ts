@@ -21,6 +21,12 @@ it.each([
   expect(touchstoneIn(tmpdir(), "resume", join(project, "checkpoints", name))).toMatchObject(result)
 })
 
+it("resumes a shipped configuration without the witness that it has gained since 0.3.0, and says so", () => {
+  const resumed = touchstoneIn(tmpdir(), "resume", join(project, "checkpoints/witness"), "--threads", "2")
+  expect(resumed).toMatchObject({ configuration: "three", verdict: "holds", distinct: 40680, generated: 328201 })
+  expect(resumed.stderr).toContain("the witness \"failedProbes + ejection + panic\" is newer than the checkpoint")
+})
+
 it("resumes a user's file that 0.3.0 started, wherever the project and the checkpoint have moved", () => {
   const [folder, moved] = [join(project, "checkpoints/file"), join(project, "moved")]
   expect(touchstoneIn(tmpdir(), "resume", folder, "--max-depth", "1")).toMatchObject({ distinct: 73 })

@@ -19,12 +19,13 @@ import type { Outcome } from "../../report/judgement.ts"
 import { inWords } from "../../report/outcome-text.ts"
 import type { Renderer } from "../../report/rendered.ts"
 import type { Expected } from "../../suite-definition/suite.ts"
+import { withoutProperties } from "../../suite-definition/witness.ts"
 import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
 import { select, type Selected } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
-import { givenFor, givenOf } from "../resume/kept-command.ts"
+import { givenFor, givenOf, witnessesAddedSince } from "../resume/kept-command.ts"
 import { write } from "../written-file.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
@@ -241,10 +242,22 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     ...(Option.isSome(flags.memory) && { memory: flags.memory.value }),
   }
   let isFull = false
-  for (const [position, configuration] of selected.entries()) {
+  for (const [position, current] of selected.entries()) {
     if (stopping.aborted) break
     if (position < skip) continue
-    const given: Position = { targets: flags.targets, set: flags.set, all: flags.all, position, texts: loadedTexts }
+    const omitted = Option.isSome(flags.checkpoint) ? witnessesAddedSince(flags.checkpoint.value, current) : []
+    for (const name of omitted) {
+      yield* Console.error(`touchstone: the witness "${name}" is newer than the checkpoint, and is not checked`)
+    }
+    const configuration = { ...current, model: withoutProperties(current.model, omitted) }
+    const given: Position = {
+      targets: flags.targets,
+      set: flags.set,
+      all: flags.all,
+      position,
+      omitted,
+      texts: loadedTexts,
+    }
     const { expected } = configuration
     const count = threadsFor(flags, expected)
     const searched = () => givenOf(configuration, flags.set)
@@ -260,7 +273,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
         ...(cluster && { cluster: yield* joined({ ...cluster, given: searched() }) }),
       },
       flags,
-      shownOf(configuration),
+      shownOf(current),
     )
     isFull ||= outcome.report.stopped === "memory"
     if (Option.isSome(flags.sequence)) yield* (yield* drawings).drawSequence(outcome, flags.sequence.value)

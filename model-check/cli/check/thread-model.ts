@@ -7,6 +7,7 @@ import { Effect } from "effect"
 // It makes schemas faster.
 import "effect/schema/SchemaJITCompiler/enable"
 import type { Model } from "../../../src/model/model.ts"
+import { withoutProperties } from "../../suite-definition/witness.ts"
 import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedTexts } from "../load/module-loader.ts"
@@ -19,17 +20,20 @@ export interface Position {
   readonly set: { readonly [name: string]: string }
   readonly all: boolean
   readonly position: number
+  /** The properties that are left out, because the checkpoint that is resumed does not have them. */
+  readonly omitted?: ReadonlyArray<string>
   /** The digests of the user's files when the main search thread loaded them. */
   readonly texts: typeof loadedTexts
 }
 
 /** Loads the model at a position. */
-export const load = ({ all, position, set, targets, texts }: Position): Promise<Model<any> | undefined> =>
+export const load = ({ all, omitted = [], position, set, targets, texts }: Position): Promise<Model<any> | undefined> =>
   Effect.runPromise(Effect.gen(function*() {
     const suites = yield* suitesFor(targets)
     const found = yield* withFiles(suites, targets)
     const { selected } = yield* select(suites, found.targets, set, all, found.unnamed)
     const [changed] = [...texts].find(([path, text]) => (loadedTexts.get(path) ?? text) !== text) ?? []
     if (changed !== undefined) return yield* new Refused(`${changed} has changed since the check started`)
-    return selected[position]?.model
+    const model = selected[position]?.model
+    return model && withoutProperties(model, omitted)
   }))

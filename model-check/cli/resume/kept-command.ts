@@ -9,7 +9,8 @@ import { basename, dirname, relative, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { RUNNER } from "../../engine/cluster/cluster-search.ts"
 import { searchedIn } from "../../engine/threads/checkpoint-folder.ts"
-import { digest, optionsIn, type Searched } from "../../engine/threads/identity.ts"
+import { digest, optionsIn, PROPERTY, type Searched } from "../../engine/threads/identity.ts"
+import { witnessesOf } from "../../suite-definition/witness.ts"
 import type { CheckFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
 import { fileIn } from "../load/argument.ts"
@@ -67,6 +68,16 @@ export const givenFor = (folder: string, given: Searched): Searched => {
     ...Object.fromEntries(files.filter(([name, text]) => stored[name] !== text)),
     [CONFIGURATION]: isSame ? before : now,
   }
+}
+
+/**
+ * The witnesses that a shipped configuration has gained since a checkpoint was written. The search resumes without them:
+ * they do not change the state space, but may be true only in steps that are already explored.
+ */
+export const witnessesAddedSince = (folder: string, { model }: Selected): ReadonlyArray<string> => {
+  const stored = storedIn(folder)
+  if (stored === undefined || ownFiles().length > 0) return []
+  return witnessesOf(model).filter((name) => !(PROPERTY + name in stored))
 }
 
 /** A folder and those above it. */

@@ -109,6 +109,9 @@ export const optionsIn = (search: Searched): Pick<SearchOptions, "keepGoing" | "
 
 const [VERSION, VARIABLE, FUNCTION] = ["the version of Touchstone", "the variable ", "the function "]
 
+/** The prefix of the entries for properties in an identity. */
+export const PROPERTY = "the property "
+
 const identity = (
   model: Model<any>,
   { keepGoing = false, seed = 0, symmetry }: SearchOptions,
@@ -131,7 +134,7 @@ const identity = (
         digest(`${kind} ${values.map((value) => encode(slot, value)).join("")}`),
       ]),
       ...digests("the action ", model.actions),
-      ...digests("the property ", model.properties),
+      ...digests(PROPERTY, model.properties),
       ...innerFunctions(model).filter(([, inner]) => !builtIn.has(inner))
         .map(([name, inner]) => [FUNCTION + name, digest(String(inner))]),
     ]),
