@@ -290,7 +290,7 @@ export class Explorer {
     const claimed = "property" in wanted
       ? this.#model.properties[name]
       : never(condition(this.#model, this.#show, name, here))
-    if (claimed === undefined) throw new InvalidDefinition({ reason: `there is no property ${name}` })
+    if (claimed === undefined) throw new InvalidDefinition({ reason: `unknown property ${name}` })
     const property = claimed.about === "states" && claimed.sought === "example"
       ? never(claimed.holds, claimed.parameters)
       : claimed
