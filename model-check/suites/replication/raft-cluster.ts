@@ -208,7 +208,7 @@ export const raftClusterSuite: Suite = suite({
       454224,
       46,
     ),
-    // Nobody asks for anything: a leader that hears of a later term follows, and may lead again.
+    // Without clients: a leader that sees a later term steps down, and may be re-elected.
     holds("rivals", { ...elections, terms: [2, 2, 0] }, claiming(watched, safe, lemmas, settled), 7522, 24253, 20),
     holds(
       "falls-behind",
@@ -685,7 +685,7 @@ export const raftClusterSuite: Suite = suite({
       sabotage.notConsistent,
       crashing({ of: ["s1"] }),
     ),
-    // What harm that does takes more terms; but the abstract Raft commits nothing then.
+    // Losing an entry takes more terms, but the refinement fails immediately.
     broken(
       "sabotage-earlier-term-committed",
       { ...base, terms: [2, 0], crashes: 1 },

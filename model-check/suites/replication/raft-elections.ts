@@ -23,7 +23,7 @@ const repaired = { preVote: true, checkQuorum: true }
 
 /** Three servers are connected, and two more with one of them each: the example of Howard and Abraham. */
 const outsiders = { servers: 5, links: ["s1-s2", "s1-s3", "s2-s3", "s2-s4", "s3-s5"] }
-/** Nobody reaches a majority but the one in the middle. */
+/** Only the central server reaches a majority. */
 const star = { servers: 5, links: ["s1-s2", "s1-s3", "s1-s4", "s1-s5"] }
 /** The fewest servers with which plain Raft finds no leader. */
 const row = { servers: 4, links: ["s1-s2", "s2-s3", "s3-s4"] }

@@ -217,7 +217,7 @@ const replaced = (model: Model<any>): Model<any> => {
   return stepsWhen(
     model,
     "the first leader is replaced and does not know",
-    "c1 reads, s2 takes over, c2 writes, c1 reads again, in this order; neither s1 nor c1 hears from s2 once it leads",
+    "c1 reads, s2 takes over, c2 writes, c1 reads again, in this order; once s2 leads, its messages reach neither s1 nor c1",
     {
       timeout: (s, { timer }) => timer.process !== "s2" || completed(s, "c1") > 0,
       deliver: ({ state }, { channel: { from, to } }) =>
@@ -269,7 +269,7 @@ const features = {
 }
 
 const base = { terms: [1, 2, 0], writes: 1, reads: 1 }
-/** Nobody writes. */
+/** Without writes. */
 const alone = { ...base, writes: 0 }
 
 /** Clocks of which one may run twice as fast as another. */
@@ -311,7 +311,7 @@ export const raftReadsSuite: Suite = suite({
       51035,
       36,
     ),
-    // Nobody has to confirm anything.
+    // A single server needs no confirmations.
     holds(
       "alone",
       { terms: [1], writes: 0, reads: 2 },
@@ -446,7 +446,7 @@ export const raftReadsSuite: Suite = suite({
       sabotage.readStranded,
       shrinking,
     ),
-    // The time-out would do for clocks that do not run apart.
+    // This lease would be safe without drift.
     violating("clocks-apart", alone, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
     violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {
       ...tooLong,

@@ -1,5 +1,5 @@
 /**
- * What a leader sends to a follower: entries in bounded batches, or its snapshot in chunks (figure 13 of the paper).
+ * Flow control: a leader sends entries in bounded batches, and its snapshot in chunks (figure 13 of the paper).
  *
  * A follower that needs more than one message is `behind`. It gets the next message when it acknowledges the previous
  * one, or with a heartbeat, but not with each new entry. So a slow or failed follower does not slow down writes.

@@ -280,7 +280,7 @@ export const patient = (model: Model<any>): Model<any> =>
   )
 /** Like `patient`, and the client waits for a leader. */
 export const askingLeaders = (model: Model<any>): Model<any> =>
-  stepsWhen(patient(model), "asking a leader", "c1 sends a request only after it has heard of a leader", {
+  stepsWhen(patient(model), "asking a leader", "c1 sends a request only after it has learned of a leader", {
     "c1.ask": ({ state }) => state.c1.view.number > 0,
   })
 /** Like `patient`, and a client retries only when no message is in flight. */
