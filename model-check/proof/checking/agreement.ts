@@ -1,0 +1,116 @@
+/**
+ * Checks the formulas against concrete states and steps, without a solver. Any difference is a bug in the translation,
+ * or an impure handler.
+ *
+ * @module
+ */
+import { range } from "../../../src/model/domain.ts"
+import { encode } from "../../../src/model/encoding.ts"
+import type { ProofInstance } from "../../../src/system/proof-instance.ts"
+import { candidates, type Environment, evaluate, type Structure } from "../logic/structure.ts"
+import { INT } from "../logic/vocabulary.ts"
+import type { Occurrence, Snapshot } from "../result.ts"
+import { isPlainObject } from "../symbolic/value.ts"
+import { initialStep, PATH, type Step, stepAlong } from "../translation/step.ts"
+import type { Path, Transition } from "../translation/transition.ts"
+import type { Translation } from "../translation/translation.ts"
+import { decodeSnapshot, encodeSnapshot, Mismatch, structureAfter, structureOf, Tables } from "./interpretation.ts"
+import { asSet, judgeOf } from "./snapshot.ts"
+
+/** The largest integer that `any.below` is evaluated for. Short walks through small instances stay below it. */
+const MOST_INTEGERS = 200
+
+/** A value without what the formulas abstract from: the order and the repetitions in its lists. */
+const abstracted = (value: unknown): unknown => {
+  if (Array.isArray(value)) return asSet(value.map(abstracted))
+  if (!isPlainObject(value)) return value === 0 ? 0 : value
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, abstracted(field)]))
+}
+
+const comparable = ({ ghosts, messages, state, timers }: Snapshot) =>
+  abstracted({ state, ghosts, messages, timers: timers.map(({ process, timer }) => ({ process, timer })) }) as object
+
+export class Agreement {
+  readonly #translation: Translation
+  readonly #instance: ProofInstance
+  readonly #judge: ReturnType<typeof judgeOf>
+
+  constructor(translation: Translation, instance: ProofInstance) {
+    this.#translation = translation
+    this.#instance = instance
+    this.#judge = judgeOf(instance)
+  }
+
+  /**
+   * The structure of a pair of states.
+   *
+   * @param isDense - whether to include the integers between those that occur, as `any.below` needs.
+   */
+  #structure(before: Snapshot, after: Snapshot, isDense: boolean): Structure {
+    const tables = new Tables()
+    encodeSnapshot(this.#translation, before, tables, false)
+    encodeSnapshot(this.#translation, after, tables, true)
+    const numbers = [0, ...tables.numbers()]
+    const between = isDense ? range(0, Math.min(Math.max(...numbers) + 1, MOST_INTEGERS)) : []
+    return structureOf(this.#translation, this.#instance.values, tables, [...new Set([...numbers, ...between])])
+  }
+
+  #requireResult(expected: Snapshot, step: Step, before: Structure, constants: Environment, when: string): void {
+    const unmet = step.given.find((formula) => !evaluate(formula, before, constants))
+    if (unmet !== undefined) throw new Mismatch(`${when}, the condition ${unmet.text} is false`)
+    const after = structureAfter(this.#translation, step, before, constants)
+    const computed = comparable(decodeSnapshot(this.#translation, after))
+    for (const [part, real] of Object.entries(comparable(expected))) {
+      const other = Reflect.get(computed, part)
+      if (encode(real) === encode(other)) continue
+      throw new Mismatch(`${when}, ${part} is ${JSON.stringify(real)}, but the formulas give ${JSON.stringify(other)}`)
+    }
+  }
+
+  /** The axioms hold in the instance, and the formulas give its initial state. */
+  checkStart(initial: Snapshot): void {
+    // The old values must not matter, so they are not those of the initial state.
+    const integers = this.#structure(initial, initial, false).elements(INT.name)
+    const blank = structureOf(this.#translation, this.#instance.values, new Tables(), integers)
+    for (const axiom of this.#translation.rigid.flatMap(({ axioms }) => axioms)) {
+      if (!evaluate(axiom, blank)) throw new Mismatch(`the axiom ${axiom.text} is false`)
+    }
+    this.#requireResult(initial, initialStep(this.#translation.starts), blank, {}, "at the start")
+  }
+
+  /** A real step is a step of the formulas, with the same result. Returns the transition and the path that it takes. */
+  checkStep(before: Snapshot, occurrence: Occurrence, after: Snapshot): readonly [Transition, Path] {
+    const structure = this.#structure(before, after, false)
+    const when = `after ${JSON.stringify(occurrence)} in the state ${JSON.stringify(before.state[occurrence.process])}`
+    const text = encode(occurrence)
+    for (const transition of this.#translation.transitions) {
+      const { guard, parameters, paths } = transition
+      const values = candidates(parameters, guard, structure)
+        .find((values) => encode(transition.occurrence(values)) === text && evaluate(guard, structure, values))
+      if (values === undefined) continue
+      const [path, ...others] = paths.filter(({ when }) => evaluate(when, structure, values))
+      if (path === undefined || others.length > 0) throw new Mismatch(`${when}, the formulas do not select one path`)
+      const constants = { ...values, [PATH.text]: paths.indexOf(path) }
+      if (path.failure === undefined) {
+        this.#requireResult(after, stepAlong(transition, paths), structure, constants, when)
+      }
+      return [transition, path]
+    }
+    throw new Mismatch(`${when}: no transition has this event`)
+  }
+
+  /** Each statement and its formula agree on a pair of states. Returns the names of the statements that are false. */
+  checkStatements(before: Snapshot, after: Snapshot): ReadonlyArray<string> {
+    const structure = this.#structure(before, after, true)
+    return this.#translation.goals.filter(({ after: formula, before: invariant, name }) => {
+      const verdicts = invariant === undefined
+        ? [[formula, this.#judge(name, before, after)] as const]
+        : [[invariant, this.#judge(name, before)], [formula, this.#judge(name, after)]] as const
+      for (const [translated, holds] of verdicts) {
+        if (evaluate(translated, structure) === holds) continue
+        throw new Mismatch(`${name} is ${holds} and its formula is not, for ${JSON.stringify([before, after])}`)
+      }
+      return verdicts.some(([, holds]) => !holds)
+    }).map(({ name }) => name)
+  }
+}

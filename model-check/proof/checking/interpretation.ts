@@ -1,0 +1,212 @@
+/**
+ * Conversions between a snapshot and a structure that interprets the cells.
+ *
+ * @module
+ */
+import type { Envelope } from "../../../src/system/network.ts"
+import {
+  assignment,
+  type Environment,
+  evaluate,
+  product,
+  type Structure,
+  type Tuple,
+  type Value,
+} from "../logic/structure.ts"
+import { BOOL, INT, isNameSort, NONLINEAR, type Values } from "../logic/vocabulary.ts"
+import type { Snapshot } from "../result.ts"
+import { fill, match } from "../symbolic/template.ts"
+import { isPlainObject } from "../symbolic/value.ts"
+import type { Cell, Layout, Relation } from "../translation/layout.ts"
+import { primed } from "../translation/local-state.ts"
+import { type Role, roleOfProcess } from "../translation/role.ts"
+import { parametersOf, type Step } from "../translation/step.ts"
+import type { Translation } from "../translation/translation.ts"
+import { asSet } from "./snapshot.ts"
+
+/** The real system does something that the formulas do not allow, or the reverse. */
+export class Mismatch extends Error {}
+
+/** The cells of a snapshot. A relation lists the tuples that it holds. */
+export class Tables {
+  readonly #rows = new Map<string, Map<string, readonly [Tuple, Value]>>()
+
+  put(symbol: string, args: Tuple, value: Value): void {
+    this.#rows.set(symbol, (this.#rows.get(symbol) ?? new Map()).set(args.join(), [args, value]))
+  }
+
+  get(symbol: string, args: Tuple): Value | undefined {
+    return this.#rows.get(symbol)?.get(args.join())?.[1]
+  }
+
+  tuples(symbol: string): ReadonlyArray<Tuple> {
+    return [...this.#rows.get(symbol)?.values() ?? []].filter(([, value]) => value === true).map(([args]) => args)
+  }
+
+  /** The integers that occur. */
+  numbers(): ReadonlyArray<number> {
+    return [...this.#rows.values()].flatMap((rows) => [...rows.values()].flat(2)).filter((value) =>
+      typeof value === "number"
+    )
+  }
+}
+
+const fits = (layout: Layout, value: unknown): boolean => {
+  switch (layout.kind) {
+    case "constant":
+      return value === layout.value
+    case "boolean":
+      return typeof value === "boolean"
+    case "scalar":
+      return match({ kind: "hole", sort: layout.cell.result }, value) !== undefined
+    case "list":
+      return Array.isArray(value)
+    case "struct":
+      return isPlainObject(value) && Object.keys(value).length === layout.fields.length &&
+        layout.fields.every(([name, field]) => fits(field, value[name]))
+    case "union":
+      return layout.variants.some((variant) => fits(variant, value))
+  }
+}
+
+const keyOf = (role: Role, process: string): Tuple => role.sort === undefined ? [] : [process]
+
+/** Encodes a snapshot into `tables`, under the symbols before or after a step. */
+export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, tables: Tables, isAfter: boolean): void => {
+  const put = (cell: Cell, args: Tuple, value: Value): void =>
+    tables.put(isAfter ? primed(cell) : cell.name, args, value)
+  const add = <R extends Relation>(relations: Iterable<R>, key: Tuple, element: unknown): readonly [R, Tuple] => {
+    for (const relation of relations) {
+      const holes = match(relation.template, element)
+      if (holes === undefined) continue
+      put(relation.cell, [...key, ...holes], true)
+      return [relation, [...key, ...holes]]
+    }
+    throw new Mismatch(`no relation can hold ${JSON.stringify(element)}`)
+  }
+  const store = (layout: Layout, key: Tuple, value: unknown): void => {
+    if (!fits(layout, value)) throw new Mismatch(`no cell can hold ${JSON.stringify(value)}`)
+    if (layout.kind === "boolean" || layout.kind === "scalar") put(layout.cell, key, value as Value)
+    if (layout.kind === "list") {
+      for (const element of value as ReadonlyArray<unknown>) add(layout.members, key, element)
+    }
+    if (layout.kind === "struct") {
+      for (const [name, field] of layout.fields) store(field, key, Reflect.get(value as object, name))
+    }
+    if (layout.kind !== "union") return
+    const index = layout.variants.findIndex((variant) => fits(variant, value))
+    for (const [other, flag] of layout.flags.entries()) put(flag, key, other === index)
+    store(layout.variants[index]!, key, value)
+  }
+  for (const [process, state] of Object.entries(snapshot.state)) {
+    const role = roleOfProcess(space.roles, process)
+    const [key, layout] = [keyOf(role, process), space.layoutOf(role)]
+    store(layout.state, key, state)
+    for (const [name, ghost] of Object.entries(layout.ghosts)) store(ghost, key, snapshot.ghosts[process]![name])
+    if (Object.hasOwn(snapshot.clocks, process)) put(space.clock(role), key, snapshot.clocks[process]!)
+    const routes = [...space.routes.values()].filter(({ sender }) => sender === role)
+    for (const { from, message, to } of snapshot.messages) if (from === process) add(routes, key, { message, to })
+    for (const { isDue, timer } of snapshot.timers.filter((timer) => timer.process === process)) {
+      const [{ due }, tuple] = add(space.timersOf(role), key, timer)
+      put(due, tuple, isDue)
+    }
+  }
+}
+
+/** A cell of a variant that is not the current one has no value, and any will do. */
+const anyValue = ({ result }: Cell): Value => isNameSort(result) ? `${result.prefix}1` : result === INT && 0
+
+/** The structure of a finite instance whose cells are in `tables`. Quantifiers over integers range over `integers`. */
+export const structureOf = ({ space }: Translation, values: Values, tables: Tables, integers: Tuple): Structure => {
+  const { rigid, sorts } = space.vocabulary
+  const elements = new Map([[INT.name, integers], ...sorts.map((sort) => [sort.name, sort.elements(values)] as const)])
+  const cells = new Map(space.cells.flatMap((cell) => [[cell.name, cell], [primed(cell), cell]]))
+  return {
+    elements: (sort) => elements.get(sort)!,
+    tuples: (symbol) => cells.get(symbol)?.result === BOOL ? tables.tuples(symbol) : undefined,
+    value: (symbol, args) => {
+      if (symbol === "remainder" || symbol === "roundUp") {
+        return NONLINEAR[symbol].meaning(args[0] as number, args[1] as number)
+      }
+      const cell = cells.get(symbol)
+      return cell === undefined ? rigid.get(symbol)!.meaning(values, args) : tables.get(symbol, args) ?? anyValue(cell)
+    },
+  }
+}
+
+/** The structure whose cells are those after a step, as the formulas define them. */
+export const structureAfter = (
+  { space }: Translation,
+  step: Step,
+  before: Structure,
+  constants: Environment,
+): Structure => {
+  const changed = new Map(space.cells.flatMap((cell) => {
+    const next = step.next(cell)
+    return next === undefined ? [] : [[cell.name, { next, parameters: parametersOf(cell) }]]
+  }))
+  return {
+    elements: before.elements,
+    value: (symbol, args) => {
+      const change = changed.get(symbol)
+      if (change === undefined) return before.value(symbol, args)
+      return evaluate(change.next, before, { ...constants, ...assignment(change.parameters, args) })
+    },
+    tuples: (symbol) => changed.has(symbol) ? undefined : before.tuples(symbol),
+  }
+}
+
+/** Decodes a structure through the layouts of the Schemas. Lists come out as sorted sets. */
+export const decodeSnapshot = ({ hasClock, space }: Translation, structure: Structure): Snapshot => {
+  const { elements, value } = structure
+  const tuplesOf = (cell: Cell, key: Tuple): ReadonlyArray<Tuple> =>
+    structure.tuples(cell.name)?.filter((tuple) => key.every((name, index) => tuple[index] === name)) ??
+      product([...key.map((name) => [name]), ...cell.parameters.slice(key.length).map(({ name }) => elements(name))])
+        .filter((tuple) => value(cell.name, tuple))
+  const membersOf = ({ cell, template }: Relation, key: Tuple): ReadonlyArray<unknown> =>
+    tuplesOf(cell, key).map((tuple) => fill(template, (_, index) => tuple[key.length + index]))
+  const load = (layout: Layout, key: Tuple): unknown => {
+    switch (layout.kind) {
+      case "constant":
+        return layout.value
+      case "boolean":
+      case "scalar":
+        return value(layout.cell.name, key)
+      case "struct":
+        return Object.fromEntries(layout.fields.map(([name, field]) => [name, load(field, key)]))
+      case "list":
+        return asSet(layout.members.flatMap((members) => membersOf(members, key)))
+      case "union":
+        // Without a flag that is true, the index -1 selects the last variant.
+        return load(layout.variants.at(layout.flags.findIndex((flag) => value(flag.name, key)))!, key)
+    }
+  }
+  const processes = space.roles.flatMap((role) =>
+    (role.sort === undefined ? [role.name] : elements(role.sort.name) as ReadonlyArray<string>)
+      .map((process) => ({ role, process, key: keyOf(role, process) }))
+  )
+  const byProcess = <A>(of: (role: Role, key: Tuple) => A) =>
+    Object.fromEntries(processes.map(({ key, process, role }) => [process, of(role, key)]))
+  return {
+    state: byProcess((role, key) => load(space.layoutOf(role).state, key) as Snapshot["state"][string]),
+    ghosts: byProcess((role, key) =>
+      Object.fromEntries(Object.entries(space.layoutOf(role).ghosts).map(([name, ghost]) => [name, load(ghost, key)]))
+    ),
+    messages: asSet(
+      processes.flatMap(({ key, process, role }) =>
+        [...space.routes.values()].filter(({ sender }) => sender === role).flatMap((route) => membersOf(route, key))
+          .map((sent): Envelope => ({ _tag: "Envelope", from: process, ...sent as Pick<Envelope, "message" | "to"> }))
+      ),
+    ),
+    timers: processes.flatMap(({ key, process, role }) =>
+      space.timersOf(role).flatMap(({ cell, due, template }) =>
+        tuplesOf(cell, key).map((tuple) => ({
+          process,
+          timer: fill(template, (_, index) => tuple[key.length + index]) as string,
+          isDue: value(due.name, tuple) === true,
+        }))
+      )
+    ),
+    clocks: hasClock ? byProcess((role, key) => value(space.clock(role).name, key) as number) : {},
+  }
+}

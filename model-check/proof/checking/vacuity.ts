@@ -1,0 +1,80 @@
+/**
+ * Vacuity: a proof about a system in which a handler never runs, or of a statement that no state could violate, is most
+ * likely not the proof that its author wants.
+ *
+ * @module
+ */
+import { range } from "../../../src/model/domain.ts"
+import type { ProofInstance } from "../../../src/system/proof-instance.ts"
+import { FALSE, TRUE } from "../logic/formula.ts"
+import { mayBeMember } from "../logic/vocabulary.ts"
+import type { Prover } from "../solving/induction.ts"
+import { invariantsOf } from "../solving/obligation.ts"
+import { Refusal } from "../symbolic/refusal.ts"
+import { handlerNames } from "../translation/handlers.ts"
+import { roleOfProcess } from "../translation/role.ts"
+import { type Step, stepAlong, STUTTER } from "../translation/step.ts"
+import type { Translation } from "../translation/translation.ts"
+
+/** The sizes and the integers among which a witness is sought. */
+const BOUNDS = [[1, range(-1, 2)], [2, range(-1, 3)], [3, 4]] as const
+
+/** The handlers that the processes of an instance declare, and whether each is an input. */
+const declaredHandlers = ({ space }: Translation, { system }: ProofInstance): ReadonlyMap<string, boolean> =>
+  new Map<string, boolean>(system.processes.flatMap(({ name, process }) => {
+    const role = roleOfProcess(space.roles, name).name
+    const label = (timer: string): string =>
+      space.vocabulary.nameSorts.find((sort) => mayBeMember(sort, timer))?.prefix ?? timer
+    return [
+      ...Object.keys(process.receive).map((tag) => [handlerNames.message(role, tag), false] as const),
+      ...Object.keys(process.timers).map((timer) => [handlerNames.timer(role, label(timer)), false] as const),
+      ...Object.keys(process.inputs).map((input) => [handlerNames.input(role, input), true] as const),
+    ]
+  }))
+
+/** Whether the step is possible in a small state that satisfies the axioms and all invariants. */
+const isPossible = (prover: Prover, step: Step): boolean => {
+  const condition = { step, assumptions: invariantsOf(prover.translation.goals), conclusion: FALSE }
+  return BOUNDS.some(([size, integers]) =>
+    prover.finite(condition, { sizes: prover.sizes(size), integers, isExact: true }, (answer) => answer === "sat")
+  )
+}
+
+/** Refuses a statement whose formula is `true`. */
+export const rejectTautologies = ({ goals }: Translation): void => {
+  const name = goals.find(({ after }) => after.text === TRUE.text)?.name
+  if (name === undefined) return
+  throw new Refusal(`${name} is vacuous: it is true of every state, reachable or not; check its names and values`)
+}
+
+/**
+ * Refuses a proof whose axioms contradict each other, or that has a handler which can never take a step.
+ *
+ * @param exercised - the handlers that are known to take steps.
+ */
+export const rejectDeadHandlers = (prover: Prover, instance: ProofInstance, exercised: ReadonlySet<string>): void => {
+  if (!isPossible(prover, STUTTER)) {
+    throw new Refusal("the proof is vacuous: no small state satisfies its axioms and invariants")
+  }
+  const isEnabled = (handler: string, isInput: boolean): boolean =>
+    exercised.has(handler) || prover.translation.transitions.some((transition) => {
+      if (transition.handler !== handler) return false
+      const effective = transition.paths.filter(({ isIgnored }) => !isIgnored)
+      // A handler may be there only to ignore its message or timer.
+      const paths = effective.length > 0 || isInput ? effective : transition.paths
+      return paths.length > 0 && isPossible(prover, stepAlong(transition, paths))
+    })
+  const dead = [...declaredHandlers(prover.translation, instance)].filter((entry) => !isEnabled(...entry)).map((
+    [name],
+  ) => name)
+  const excused = Object.keys(instance.system.unreachable ?? {})
+  const unexcused = dead.filter((handler) => !excused.includes(handler))
+  if (unexcused.length > 0) {
+    throw new Refusal(
+      `the proof may be vacuous: these handlers never take a step: ${unexcused.join(", ")}; if that is by design, ` +
+        `give the reason in the system: unreachable: { "${unexcused[0]}": "…" }`,
+    )
+  }
+  const stale = excused.find((handler) => !dead.includes(handler))
+  if (stale !== undefined) throw new Refusal(`unreachable lists "${stale}", which is not a dead handler; remove it`)
+}

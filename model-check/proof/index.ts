@@ -1,0 +1,13 @@
+/**
+ * Proves safety for any number of processes, about the handlers themselves. It needs the optional packages `z3-solver`
+ * and `acorn`; defining a proof and checking its finite instances need neither.
+ *
+ * @module touchstone/proof
+ */
+export type { InstanceValues } from "../../src/system/proof-instance.ts"
+export type { ProofDefinition, ProofLanguage, ProofSystem, ProofView, Statement, Unknowns, ViewOf } from "../../src/system/proof-language.ts"
+export { type Proof, proof, type ProofSummary } from "../../src/system/proof.ts"
+export type { ProveOptions } from "./options.ts"
+export { ProofFailed, prove, SolverMissing } from "./prove.ts"
+export type * from "./result.ts"
+export { proofText } from "./text.ts"

@@ -1,0 +1,159 @@
+/**
+ * The vocabulary of a proof: its sorts, and its rigid symbols, whose value is the same in every state. Each symbol has
+ * axioms for the solver, and a meaning in every finite instance. The axioms must be true of that meaning.
+ *
+ * @module
+ */
+import { range, subsets } from "../../../src/model/domain.ts"
+import { and, apply, equal, exists, forall, type Formula, implies, less, not, numeral, or, within } from "./formula.ts"
+import type { Tuple, Value } from "./structure.ts"
+
+/** The values of a proof's unknowns in a finite instance. */
+export type Values = { readonly [unknown: string]: unknown }
+
+export interface Sort {
+  readonly name: string
+}
+
+export const INT: Sort = { name: "Int" }
+export const BOOL: Sort = { name: "Bool" }
+
+/** An uninterpreted sort. */
+export interface FiniteSort extends Sort {
+  readonly elements: (values: Values) => Tuple
+}
+
+/** The sort of the names `p1`, `p2`, …. */
+export interface NameSort extends FiniteSort {
+  readonly prefix: string
+  readonly count: Formula
+  /** The position of a name in the list, from 0, and its inverse. */
+  readonly index: (name: Formula) => Formula
+  readonly member: (index: Formula) => Formula
+  /** JavaScript's `<` on strings. */
+  readonly precedes: (one: Formula, other: Formula) => Formula
+  /** The sets of more than half of the names. */
+  readonly majorities: FiniteSort
+  readonly isInMajority: (majority: Formula, name: Formula) => Formula
+}
+
+export const isNameSort = (sort: Sort): sort is NameSort => "prefix" in sort
+
+/** Whether a string is one of the names of a sort, in some instance. */
+export const mayBeMember = ({ prefix }: NameSort, name: string): boolean =>
+  name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length))
+
+/** A function symbol. */
+export interface Signature {
+  readonly name: string
+  readonly parameters: ReadonlyArray<Sort>
+  readonly result: Sort
+}
+
+export interface Rigid extends Signature {
+  readonly meaning: (values: Values, args: Tuple) => Value
+  readonly axioms: ReadonlyArray<Formula>
+  /** Whether the sizes alone determine the meaning. Otherwise the solver chooses it in a counterexample. */
+  readonly isStructural: boolean
+}
+
+export type Application = (...args: ReadonlyArray<Formula>) => Formula
+
+/**
+ * The arithmetic of ballots, `x % n` and `Math.ceil(x / n) * n`, for a positive `n` that is unknown. It is not linear, so
+ * a proof leaves both functions uninterpreted, and learns a fact about each use. Counterexamples use the definitions.
+ */
+export const NONLINEAR = {
+  remainder: {
+    meaning: (x: number, n: number): number => x % n + 0,
+    definition: "(ite (< x 0) (- (mod (- x) n)) (mod x n))",
+  },
+  roundUp: {
+    meaning: (x: number, n: number): number => Math.ceil(x / n) * n + 0,
+    definition: "(+ x (mod (- x) n))",
+  },
+} as const
+
+export class Vocabulary {
+  readonly sorts: Array<FiniteSort> = []
+  readonly rigid = new Map<string, Rigid>()
+  #symbols = 0
+
+  /** A new symbol. The number makes it unique, whatever the user has named the thing that it stands for. */
+  fresh(hint: string): string {
+    return `${hint.replaceAll(/[^A-Za-z\d.]+/g, "_").replace(/^(?![A-Za-z])/, "s")}!${this.#symbols++}`
+  }
+
+  get nameSorts(): ReadonlyArray<NameSort> {
+    return this.sorts.filter(isNameSort)
+  }
+
+  sort(hint: string, elements: FiniteSort["elements"]): FiniteSort {
+    const sort = { name: this.fresh(hint), elements }
+    this.sorts.push(sort)
+    return sort
+  }
+
+  declare(
+    hint: string,
+    { axioms = () => [], ...symbol }: Omit<Rigid, "name" | "axioms"> & {
+      readonly axioms?: (symbol: Application) => ReadonlyArray<Formula>
+    },
+  ): Application {
+    const name = this.fresh(hint)
+    const application: Application = (...args) => apply(name, ...args)
+    this.rigid.set(name, { ...symbol, name, axioms: axioms(application) })
+    return application
+  }
+
+  names(prefix: string): NameSort {
+    const size = (values: Values): number => values[prefix] as number
+    const elements = (values: Values): Tuple => range(1, size(values)).map((number) => `${prefix}${number}`)
+    const allMajorities = (values: Values) => subsets(elements(values), Math.floor(size(values) / 2) + 1)
+    const sort = this.sort(prefix, elements)
+    const majorities = this.sort(`majority.${prefix}`, (values) => range(0, allMajorities(values).length - 1))
+    const structural = (
+      hint: string,
+      parameters: ReadonlyArray<Sort>,
+      result: Sort,
+      meaning: Rigid["meaning"],
+      axioms: (symbol: Application) => ReadonlyArray<Formula> = () => [],
+    ): Application => this.declare(`${hint}.${prefix}`, { parameters, result, meaning, axioms, isStructural: true })
+    const [i, j, k] = [apply("i"), apply("j"), apply("k")]
+    const over = (...names: ReadonlyArray<string>) => names.map((name) => ({ name, sort: sort.name }))
+
+    const count = structural("count", [], INT, size, (count) => [less(numeral(0), count())])()
+    const index = structural("index", [sort], INT, (values, [name]) => elements(values).indexOf(name!), (index) => [
+      forall(over("i"), within(index(i), numeral(0), count)),
+      forall(over("i", "j"), implies(equal(index(i), index(j)), equal(i, j))),
+    ])
+    const member = structural("member", [INT], sort, (values, [at]) => elements(values)[at as number] ?? `${prefix}1`)
+    const precedes = structural("precedes", [sort, sort], BOOL, (_, [one, other]) => one! < other!, (precedes) => [
+      forall(over("i"), not(precedes(i, i))),
+      forall(over("i", "j"), or(precedes(i, j), equal(i, j), precedes(j, i))),
+      forall(over("i", "j", "k"), implies(and(precedes(i, j), precedes(j, k)), precedes(i, k))),
+    ])
+    const isInMajority = structural(
+      "in.majority",
+      [majorities, sort],
+      BOOL,
+      (values, [number, name]) => allMajorities(values)[number as number]!.includes(name!),
+      (has) => [intersection(sort, [majorities, has], [majorities, has])],
+    )
+    return Object.assign(sort, { prefix, count, index, member, precedes, majorities, isInMajority })
+  }
+}
+
+/** The axiom that each set of one family shares a member with each set of another. */
+export const intersection = (
+  members: Sort,
+  [first, isInFirst]: readonly [Sort, Application],
+  [second, isInSecond]: readonly [Sort, Application],
+): Formula =>
+  forall(
+    [{ name: "q", sort: first.name }, { name: "r", sort: second.name }],
+    exists(
+      [{ name: "i", sort: members.name }],
+      and(isInFirst(apply("q"), apply("i")), isInSecond(apply("r"), apply("i"))),
+    ),
+  )

@@ -1,0 +1,48 @@
+/**
+ * The options of a proof.
+ *
+ * @module
+ */
+import { withKnownKeys } from "../../src/model/definition.ts"
+import { InvalidDefinition } from "../../src/model/errors.ts"
+import { show } from "../../src/model/show.ts"
+
+/**
+ * The options of `prove`. None of them can make a false claim proved.
+ *
+ * @category Proving
+ */
+export interface ProveOptions {
+  /** The solver's random seed. Default: 0. */
+  readonly seed?: number
+  /** A factor on the solver's limits on work, from 0.001 to 100. Raise it after the verdict `unknown`. Default: 1. */
+  readonly effort?: number
+  /** How many states the model checker explores to reach a counterexample. Default: 10,000. */
+  readonly maxStates?: number
+}
+
+/**
+ * Fills in the defaults.
+ *
+ * @throws InvalidDefinition when an option is unknown or out of range.
+ */
+export const withDefaults = (options: ProveOptions): Required<ProveOptions> => {
+  const { effort = 1, maxStates = 10_000, seed = 0 } = withKnownKeys("the options of prove", options, [
+    "seed",
+    "effort",
+    "maxStates",
+  ])
+  const require = (name: string, value: unknown, isValid: boolean, expected: string): void => {
+    if (!isValid) throw new InvalidDefinition({ reason: `${name} must be ${expected}, but is ${show(value)}` })
+  }
+  require("the seed", seed, Number.isInteger(seed) && seed >= 0 && seed <= 1e9, "an integer from 0 to 1000000000")
+  // Z3 takes a limit of 32 bits, and reads 0 as no limit.
+  require(
+    "the effort",
+    effort,
+    typeof effort === "number" && effort >= 0.001 && effort <= 100,
+    "a number from 0.001 to 100",
+  )
+  require("maxStates", maxStates, Number.isInteger(maxStates) && maxStates >= 1, "a positive integer")
+  return { effort, maxStates, seed }
+}

@@ -1,0 +1,112 @@
+/**
+ * `prove`: runs proofs in a worker thread.
+ *
+ * @module
+ */
+import { Data, Effect } from "effect"
+import { createRequire } from "node:module"
+import { extname } from "node:path"
+import { Worker } from "node:worker_threads"
+import { isProof, type Proof } from "../../src/system/proof.ts"
+import { type ProveOptions, withDefaults } from "./options.ts"
+import type { ProofResult } from "./result.ts"
+import type { Job, Report } from "./worker.ts"
+
+/**
+ * The optional packages that proofs need are not installed.
+ *
+ * @category Errors
+ */
+export class SolverMissing extends Data.TaggedError("SolverMissing")<{}> {
+  override get message(): string {
+    return "proofs need the packages z3-solver and acorn; install them with: npm install --save-dev z3-solver@5.2.0 acorn"
+  }
+}
+
+/**
+ * A proof reached no verdict: its module cannot be loaded, an option or its definition is invalid, the solver reported
+ * an error, or the formulas disagree with the real code.
+ *
+ * @category Errors
+ */
+export class ProofFailed extends Data.TaggedError("ProofFailed")<{ readonly reason: string }> {
+  override get message(): string {
+    return this.reason
+  }
+}
+
+const isInstalled = (name: string): boolean => {
+  try {
+    return createRequire(import.meta.url).resolve(name) !== ""
+  } catch {
+    return false
+  }
+}
+
+const jobOf = (proofs: ReadonlyArray<Proof>, options: ProveOptions, loader: string | undefined): Job => ({
+  loader,
+  options: withDefaults(options),
+  proofs: proofs.map((proof) => {
+    if (!isProof(proof)) throw new Error("prove was not given a proof; make one with proof({ name, module }, …)")
+    const { module, name } = proof
+    if (typeof module === "string" && module.startsWith("file:")) return { name, module: module.replace(/[?#].*/, "") }
+    throw new Error(`the module of the proof ${name} is ${module}; give import.meta.url, in a file that is an ES module`)
+  }),
+})
+
+/**
+ * Proves several proofs with one solver. Interruption ends the worker.
+ *
+ * @param loader - see {@link Job.loader}.
+ */
+export const proveAll = Effect.fnUntraced(function*(
+  proofs: ReadonlyArray<Proof>,
+  options: ProveOptions,
+  { loader, onResult }: { readonly loader?: string; readonly onResult?: (result: ProofResult) => void } = {},
+) {
+  const workerData = yield* Effect.try({
+    try: () => jobOf(proofs, options, loader),
+    catch: (error) => new ProofFailed({ reason: (error as Error).message }),
+  })
+  if (!["z3-solver", "acorn"].every(isInstalled)) return yield* new SolverMissing()
+  // This file runs from the sources and from `dist`.
+  const file = new URL(`./worker${extname(new URL(import.meta.url).pathname)}`, import.meta.url)
+  return yield* Effect.acquireUseRelease(
+    Effect.sync(() => new Worker(file, { workerData, execArgv: ["--disable-warning=ExperimentalWarning"] })),
+    (worker) =>
+      Effect.callback<ReadonlyArray<ProofResult>, ProofFailed>((resume) => {
+        const results: Array<ProofResult> = []
+        const fail = (reason: string): void => resume(Effect.fail(new ProofFailed({ reason: `${proofs[results.length]?.name}: ${reason}` })))
+        worker.on("error", (error) => fail(error instanceof Error ? error.message : String(error)))
+        worker.on("exit", (status) => fail(`the prover ended with status ${status} before it had a verdict`))
+        worker.on("message", (report: Report) => {
+          if ("failure" in report) return fail(report.failure)
+          results.push(report.result)
+          onResult?.(report.result)
+          if (results.length === proofs.length) resume(Effect.succeed(results))
+        })
+      }),
+    (worker) => Effect.promise(() => worker.terminate()),
+  )
+})
+
+/**
+ * Proves the claims of a proof for every size, or explains why not. Only the verdict `proved` establishes anything.
+ *
+ * Node itself loads the proof's module again, in a worker thread. So the module must export the proof, must not be a
+ * test file, and must import other files with their extensions.
+ *
+ * @example
+ * ```ts
+ * import { Effect } from "effect"
+ * import { prove } from "touchstone/proof"
+ * import { optimisticLockProof } from "touchstone/spec/lock"
+ *
+ * const result = await Effect.runPromise(prove(optimisticLockProof))
+ * result.verdict // => "proved"
+ * ```
+ *
+ * @category Proving
+ */
+export const prove = (proof: Proof, options: ProveOptions = {}): Effect.Effect<ProofResult, SolverMissing | ProofFailed> =>
+  Effect.map(proveAll([proof], options), ([result]) => result!)

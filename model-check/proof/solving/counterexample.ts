@@ -1,0 +1,152 @@
+/**
+ * Counterexamples to induction. The solver's model is only a suggestion: it is decoded into a concrete state, and counts
+ * only if the real predicates accept that state and the real handler then breaks the statement.
+ *
+ * @module
+ */
+import { range } from "../../../src/model/domain.ts"
+import { isSameValue } from "../../../src/model/encoding.ts"
+import { instantiate, type ProofInstance } from "../../../src/system/proof-instance.ts"
+import type { ProofDefinition } from "../../../src/system/proof-language.ts"
+import { Agreement } from "../checking/agreement.ts"
+import { decodeSnapshot } from "../checking/interpretation.ts"
+import { advance, initialSnapshot, judgeOf } from "../checking/snapshot.ts"
+import type { Occurrence, Snapshot } from "../result.ts"
+import type { Failure } from "../symbolic/paths.ts"
+import type { Bounds } from "./finite-query.ts"
+import type { Prover } from "./induction.ts"
+import type { Obligation } from "./obligation.ts"
+
+export interface Refutation {
+  readonly obligation: Obligation
+  readonly instance: ProofInstance
+  /** Absent for the initial state. */
+  readonly before?: Snapshot
+  /** Absent for the initial state, and for the step that changes nothing. */
+  readonly occurrence?: Occurrence
+  /** Absent if the path fails. */
+  readonly after?: Snapshot
+  readonly failure?: Failure
+}
+
+const orNothing = <A>(body: () => A): A | undefined => {
+  try {
+    return body()
+  } catch {
+    return undefined
+  }
+}
+
+/** Runs the step from a state, and returns the refutation if it is one. */
+const confirm = (
+  { translation }: Prover,
+  obligation: Obligation,
+  instance: ProofInstance,
+  before: Snapshot,
+  occurrence: Occurrence | undefined,
+): Refutation | undefined => {
+  const { goal, paths: [path] } = obligation
+  const judge = judgeOf(instance)
+  const found = { obligation, instance, before }
+  if (!translation.goals.every(({ kind, name }) => kind === "step" || judge(name, before))) return undefined
+  if (occurrence === undefined) return judge(goal!.name, before) ? undefined : { ...found, after: before }
+  const after = orNothing(() => advance(instance, before, occurrence))
+  if (goal !== undefined && after === undefined) return undefined
+  // This also confirms that the event is enabled. It throws if the real handler disagrees with its formulas.
+  const [, taken] = new Agreement(translation, instance).checkStep(
+    before,
+    occurrence,
+    goal === undefined ? before : after!,
+  )
+  if (goal === undefined) return taken === path ? { ...found, occurrence, failure: path.failure! } : undefined
+  const holds = taken.failure !== undefined || judge(goal.name, goal.kind === "step" ? before : after!, after)
+  return holds ? undefined : { ...found, occurrence, after: after! }
+}
+
+/** The states that have one message, timer or changed field less. */
+const simpler = function*(snapshot: Snapshot, initial: Snapshot): Generator<Snapshot> {
+  for (const envelope of snapshot.messages) {
+    yield { ...snapshot, messages: snapshot.messages.filter((other) => other !== envelope) }
+  }
+  for (const timer of snapshot.timers) yield { ...snapshot, timers: snapshot.timers.filter((other) => other !== timer) }
+  for (const part of ["state", "ghosts"] as const) {
+    for (const [process, fields] of Object.entries(snapshot[part])) {
+      for (const [field, value] of Object.entries(initial[part][process]!)) {
+        if (isSameValue(fields[field], value)) continue
+        yield { ...snapshot, [part]: { ...snapshot[part], [process]: { ...fields, [field]: value } } }
+      }
+    }
+  }
+}
+
+/** Greedily removes what the refutation does not need. */
+const minimise = (prover: Prover, found: Refutation): Refutation => {
+  const { before, instance, obligation, occurrence } = found
+  if (before === undefined) return found
+  for (const candidate of simpler(before, initialSnapshot(instance))) {
+    const smaller = orNothing(() => confirm(prover, obligation, instance, candidate, occurrence))
+    if (smaller !== undefined) return minimise(prover, smaller)
+  }
+  return found
+}
+
+const refuteWithin = (
+  prover: Prover,
+  define: ProofDefinition,
+  obligation: Obligation,
+  bounds: Bounds,
+): Refutation | undefined => {
+  const { condition, goal, paths, transition } = obligation
+  const { translation } = prover
+  const model = prover.finite(
+    condition,
+    bounds,
+    (answer, session, query) => answer === "sat" ? query.model(session, condition.step) : undefined,
+  )
+  if (model === undefined) return undefined
+  const values = { ...bounds.sizes, ...translation.valuesIn(model.structure) }
+  if (transition !== undefined && translation.starts.includes(transition)) {
+    // The instance may be impossible to build: that is the failure.
+    return { obligation, instance: { ...instantiate(define, {}), values }, failure: paths[0]!.failure! }
+  }
+  const instance = instantiate(define, values)
+  if (condition.step.isInitial) {
+    const after = initialSnapshot(instance)
+    return judgeOf(instance)(goal!.name, after) ? undefined : { obligation, instance, after }
+  }
+  const before = decodeSnapshot(translation, model.structure)
+  return confirm(prover, obligation, instance, before, transition?.occurrence(model.constants))
+}
+
+/** The integers to try: natural numbers read best. */
+const integersFor = (size: number): ReadonlyArray<Bounds["integers"]> =>
+  size === Infinity ? [4] : [range(0, size + 1), range(-1, size)]
+
+/**
+ * The smallest confirmed counterexample to an obligation, if there is one of at most this size.
+ *
+ * @param size - `Infinity` for a last attempt, at size 2, in which the solver chooses the integers.
+ */
+export const refute = (
+  prover: Prover,
+  define: ProofDefinition,
+  obligation: Obligation,
+  size: number,
+): Refutation | undefined => {
+  for (const integers of integersFor(size)) {
+    let sizes = prover.sizes(size === Infinity ? 2 : size)
+    let found = refuteWithin(prover, define, obligation, { sizes, integers, isExact: true })
+    if (found === undefined) continue
+    for (const prefix of Object.keys(sizes)) {
+      while (sizes[prefix] !== 1) {
+        const fewer = { ...sizes, [prefix]: sizes[prefix]! - 1 }
+        const smaller = refuteWithin(prover, define, obligation, { sizes: fewer, integers, isExact: true })
+        if (smaller === undefined) break
+        sizes = fewer
+        found = smaller
+      }
+    }
+    return minimise(prover, found)
+  }
+  return undefined
+}

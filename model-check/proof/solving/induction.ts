@@ -1,0 +1,150 @@
+/**
+ * Discharging the obligations. Most yield to one quick query. For the others, which may be false or outside the
+ * decidable fragment, finite instances of growing size either give a counterexample, or name the lemmas that matter; the
+ * query for any size is then repeated with these alone, path by path, with more work and other seeds.
+ *
+ * @module
+ */
+import { range } from "../../../src/model/domain.ts"
+import type { Formula } from "../logic/formula.ts"
+import type { Goal } from "../translation/statement.ts"
+import { stepAlong, STUTTER } from "../translation/step.ts"
+import type { Translation } from "../translation/translation.ts"
+import { assumptionName, type Bounds, FiniteQuery } from "./finite-query.ts"
+import { invariantsOf, type Obligation, obligationsOf } from "./obligation.ts"
+import { type Condition, unboundedQuery } from "./query.ts"
+import type { Answer, Session, Solver } from "./solver.ts"
+
+/** The limits on work, in Z3's units. */
+const WORK = { quick: 60_000, focused: 100_000, finite: 20_000_000 }
+
+/** The finite sizes, and the attempts after each. Each attempt doubles the work. At size 1 too few lemmas matter. */
+const LADDER = [[1, [0]], [2, [0, 1]], [3, [0, 1, 2, 3]]] as const
+
+export interface Effort {
+  readonly seed: number
+  /** A factor on every limit on work. */
+  readonly effort: number
+}
+
+/** The solver, for the conditions of one translation. */
+export class Prover {
+  readonly translation: Translation
+  queries = 0
+  readonly #solver: Solver
+  readonly #effort: Effort
+
+  constructor(solver: Solver, translation: Translation, effort: Effort) {
+    this.#solver = solver
+    this.translation = translation
+    this.#effort = effort
+  }
+
+  #limits(work: number, attempt: number): { readonly work: number; readonly seed: number } {
+    this.queries++
+    return { work: Math.ceil(work * this.#effort.effort), seed: this.#effort.seed + 100 * attempt }
+  }
+
+  /** Whether the solver proves a condition for any size. */
+  proves(condition: Condition, work: number, attempt = 0): boolean {
+    // Projections lose information, so the last attempts do without.
+    const text = unboundedQuery(this.translation, condition, attempt < 3)
+    return this.#solver.ask({ text, ...this.#limits(work, attempt) }, (answer) => answer === "unsat")
+  }
+
+  finite<A>(
+    condition: Condition,
+    bounds: Bounds,
+    read: (answer: Answer, session: Session, query: FiniteQuery) => A,
+  ): A {
+    const query = new FiniteQuery(this.translation, bounds)
+    return this.#solver.ask(
+      { text: query.text(condition), wantsCore: !bounds.isExact, ...this.#limits(WORK.finite, 0) },
+      (answer, session) => read(answer, session, query),
+    )
+  }
+
+  /** The same size for every list of names. */
+  sizes(size: number): Bounds["sizes"] {
+    return Object.fromEntries(this.translation.space.vocabulary.nameSorts.map(({ prefix }) => [prefix, size]))
+  }
+}
+
+/** An obligation with those of its cases, one for each path, that are not proved yet. */
+interface Open {
+  readonly obligation: Obligation
+  cases: ReadonlyArray<Condition>
+}
+
+const casesOf = ({ condition, paths, transition }: Obligation): ReadonlyArray<Condition> =>
+  transition === undefined ? [condition] : paths.map((path) => ({ ...condition, step: stepAlong(transition, [path]) }))
+
+/** The assumptions that an obligation needs at one size; nothing if it does not hold there. */
+const neededAt = (prover: Prover, { condition, goal }: Obligation, size: number): ReadonlyArray<Formula> | undefined =>
+  prover.finite(
+    condition,
+    { sizes: prover.sizes(size), integers: range(-1, size), isExact: false },
+    (answer, session) => {
+      if (answer !== "unsat") return undefined
+      const core = session.core()
+      return condition.assumptions.filter((formula, index) =>
+        formula === goal?.before || core.includes(assumptionName(index))
+      )
+    },
+  )
+
+const retry = (
+  prover: Prover,
+  open: Open,
+  assumptions: ReadonlyArray<Formula>,
+  attempts: ReadonlyArray<number>,
+): void => {
+  for (const attempt of attempts) {
+    const work = WORK.focused * 2 ** attempt
+    open.cases = open.cases.filter((condition) => !prover.proves({ ...condition, assumptions }, work, attempt))
+  }
+}
+
+export type Outcome<C> =
+  | { readonly kind: "proved" }
+  | { readonly kind: "refuted"; readonly counterexample: C }
+  | { readonly kind: "unknown"; readonly open: ReadonlyArray<Obligation> }
+
+/** Looks for a counterexample of at most this size, or at `Infinity` for one with any integers. */
+type Refuter<C> = (obligation: Obligation, size: number) => C | undefined
+
+const discharge = <C>(prover: Prover, obligations: ReadonlyArray<Obligation>, refute: Refuter<C>): Outcome<C> => {
+  let remaining: ReadonlyArray<Open> = obligations
+    .filter(({ condition }) => !prover.proves(condition, WORK.quick))
+    .map((obligation) => ({ obligation, cases: casesOf(obligation) }))
+  for (const [size, attempts] of LADDER) {
+    const needed = new Map<Open, ReadonlyArray<Formula>>()
+    for (const open of remaining) {
+      const assumptions = neededAt(prover, open.obligation, size)
+      if (assumptions !== undefined) needed.set(open, assumptions)
+      const counterexample = assumptions === undefined ? refute(open.obligation, size) : undefined
+      if (counterexample !== undefined) return { kind: "refuted", counterexample }
+    }
+    for (const [open, assumptions] of needed) retry(prover, open, assumptions, attempts)
+    remaining = remaining.filter(({ cases }) => cases.length > 0)
+  }
+  for (const open of remaining) {
+    const counterexample = refute(open.obligation, Infinity)
+    if (counterexample !== undefined) return { kind: "refuted", counterexample }
+    retry(prover, open, open.obligation.condition.assumptions, [2, 4])
+  }
+  const open = remaining.filter(({ cases }) => cases.length > 0).map(({ obligation }) => obligation)
+  return open.length === 0 ? { kind: "proved" } : { kind: "unknown", open }
+}
+
+/** Proves the goals by induction. */
+export const proveInductive = <C>(prover: Prover, refute: Refuter<C>): Outcome<C> => {
+  let goals: ReadonlyArray<Goal> = prover.translation.goals
+  for (const claim of goals.filter(({ kind }) => kind === "always")) {
+    // A claim that follows from the goals that remain needs no induction. Removing it keeps the argument from circling.
+    const others = goals.filter((goal) => goal !== claim)
+    const consequence = { step: STUTTER, assumptions: invariantsOf(others), conclusion: claim.before! }
+    if (prover.proves(consequence, WORK.focused)) goals = others
+  }
+  return discharge(prover, obligationsOf(prover.translation, goals), refute)
+}

@@ -1,0 +1,66 @@
+/**
+ * Truthiness, `===` and `<` where an operand may be a term. Each returns a plain boolean, and forks the run if needed.
+ *
+ * @module
+ */
+import { equal, less } from "../logic/formula.ts"
+import { INT, isNameSort, mayBeMember } from "../logic/vocabulary.ts"
+import { branch } from "./paths.ts"
+import { refuse } from "./refusal.ts"
+import { describe, integerOf, symbolicOf, type Term, termOf } from "./value.ts"
+
+const isObject = (value: unknown): boolean =>
+  typeof value === "function" || (typeof value === "object" && value !== null)
+
+const termEquals = (one: Term, other: unknown): boolean => {
+  const second = termOf(other)
+  if (second !== undefined) return second.sort === one.sort && branch(equal(one.formula, second.formula))
+  if (isNameSort(one.sort)) {
+    const isMember = typeof other === "string" && mayBeMember(one.sort, other)
+    return isMember && refuse(`comparing an unknown name with ${other}`, "treat all names of a list alike")
+  }
+  if (typeof other !== "number" || Math.abs(other) === Infinity || other < (one.least ?? -Infinity)) return false
+  return branch(equal(one.formula, integerOf(other)))
+}
+
+/** `one === other`. */
+export const isEqual = (one: unknown, other: unknown): boolean => {
+  // No symbolic value is null or undefined.
+  if ([one, other].some((value) => value === null || value === undefined)) return one === other
+  for (const symbolic of [symbolicOf(one), symbolicOf(other)]) {
+    if (symbolic !== undefined && symbolic.kind !== "term") refuse(`comparing ${describe(symbolic)}`)
+  }
+  const [first, second] = [termOf(one), termOf(other)]
+  if (first !== undefined) return termEquals(first, other)
+  if (second !== undefined) return termEquals(second, one)
+  // Each read of the state builds new objects, so their identity says nothing.
+  return isObject(one) && isObject(other)
+    ? refuse("comparing objects by identity", "compare their fields")
+    : one === other
+}
+
+/** `one < other`, of which at least one is symbolic. */
+export const isLess = (one: unknown, other: unknown): boolean => {
+  const [first, second] = [termOf(one), termOf(other)]
+  if ([first, second].some((operand) => operand !== undefined && operand.sort !== INT)) {
+    return first !== undefined && first.sort === second?.sort && isNameSort(first.sort)
+      ? branch(first.sort.precedes(first.formula, second.formula))
+      : refuse("ordering an unknown name and a value from another list")
+  }
+  if (first !== undefined && typeof other === "number") {
+    if (other === Infinity || other <= (first.least ?? -Infinity)) return other === Infinity
+  }
+  if (second !== undefined && typeof one === "number") {
+    if (Math.abs(one) === Infinity || one < (second.least ?? -Infinity)) return one !== Infinity
+  }
+  return branch(less(integerOf(one), integerOf(other)))
+}
+
+/** `Boolean(value)`. Names are never empty. */
+export const isTruthy = (value: unknown): boolean => {
+  const symbolic = symbolicOf(value)
+  if (symbolic === undefined) return Boolean(value)
+  if (symbolic.kind === "term") return !isEqual(value, 0)
+  return symbolic.kind === "list" || symbolic.kind === "dictionary" ||
+    refuse(`the truthiness of ${describe(symbolic)}`, "compare it with a number")
+}

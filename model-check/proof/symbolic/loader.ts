@@ -1,0 +1,62 @@
+/**
+ * Loads a second, rewritten copy of a module and of the modules that it imports. The copies have `?symbolic` in their
+ * URLs, and leave the originals alone.
+ *
+ * @module
+ */
+import { type LoadHookSync, registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module"
+import { extname } from "node:path"
+import { SYMBOLIC } from "./refusal.ts"
+import { rewrite } from "./rewriter.ts"
+
+/** The library runs from its sources or from `dist`. */
+const EXTENSION = extname(new URL(import.meta.url).pathname)
+const ROOT = new URL("../../../", import.meta.url).href
+const own = (path: string): string => `${ROOT}${path}${EXTENSION}`
+
+const MACHINE = own("src/system/machine")
+const STAND_IN = own("model-check/proof/symbolic/machine")
+
+/** The languages and the checker. Calling a function of theirs is refused, unless it is in one of `FOLLOWED`. */
+const LIBRARY = /^(?:model-check\/(?!suites\/)|src\/(?:model|history|system|runtime)\/)/
+const FOLLOWED: ReadonlySet<string> = new Set([
+  STAND_IN,
+  own("model-check/touchstone"),
+  ...["machine", "process", "budget", "ticks"].map((name) => own(`src/system/${name}`)),
+])
+
+const withoutQuery = (url: string): string => url.replace(/[?#].*/, "")
+
+const isRewritten = (url: string): boolean => {
+  if (!/^file:.*\.m?[jt]s$/.test(url)) return false
+  const path = url.startsWith(ROOT) ? url.slice(ROOT.length) : url
+  return FOLLOWED.has(url) || !(LIBRARY.test(path) || /(?:^|\/)node_modules\//.test(path))
+}
+
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  if (context.parentURL?.endsWith(SYMBOLIC) !== true) return next(specifier, context)
+  const parentURL = withoutQuery(context.parentURL)
+  const resolved = next(specifier, { ...context, parentURL })
+  const url = withoutQuery(resolved.url)
+  if (!isRewritten(url)) return resolved
+  return { ...resolved, url: `${url === MACHINE && parentURL !== STAND_IN ? STAND_IN : url}${SYMBOLIC}` }
+}
+
+const load: LoadHookSync = (url, context, next) => {
+  if (!url.endsWith(SYMBOLIC)) return next(url, context)
+  const loaded = next(withoutQuery(url), context)
+  // CommonJS stays as it is, so its functions are refused.
+  if (loaded.format?.startsWith("module") !== true) return loaded
+  const text = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source)
+  const source = loaded.format === "module" ? text : stripTypeScriptTypes(text)
+  return { format: "module", source: rewrite(source, own("model-check/proof/symbolic/runtime")), shortCircuit: true }
+}
+
+let isRegistered = false
+
+/** Imports the rewritten copy of a module. */
+export const importSymbolic = (url: string): Promise<object> => {
+  if (!isRegistered) registerHooks({ resolve, load })
+  isRegistered = true
+  return import(`${withoutQuery(url)}${SYMBOLIC}`)
+}

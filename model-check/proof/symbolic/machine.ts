@@ -1,0 +1,44 @@
+/**
+ * Stands in for `src/system/machine.ts` in rewritten modules, and is rewritten itself. It builds the same processes
+ * without validating them against their Schemas, which cannot inspect symbolic values. The finite instances that every
+ * proof also runs use the real `machine`.
+ *
+ * @module
+ */
+import { type Behaviour, untyped } from "../../../src/system/machine.ts"
+import type { AnyProcess } from "../../../src/system/process.ts"
+
+export { untyped }
+
+type Declaration = Partial<Pick<AnyProcess, "durable" | "unforced" | "volatile" | "messages" | "peers" | "replies">>
+
+export const machine = ({ durable = {}, messages, peers, replies, unforced = {}, volatile = {} }: Declaration) => ({
+  ...untyped,
+  process: (behaviour: Behaviour<any, any, string, any>) => {
+    const { closed, exhausted, initial, inputs = {}, observed = [], receive = {}, restart, start, timers = {} } =
+      behaviour
+    const initialOf = (field: string) => [field, initial[field]]
+    const startAgain = start &&
+      ((state: object) => start({ ...state, ...Object.fromEntries(Object.keys(volatile).map(initialOf)) }))
+    return {
+      durable,
+      unforced,
+      volatile,
+      messages,
+      peers,
+      replies,
+      // Lazy, so that its decisions fork only the paths that need it.
+      get start() {
+        return start?.(initial) ?? untyped.next(initial)
+      },
+      receive,
+      timers,
+      inputs,
+      closed,
+      restart: restart ?? startAgain ?? ((state: object) => untyped.next(state)),
+      startAgain,
+      observed,
+      exhausted,
+    }
+  },
+})

@@ -1,0 +1,72 @@
+/**
+ * From lists to relations: the formulas that say which values a part contains, one for each template.
+ *
+ * @module
+ */
+import { and, FALSE, type Formula, or } from "../logic/formula.ts"
+import type { Sort } from "../logic/vocabulary.ts"
+import { allEqual, someIn } from "./list.ts"
+import { bind, branch, fail } from "./paths.ts"
+import { refuse } from "./refusal.ts"
+import { holesOf, keyOf, split, type Template } from "./template.ts"
+import { ABSENT, type Part } from "./value.ts"
+
+/** A set of tuples, as the formula that says whether it contains one. */
+export type Contains = (tuple: ReadonlyArray<Formula>) => Formula
+
+/** The elements of a part that have one template. */
+export interface Members {
+  readonly template: Template
+  readonly contains: Contains
+}
+
+export const NOTHING: Contains = () => FALSE
+
+/**
+ * Groups the elements of a part by template.
+ *
+ * @param isCounted - whether the caller relies on no element occurring twice.
+ */
+export const membersOf = (part: Part, isCounted: boolean): ReadonlyArray<Members> => {
+  if (isCounted) part.requireDistinct?.()
+  if (part.sorts.length === 0) {
+    // Forking the path gives simpler formulas than merging does.
+    const element = part.pick([])
+    if (element === ABSENT) return []
+    const { holes, template } = split(element)
+    return [{ template, contains: (tuple) => allEqual(holes, tuple) }]
+  }
+  const templates = new Map<string, Template>()
+  someIn(part, (element, variables) => {
+    const { holes, template } = split(element)
+    if (isCounted && !variables.every((variable) => holes.some(({ text }) => text === variable.text))) {
+      refuse("counting elements that map may have made equal")
+    }
+    templates.set(keyOf(template), template)
+    return FALSE
+  })
+  return Array.from(templates, ([key, template]) => ({
+    template,
+    contains: (tuple) =>
+      someIn(part, (element) => {
+        const { holes, template } = split(element)
+        return keyOf(template) === key ? allEqual(holes, tuple) : FALSE
+      }),
+  }))
+}
+
+/** Fails the path on which two sets overlap. */
+export const requireDisjoint = (sorts: ReadonlyArray<Sort>, one: Contains, other: Contains, reason: string): void => {
+  if (branch(bind(sorts, (tuple) => and(one(tuple), other(tuple))))) fail(reason)
+}
+
+/** The elements of a whole list by template. */
+export const membersOfAll = (parts: ReadonlyArray<Part>, isCounted: boolean): ReadonlyMap<string, Members> => {
+  const all = new Map<string, Members>()
+  for (const { contains, template } of parts.flatMap((part) => membersOf(part, isCounted))) {
+    const earlier = all.get(keyOf(template))?.contains ?? NOTHING
+    if (isCounted) requireDisjoint(holesOf(template), earlier, contains, "a list that is counted gets a duplicate")
+    all.set(keyOf(template), { template, contains: (tuple) => or(earlier(tuple), contains(tuple)) })
+  }
+  return all
+}

@@ -1,0 +1,132 @@
+/**
+ * The result of a proof as text.
+ *
+ * @module
+ */
+import { wrapAnsi } from "fast-wrap-ansi"
+import { isAbsolute, relative } from "node:path"
+import { isSameValue } from "../../src/model/encoding.ts"
+import { showAction, showArguments, showValue } from "../report/value.ts"
+import type { Counterexample, Occurrence, ProofResult, Reachability, Snapshot, SourceLine } from "./result.ts"
+
+type Lines = ReadonlyArray<string>
+
+const WIDTH = 114
+
+const indented = (lines: Lines): Lines => lines.map((line) => `  ${line}`)
+
+const paragraph = (text: string): Lines => wrapAnsi(text, WIDTH).split("\n")
+
+const sourceLines = (source: SourceLine | undefined): Lines => {
+  if (source === undefined) return []
+  const near = relative(process.cwd(), source.file)
+  return [`${near.startsWith("..") || isAbsolute(near) ? source.file : near}:${source.line}`, `  ${source.text}`]
+}
+
+/** A state as labelled rows, so that two states can be compared row by row. */
+const rowsOf = ({ clocks, ghosts, messages, state, timers }: Snapshot, isWhole: boolean): Lines => [
+  ...Object.entries(state).flatMap(([process, own]) => {
+    const fields = Object.entries({ ...own, ...ghosts[process], ...(process in clocks && { now: clocks[process] }) })
+    return isWhole
+      ? [`${process}: ${fields.map(([name, value]) => `${name} = ${showValue(value)}`).join(", ")}`]
+      : fields.map(([name, value]) => `${process}: ${name} = ${showValue(value)}`)
+  }),
+  ...messages.map(({ from, message, to }) => `message ${from} → ${to}: ${showValue(message)}`),
+  ...timers.map(({ process, timer }) => `timer of ${process}: ${timer}`),
+]
+
+const changeLines = (before: Snapshot, after: Snapshot): Lines => {
+  const [old, now] = [rowsOf(before, false), rowsOf(after, false)]
+  const gone = old.filter((row) => /^(message|timer of) /.test(row) && !now.includes(row))
+  const changes = [...now.filter((row) => !old.includes(row)), ...gone.map((row) => `no ${row}`)]
+  return changes.length === 0 ? ["nothing"] : changes
+}
+
+const stepText = ({ event, from, lost, process }: Occurrence): string => {
+  switch (event._tag) {
+    case "Message":
+      return `${process} receives ${showValue(event.message)} from ${from}`
+    case "Timer":
+      return `the timer ${event.timer} of ${process} fires`
+    case "Input":
+      return `${process} gets the input ${showAction(event.input, event.args)}`
+    case "Tick":
+      return `the clock of ${process} advances to ${event.now}`
+    default:
+      return `${process} crashes${lost === undefined ? "" : `, loses ${lost.join(" and ")},`} and restarts`
+  }
+}
+
+const instanceText = (values: Counterexample["values"]): string => isSameValue(values, {}) ? "" : ` (${showArguments(values)})`
+
+const reachabilityLines = (statement: string, { states, trace, values, verdict }: Reachability): Lines => {
+  if (trace !== undefined) {
+    const count = `${trace.length} step${trace.length === 1 ? "" : "s"}`
+    return [
+      ...paragraph(`${statement} is false: the model checker violates it in ${count}${instanceText(values)}.`),
+      ...indented(trace.map(({ action, parameters }, index) => `${index + 1}. ${showAction(action, parameters)}`)),
+    ]
+  }
+  const explored = `${verdict === "holds" ? "all" : "the first"} ${states.toLocaleString("en-US")} states`
+  return paragraph(`The model checker finds no violation in ${explored}${instanceText(values)}. If the state above is unreachable, add a lemma that excludes it.`)
+}
+
+const counterexampleLines = ({ after, before, failure, handler, reachability, statement, step, values }: Counterexample): Lines => {
+  const where = handler === undefined ? (before === undefined ? "in the initial state" : "for a step that changes nothing") : `after "${handler}"`
+  return [
+    ...paragraph(`not-inductive: ${failure === undefined ? `${statement} is false ${where}` : `"${handler}" fails: ${failure.reason}`}`),
+    ...indented([
+      ...sourceLines(failure?.source),
+      ...before === undefined
+        ? after === undefined ? [] : [`The initial state${instanceText(values)}:`, ...indented(rowsOf(after, true))]
+        : [`A state in which all invariants hold${instanceText(values)}:`, ...indented(rowsOf(before, true))],
+      ...step === undefined ? [] : [`The step: ${stepText(step)}.`],
+      ...step && before && after ? ["It changes:", ...indented(changeLines(before, after))] : [],
+      ...reachability === undefined ? [] : reachabilityLines(statement!, reachability),
+    ]),
+  ]
+}
+
+const verdictLines = (result: ProofResult): Lines => {
+  switch (result.verdict) {
+    case "proved": {
+      const lemmas = result.statements.filter(({ kind }) => kind === "lemma").map(({ name }) => name)
+      return [
+        ...result.statements.filter(({ kind }) => kind !== "lemma").map(({ description, name }) => `proved  ${name}: ${description}`),
+        ...lemmas.length === 0 ? [] : paragraph(`Lemmas: ${lemmas.join(", ")}.`),
+        ...paragraph(result.scope),
+        ...paragraph(`Trusted: ${result.trusted}`),
+        ...paragraph(`Not covered: ${result.notCovered}`),
+      ]
+    }
+    case "not-inductive":
+      return counterexampleLines(result.counterexample)
+    case "unknown":
+      return [
+        "unknown: the solver found neither a proof nor a counterexample for",
+        ...indented(result.open.map(({ handler = "the start", statement = "no failure" }) => `${statement} after "${handler}"`)),
+        "Raise the effort, try another seed, or split the lemma into simpler ones.",
+      ]
+    case "refused":
+      return [
+        ...paragraph(`refused: ${result.reason}`),
+        ...indented([...result.within === undefined ? [] : [`in "${result.within}"`], ...sourceLines(result.source)]),
+      ]
+  }
+}
+
+/**
+ * The result of a proof, as `touchstone prove` prints it.
+ *
+ * @example
+ * ```ts
+ * import { proofText } from "touchstone/proof"
+ * import { fencedLeaseProof } from "touchstone/spec/lock"
+ *
+ * const result = { name: "lock", ...fencedLeaseProof.summary(), verdict: "refused", reason: "an assignment" } as const
+ * proofText(result) // => "lock\n  refused: an assignment"
+ * ```
+ *
+ * @category Results
+ */
+export const proofText = (result: ProofResult): string => [result.name, ...indented(verdictLines(result))].join("\n")

@@ -1,0 +1,335 @@
+/**
+ * Runs every handler of a symbolic system, as `src/system/step.ts` runs it on a concrete one: the start, inputs, timers,
+ * messages, and a crash with its restart.
+ *
+ * @module
+ */
+import type { Envelope } from "../../../src/system/network.ts"
+import type { AnyProcess, Event, Reaction } from "../../../src/system/process.ts"
+import type { ProofSystem } from "../../../src/system/proof-language.ts"
+import { lostWrites } from "../../../src/system/proof-model.ts"
+import { requireClock } from "../../../src/system/proof-view.ts"
+import {
+  and,
+  apply,
+  equal,
+  FALSE,
+  type Formula,
+  less,
+  not,
+  numeral,
+  termsOf,
+  TRUE,
+  type Variable,
+} from "../logic/formula.ts"
+import { type Environment, product } from "../logic/structure.ts"
+import { INT, isNameSort, type Sort } from "../logic/vocabulary.ts"
+import type { Occurrence } from "../result.ts"
+import { allEqual, callOnList, partsOf } from "../symbolic/list.ts"
+import { type Contains, NOTHING } from "../symbolic/membership.ts"
+import { copyField, lazyObject, lookUp } from "../symbolic/object.ts"
+import { branch, fail } from "../symbolic/paths.ts"
+import { Refusal, refuse } from "../symbolic/refusal.ts"
+import { call, trust } from "../symbolic/runtime.ts"
+import { fill, holesOf, split } from "../symbolic/template.ts"
+import { ABSENT, isPlainObject, symbolicOf, term, termOf } from "../symbolic/value.ts"
+import { Effects } from "./commands.ts"
+import { type Cell, fieldPath } from "./layout.ts"
+import { cellAt, read, tupleOf, Writes } from "./local-state.ts"
+import { findRole, type Role, SELF } from "./role.ts"
+import type { Route, StateSpace, Timer } from "./state-space.ts"
+import { NO_EFFECT, type Outcome, pathsOf, type Transition } from "./transition.ts"
+
+/** One call of a handler. */
+interface Invocation {
+  /** Absent at the start. */
+  readonly event?: Event
+  readonly before: unknown
+  readonly reaction: unknown
+  /** The effects of the event itself, such as using up its timer. */
+  readonly prepare?: (effects: Effects) => void
+  /** The messages of a relation that the event takes out of the network. */
+  readonly consumed?: (cell: Cell) => Contains
+}
+
+/** The events of a transition. */
+interface Trigger {
+  readonly variables?: ReadonlyArray<Variable>
+  readonly guard?: Formula
+  readonly occurrence: (parameters: Environment) => Omit<Occurrence, "process">
+}
+
+/** The names of handlers in reports, and in `unreachable`. */
+export const handlerNames = {
+  message: (role: string, tag: string): string => `${role} receives ${tag}`,
+  timer: (role: string, timer: string): string => `${role} timer ${timer}`,
+  input: (role: string, input: string): string => `${role} input ${input}`,
+}
+
+const RESTART = { _tag: "Restart" } as const
+
+const variablesFor = (sorts: ReadonlyArray<Sort>): ReadonlyArray<Variable> =>
+  sorts.map((sort, index) => ({ name: `m${index}`, sort: sort.name }))
+
+const handlerIn = (table: object, name: unknown, what: string): unknown => {
+  const handler = lookUp(table, name)
+  return handler === ABSENT ? fail(`it has no handler for this ${what}`) : handler
+}
+
+const checkedReaction = (reaction: unknown, event: Event | undefined): Reaction<unknown> => {
+  const allowed = event === undefined ? ["Next"] : ["Next", "Ignored", ...event._tag === "Message" ? ["Deferred"] : []]
+  return isPlainObject(reaction) && allowed.includes(reaction["_tag"] as string)
+    ? reaction as object as Reaction<unknown>
+    : fail("it returns no valid reaction")
+}
+
+export class Handlers {
+  readonly #space: StateSpace
+  readonly #system: ProofSystem
+
+  constructor(space: StateSpace, system: ProofSystem) {
+    this.#space = space
+    this.#system = system
+  }
+
+  /** The start of each role. Together they give the initial state. */
+  starts(): ReadonlyArray<Transition> {
+    return this.#space.roles.map((role) =>
+      this.#transition(role, `${role.name} starts`, { occurrence: () => ({ event: RESTART }) }, (process) => ({
+        before: undefined,
+        reaction: process.start,
+        prepare: (effects) => {
+          for (const { cell } of this.#space.timersOf(role)) effects.clear(cell)
+          for (const { cell, sender } of this.#space.routes.values()) if (sender === role) effects.clear(cell)
+        },
+      }))
+    )
+  }
+
+  /** All other transitions. The loops over timers and routes include those that they discover. */
+  steps(): ReadonlyArray<Transition> {
+    const transitions = this.#space.roles.flatMap((role) => [
+      ...this.#inputs(role),
+      ...this.#system.recovery === false ? [] : this.#restarts(role),
+      ...this.#system.clock === true ? [this.#tick(role)] : [],
+    ])
+    for (const route of this.#space.routes.values()) transitions.push(this.#delivery(route))
+    for (const timer of this.#space.timers.values()) transitions.push(this.#timeout(timer))
+    return transitions
+  }
+
+  #transition(
+    role: Role,
+    handler: string,
+    { guard = TRUE, occurrence, variables = [] }: Trigger,
+    invoke: (process: AnyProcess, state: object) => Invocation | Outcome,
+  ): Transition {
+    this.#space.refresh()
+    const { state } = this.#space.layoutOf(role)
+    try {
+      return {
+        handler,
+        role,
+        guard,
+        parameters: [...role.sort === undefined ? [] : [{ name: SELF.text, sort: role.sort.name }], ...variables],
+        ...pathsOf(() => {
+          const process = role.process()
+          const invoked = invoke(process, read(this.#space, state, role) as object)
+          return "reaction" in invoked ? this.#outcome(role, process, invoked) : invoked
+        }),
+        occurrence: (parameters) => ({
+          process: role.sort === undefined ? role.name : parameters[SELF.text] as string,
+          ...occurrence(parameters),
+        }),
+      }
+    } catch (error) {
+      if (error instanceof Refusal) error.within ??= handler
+      throw error
+    }
+  }
+
+  #outcome(role: Role, process: AnyProcess, invocation: Invocation): Outcome {
+    const { before, consumed = () => NOTHING, event, prepare } = invocation
+    const reaction = checkedReaction(invocation.reaction, event)
+    const isInitial = event === undefined
+    const mayDuplicate = this.#system.duplication !== false
+    const layout = this.#space.layoutOf(role)
+    const writes = new Writes(this.#space, role, isInitial)
+    const effects = new Effects(this.#space, role, mayDuplicate)
+    const path = fieldPath("state", role.name)
+    prepare?.(effects)
+    if (reaction._tag === "Next") {
+      writes.write(layout.state, reaction.state, path)
+      if (!isInitial) this.#requireWrittenOnce(role, process, before as object, reaction.state as object)
+      for (const [name, ghost] of Object.entries(role.ghosts)) {
+        const own = layout.ghosts[name]!
+        const value = isInitial
+          ? ghost.initial
+          : call(ghost.next, [read(this.#space, own, role), { before, event, reaction }])
+        writes.write(own, value, fieldPath(path, name))
+      }
+      effects.carryOut(
+        reaction.commands,
+        (cell) => isInitial ? NOTHING : (tuple) => and(cellAt(cell, role, ...tuple), not(consumed(cell)(tuple))),
+      )
+    } else if (event?._tag === "Restart") {
+      writes.write(layout.state, before, path)
+    }
+    if (isInitial && this.#system.clock === true) writes.set(this.#space.clock(role), numeral(0))
+    for (const [cell, contains] of effects.replaced) writes.set(cell, contains(tupleOf(cell)))
+    const sends = Array.from(effects.sent, ([cell, contains]) => [cell, contains(tupleOf(cell))] as const)
+    return {
+      writes: writes.values,
+      sends: new Map(sends.filter(([, added]) => added.text !== FALSE.text)),
+      isIgnored: reaction._tag !== "Next",
+      consumes: !mayDuplicate && event?._tag === "Message" && reaction._tag !== "Deferred",
+    }
+  }
+
+  /**
+   * A crash takes an unforced field back to an earlier value. For a flag that no handler resets, that is its initial
+   * value, and the proof needs no history of the writes.
+   */
+  #requireWrittenOnce(role: Role, process: AnyProcess, before: object, after: object): void {
+    if (this.#system.recovery === false) return
+    for (const [field, { ast }] of Object.entries(role.unforced)) {
+      if (ast._tag !== "Boolean") refuse(`the unforced field ${field}, which is not a boolean,`)
+      const initial = process.start.state[field]
+      if (Reflect.get(after, field) === initial && Reflect.get(before, field) !== initial) {
+        fail(`it resets the unforced field ${field}, which a proof requires to be written only once`)
+      }
+    }
+  }
+
+  #context(role: Role, more: { readonly from?: unknown; readonly hasTimers?: false } = {}): object {
+    const now = (): unknown => {
+      requireClock(this.#system)
+      return term(INT, cellAt(this.#space.clock(role), role))
+    }
+    const isDue = trust((name: unknown): boolean => {
+      if (more.hasTimers === false) return false
+      const { holes, template } = split(name)
+      const { cell, due } = this.#space.timer(role, template)
+      return branch(cellAt(cell, role, ...holes)) && branch(cellAt(due, role, ...holes))
+    })
+    return Object.assign(lazyObject([["now", "now", now]]), { isDue }, "from" in more && { from: more.from })
+  }
+
+  #inputs(role: Role): ReadonlyArray<Transition> {
+    return Object.entries(role.inputs).flatMap(([input, parameters]) => {
+      const names = Object.keys(parameters)
+      return product(Object.values(parameters)).map((choices) => {
+        const argsWith = (unknown: (variable: string, sort: Sort) => unknown) =>
+          Object.fromEntries(
+            choices.map((
+              choice,
+              index,
+            ) => [names[index]!, "sort" in choice ? unknown(`m${index}`, choice.sort) : choice.value]),
+          )
+        const trigger: Trigger = {
+          variables: choices.flatMap((choice, index) =>
+            "sort" in choice ? [{ name: `m${index}`, sort: choice.sort.name }] : []
+          ),
+          occurrence: (values) => ({ event: { _tag: "Input", input, args: argsWith((name) => values[name]) } }),
+        }
+        return this.#transition(role, handlerNames.input(role.name, input), trigger, (process, before) => {
+          const args = argsWith((name, sort) => term(sort, apply(name)))
+          const { on, parameters: domains } = process.inputs[input]!
+          const isOutside = (name: string): boolean =>
+            (symbolicOf(domains[name]) ?? termOf(args[name])) !== undefined &&
+            !callOnList(partsOf(domains[name]), "includes", [args[name]])
+          if (names.some(isOutside)) return NO_EFFECT
+          const reaction = call(on, [before, args, this.#context(role)])
+          return { before, event: { _tag: "Input", input, args }, reaction }
+        })
+      })
+    })
+  }
+
+  #restarts(role: Role): ReadonlyArray<Transition> {
+    return lostWrites(Object.keys(role.unforced)).map((lost) => {
+      const trigger: Trigger = { occurrence: () => ({ event: RESTART, ...(lost.length > 0 && { lost }) }) }
+      return this.#transition(role, `${role.name} restarts`, trigger, (process, state) => {
+        const before = {}
+        for (const field of Object.keys(state)) {
+          const isReset = Object.hasOwn(role.volatile, field) || lost.includes(field)
+          copyField(before, isReset ? process.start.state : state, field)
+        }
+        return {
+          before,
+          event: RESTART,
+          reaction: call(process.restart, [before, this.#context(role, { hasTimers: false })]),
+          prepare: (effects) => this.#space.timersOf(role).forEach(({ cell }) => effects.clear(cell)),
+        }
+      })
+    })
+  }
+
+  #tick(role: Role): Transition {
+    const clock = this.#space.clock(role)
+    const trigger: Trigger = {
+      variables: variablesFor([INT]),
+      guard: less(cellAt(clock, role), apply("m0")),
+      occurrence: ({ m0 }) => ({ event: { _tag: "Tick", now: m0 as number } }),
+    }
+    const writes = new Map([[clock, apply("m0")]])
+    return this.#transition(role, `${role.name} ticks`, trigger, () => ({ ...NO_EFFECT, writes }))
+  }
+
+  #timeout({ cell, role, template }: Timer): Transition {
+    const variables = variablesFor(holesOf(template))
+    const tuple = termsOf(variables)
+    const timer = fill(template, (sort, index) => term(sort, tuple[index]!)) as string
+    const label = fill(template, (sort) => isNameSort(sort) ? sort.prefix : sort.name)
+    const trigger: Trigger = {
+      variables,
+      guard: cellAt(cell, role, ...tuple),
+      occurrence: (values) => ({
+        event: { _tag: "Timer", timer: fill(template, (_, index) => values[`m${index}`]) as string },
+      }),
+    }
+    return this.#transition(role, handlerNames.timer(role.name, String(label)), trigger, (process, before) => ({
+      before,
+      event: { _tag: "Timer", timer },
+      reaction: call(handlerIn(process.timers, timer, "timer"), [before, this.#context(role)]),
+      prepare: (effects) => effects.remove(cell, (other) => allEqual(tuple, other)),
+    }))
+  }
+
+  #delivery({ cell, sender, template }: Route): Transition {
+    const envelopeWith = (tuple: ReadonlyArray<unknown>): Omit<Envelope, "_tag"> => ({
+      from: sender.sort === undefined ? sender.name : tuple[0] as string,
+      ...fill(template, (_, index) => tuple[cell.keyLength + index]) as Pick<Envelope, "message" | "to">,
+    })
+    const symbolic = (variables: ReadonlyArray<Variable>) =>
+      envelopeWith(variables.map(({ name }, index) => term(cell.parameters[index]!, apply(name))))
+    // The hole of the receiver, if it has one, is the process that steps.
+    const { to } = symbolic(variablesFor(cell.parameters))
+    const all = variablesFor(cell.parameters).map((variable) =>
+      variable.name === termOf(to)?.formula.text ? { ...variable, name: SELF.text } : variable
+    )
+    const receiver = findRole(this.#space.roles, to)!
+    const { from, message } = symbolic(all)
+    const tuple = termsOf(all)
+    const trigger: Trigger = {
+      variables: all.filter(({ name }) => name !== SELF.text),
+      guard: apply(cell.name, ...tuple),
+      occurrence: (values) => {
+        const { from, message } = envelopeWith(all.map(({ name }) => values[name]))
+        return { event: { _tag: "Message", message }, from }
+      },
+    }
+    // Only asked where the receiver's role sends on this same route: the message is then its own if it is the sender.
+    const delivered: Contains = (other) =>
+      and(...receiver.key.map((self) => equal(self, tuple[0]!)), allEqual(tuple.slice(cell.keyLength), other))
+    return this.#transition(receiver, handlerNames.message(receiver.name, message._tag), trigger, (process, before) => {
+      const handler = handlerIn(process.receive, message._tag, "message")
+      return {
+        before,
+        event: { _tag: "Message", message },
+        reaction: call(handler, [before, message, this.#context(receiver, { from })]),
+        consumed: (other) => other === cell ? delivered : NOTHING,
+      }
+    })
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * Layouts: how a value of a Schema is stored in cells, the state symbols of the formulas.
+ *
+ * A union is a chain of flags, of which the first that is true selects the variant. A list is a set: one relation for
+ * each template of its elements. A string is a union of the literals and the sorts of names that handlers were seen to
+ * store in it.
+ *
+ * @module
+ */
+import type { SchemaAST } from "effect"
+import { BOOL, INT, type Signature, type Sort } from "../logic/vocabulary.ts"
+import { refuse } from "../symbolic/refusal.ts"
+import { holesOf, keyOf, type Template } from "../symbolic/template.ts"
+
+/** A state symbol. Its parameters are the process that owns it, if its role has several, and then its own. */
+export interface Cell extends Signature {
+  readonly owner: string
+  /** The number of parameters that select the process: 0 or 1. */
+  readonly keyLength: number
+}
+
+/** A set of values of one template. */
+export interface Relation {
+  readonly cell: Cell
+  readonly template: Template
+}
+
+export type Layout =
+  | { readonly kind: "constant"; readonly value: unknown }
+  | { readonly kind: "boolean"; readonly cell: Cell }
+  | { readonly kind: "scalar"; readonly cell: Cell }
+  | { readonly kind: "struct"; readonly path: string; readonly fields: ReadonlyArray<readonly [string, Layout]> }
+  | { readonly kind: "list"; readonly path: string; readonly members: ReadonlyArray<Relation> }
+  | Union
+
+export interface Union {
+  readonly kind: "union"
+  readonly path: string
+  /** The variants that have values. Each but the last has a flag. */
+  readonly variants: ReadonlyArray<Layout>
+  readonly flags: ReadonlyArray<Cell>
+  /** The variants that contain a string that nothing was stored in yet. */
+  readonly empty: ReadonlyArray<Layout>
+  readonly takesStrings: boolean
+}
+
+/** What a layout is built from. */
+export interface LayoutContext {
+  readonly cell: (path: string, parameters: ReadonlyArray<Sort>, result: Sort) => Cell
+  /** The templates that were stored in a string or a list so far. */
+  readonly stored: (path: string) => ReadonlyArray<Template>
+}
+
+/** The path of a field. Quoting keeps the paths of different places apart, whatever the fields are named. */
+export const fieldPath = (path: string, field: string): string => `${path}.${JSON.stringify(field)}`
+
+/** The place that a path names, for messages: `coordinator.awaited`. */
+export const showPath = (path: string): string =>
+  path.match(/"(?:[^"\\]|\\.)*"/g)!.map((name) => JSON.parse(name)).join(".")
+
+const isInhabited = (layout: Layout): boolean => {
+  if (layout.kind === "union") return layout.variants.length > 0
+  return layout.kind !== "struct" || layout.fields.every(([, field]) => isInhabited(field))
+}
+
+const isString = ({ _tag }: SchemaAST.AST): boolean => _tag === "String" || _tag === "TemplateLiteral"
+
+const alternativesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> =>
+  ast._tag === "Union" ? ast.types.flatMap(alternativesOf) : [ast]
+
+const unionOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Union => {
+  const alternatives = alternativesOf(ast)
+  const takesStrings = alternatives.some(isString)
+  const declared = alternatives.filter((alternative) => !isString(alternative)).map((alternative, index) => {
+    const own = `${path}.${index}`
+    return [own, layoutOf(alternative, own, context)] as const
+  })
+  const strings = (takesStrings ? context.stored(path) : []).map((template): readonly [string, Layout] => {
+    const own = `${path}.${keyOf(template)}`
+    return template.kind === "hole"
+      ? [own, { kind: "scalar", cell: context.cell(own, [], template.sort) }]
+      : [own, { kind: "constant", value: template.kind === "constant" ? template.value : undefined }]
+  })
+  const inhabited = [...declared, ...strings].filter(([, variant]) => isInhabited(variant))
+  return {
+    kind: "union",
+    path,
+    variants: inhabited.map(([, variant]) => variant),
+    flags: inhabited.slice(0, -1).map(([own]) => context.cell(`${own}?`, [], BOOL)),
+    empty: declared.map(([, variant]) => variant).filter((variant) => !isInhabited(variant)),
+    takesStrings,
+  }
+}
+
+export const structOf = (
+  fields: ReadonlyArray<readonly [string, SchemaAST.AST]>,
+  path: string,
+  context: LayoutContext,
+): Layout => ({
+  kind: "struct",
+  path,
+  fields: fields.map(([name, ast]) => {
+    const own = fieldPath(path, name)
+    if (ast.context?.isOptional === true) refuse(`the optional field ${showPath(own)}`, "use Schema.NullOr")
+    return [name, layoutOf(ast, own, context)]
+  }),
+})
+
+/**
+ * The layout of a Schema. Its checks are ignored, which only adds states. Every number is an integer, because the
+ * translation refuses to compute or store any other.
+ */
+export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Layout => {
+  const unsupported = (what: string): never => refuse(`the Schema of ${showPath(path)}, ${what},`)
+  switch (ast._tag) {
+    case "Null":
+      return { kind: "constant", value: null }
+    case "Undefined":
+      return { kind: "constant", value: undefined }
+    case "Literal":
+      return { kind: "constant", value: ast.literal }
+    case "Boolean":
+      return { kind: "boolean", cell: context.cell(path, [], BOOL) }
+    case "Number":
+      return { kind: "scalar", cell: context.cell(path, [], INT) }
+    case "String":
+    case "TemplateLiteral":
+    case "Union":
+      return unionOf(ast, path, context)
+    case "Arrays": {
+      if (ast.elements.length > 0 || ast.rest.length !== 1) return unsupported("a tuple")
+      const members = context.stored(path).map((template) => ({
+        template,
+        cell: context.cell(`${path}.${keyOf(template)}`, holesOf(template), BOOL),
+      }))
+      return { kind: "list", path, members }
+    }
+    case "Objects":
+      if (ast.indexSignatures.length > 0) return unsupported("a record")
+      return structOf(ast.propertySignatures.map(({ name, type }) => [String(name), type]), path, context)
+    default:
+      return unsupported(ast._tag === "Declaration" ? "a class, a map or a set" : `of the kind ${ast._tag}`)
+  }
+}

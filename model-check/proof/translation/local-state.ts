@@ -1,0 +1,166 @@
+/**
+ * Reading a symbolic value out of its cells, and writing one back.
+ *
+ * @module
+ */
+import { apply, FALSE, type Formula, termsOf, truth, type Variable } from "../logic/formula.ts"
+import { INT, isNameSort } from "../logic/vocabulary.ts"
+import { isEqual } from "../symbolic/comparison.ts"
+import { isList, list, partsOf } from "../symbolic/list.ts"
+import { membersOfAll } from "../symbolic/membership.ts"
+import { lazyObject, originOf } from "../symbolic/object.ts"
+import { branch, decided, fail } from "../symbolic/paths.ts"
+import { refuse } from "../symbolic/refusal.ts"
+import { fill, holesOf, keyOf, split } from "../symbolic/template.ts"
+import { ABSENT, describe, integerOf, isPlainObject, type Part, symbolicOf, term, termOf } from "../symbolic/value.ts"
+import { type Cell, fieldPath, type Layout, type Relation, showPath, type Union } from "./layout.ts"
+import type { StateSpace } from "./state-space.ts"
+
+/** Whose cells are meant, and in which state. */
+export interface Location {
+  readonly key: ReadonlyArray<Formula>
+  readonly isAfter?: boolean
+}
+
+/** The symbol of a cell after the step. */
+export const primed = ({ name }: Cell): string => `${name}@`
+
+export const cellAt = (cell: Cell, { isAfter = false, key }: Location, ...args: ReadonlyArray<Formula>): Formula =>
+  apply(isAfter ? primed(cell) : cell.name, ...key, ...args)
+
+/** The variables in which a new value of a relation is expressed. */
+export const tupleVariables = ({ keyLength, parameters }: Cell): ReadonlyArray<Variable> =>
+  parameters.slice(keyLength).map((sort, index) => ({ name: `y${index}`, sort: sort.name }))
+
+export const tupleOf = (cell: Cell): ReadonlyArray<Formula> => termsOf(tupleVariables(cell))
+
+const originAt = (path: string, field: string, { isAfter = false, key }: Location): string =>
+  `${fieldPath(path, field)} ${key.map(({ text }) => text).join()} ${isAfter}`
+
+const membersAt = ({ cell, template }: Relation, at: Location): Part => ({
+  sorts: holesOf(template),
+  pick: (tuple) =>
+    branch(cellAt(cell, at, ...tuple)) ? fill(template, (sort, index) => term(sort, tuple[index]!)) : ABSENT,
+})
+
+/** The symbolic value in some cells. It forks the run on each flag that it needs. */
+export const read = (space: StateSpace, layout: Layout, at: Location): unknown => {
+  switch (layout.kind) {
+    case "constant":
+      return layout.value
+    case "boolean":
+      return branch(cellAt(layout.cell, at))
+    case "scalar":
+      return term(layout.cell.result, cellAt(layout.cell, at))
+    case "struct":
+      return lazyObject(
+        layout.fields.map(([name, field]) => [name, originAt(layout.path, name, at), () => read(space, field, at)]),
+      )
+    case "list":
+      return list(layout.members.map((members) => ({
+        ...membersAt(members, at),
+        isInterleaved: layout.members.length > 1,
+        requireDistinct: () => space.noteCounted(layout.path),
+      })))
+    case "union": {
+      const { flags, path, variants } = layout
+      const variant = variants.find((_, index) => index === flags.length || branch(cellAt(flags[index]!, at)))
+      return variant === undefined ? fail(`it reads ${showPath(path)}, which has no value`) : read(space, variant, at)
+    }
+  }
+}
+
+/** Whether a value belongs to a variant, as far as its outermost level and its tags tell. */
+const fits = (layout: Layout, value: unknown): boolean => {
+  switch (layout.kind) {
+    case "constant":
+      return (termOf(value) !== undefined || symbolicOf(value) === undefined) && isEqual(value, layout.value)
+    case "boolean":
+      return typeof value === "boolean"
+    case "scalar":
+      return termOf(value)?.sort === layout.cell.result || (layout.cell.result === INT && typeof value === "number")
+    case "list":
+      return isList(value)
+    case "struct":
+      return isPlainObject(value) && Object.keys(value).length === layout.fields.length &&
+        layout.fields.every(([name, field]) =>
+          Object.hasOwn(value, name) && (field.kind !== "constant" || fits(field, value[name]))
+        )
+    case "union":
+      return true
+  }
+}
+
+const outsideSchema = (path: string): never => fail(`it stores a value outside the Schema of ${showPath(path)}`)
+
+/** The new values of cells of one process. A relation's value is a formula in its tuple variables. */
+export class Writes {
+  readonly values = new Map<Cell, Formula>()
+  readonly #space: StateSpace
+  readonly #at: Location
+  /** In the initial state there is no old value that a write could leave unchanged. */
+  readonly #isInitial: boolean
+
+  constructor(space: StateSpace, at: Location, isInitial: boolean) {
+    this.#space = space
+    this.#at = at
+    this.#isInitial = isInitial
+  }
+
+  set(cell: Cell, value: Formula): void {
+    const old = cellAt(cell, this.#at, ...tupleOf(cell))
+    const known = decided(old)
+    const isSame = value.text === old.text || (known !== undefined && value.text === truth(known).text)
+    if (isSame && !this.#isInitial) this.values.delete(cell)
+    else this.values.set(cell, value)
+  }
+
+  write(layout: Layout, value: unknown, path: string): void {
+    const symbolic = symbolicOf(value)
+    if (symbolic !== undefined && symbolic.kind !== "term" && symbolic.kind !== "list") {
+      refuse(`storing ${describe(symbolic)} in ${showPath(path)}`)
+    }
+    if (!fits(layout, value)) outsideSchema(path)
+    switch (layout.kind) {
+      case "constant":
+        return
+      case "boolean":
+        return this.set(layout.cell, truth(value as boolean))
+      case "scalar":
+        return this.set(layout.cell, layout.cell.result === INT ? integerOf(value) : termOf(value)!.formula)
+      case "struct":
+        for (const [name, field] of layout.fields) {
+          if (originOf(value as object, name) === originAt(layout.path, name, this.#at)) continue
+          this.write(field, Reflect.get(value as object, name), fieldPath(layout.path, name))
+        }
+        return
+      case "list": {
+        const all = membersOfAll(partsOf(value), this.#space.isCounted(layout.path))
+        for (const { template } of all.values()) this.#space.noteStored(layout.path, template)
+        for (const { cell, template } of layout.members) {
+          this.set(cell, all.get(keyOf(template))?.contains(tupleOf(cell)) ?? FALSE)
+        }
+        return
+      }
+      case "union":
+        return this.#writeVariant(layout, value)
+    }
+  }
+
+  #writeVariant({ empty, flags, path, takesStrings, variants }: Union, value: unknown): void {
+    const index = variants.findIndex((variant) => fits(variant, value))
+    if (index >= 0) {
+      // The later flags are not read while this one is true.
+      for (const [other, flag] of flags.slice(0, index + 1).entries()) this.set(flag, truth(other === index))
+      return this.write(variants[index]!, value, path)
+    }
+    // A new string is a discovery, so the round is repeated with a layout in which the value fits.
+    const sort = termOf(value)?.sort
+    if (takesStrings && (typeof value === "string" || (sort !== undefined && isNameSort(sort)))) {
+      return this.#space.noteStored(path, split(value).template)
+    }
+    const unused = empty.find((variant) => fits(variant, value))
+    if (unused !== undefined) this.write(unused, value, path)
+    outsideSchema(path)
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * Roles: the processes of a symbolic system, grouped by the code that builds them. A role is one named process, or one
+ * process for each name of a list.
+ *
+ * @module
+ */
+import { enumerate } from "../../../src/model/domain.ts"
+import { encode } from "../../../src/model/encoding.ts"
+import { standingFor } from "../../../src/model/sampled.ts"
+import type { Named } from "../../../src/system/blueprint.ts"
+import type { Ghosts } from "../../../src/system/ghost.ts"
+import type { AnyProcess, Fields } from "../../../src/system/process.ts"
+import type { ProofSystem } from "../../../src/system/proof-language.ts"
+import { apply, type Formula } from "../logic/formula.ts"
+import { isNameSort, mayBeMember, type NameSort } from "../logic/vocabulary.ts"
+import { isEqual } from "../symbolic/comparison.ts"
+import { callOnList, partsOf } from "../symbolic/list.ts"
+import { membersOfAll } from "../symbolic/membership.ts"
+import { attempt, explore, Failure } from "../symbolic/paths.ts"
+import { Refusal, refuse } from "../symbolic/refusal.ts"
+import { type Part, symbolicOf, termOf } from "../symbolic/value.ts"
+import { onEveryPath } from "./unknowns.ts"
+
+/** The variable for the process that takes a step. */
+export const SELF = apply("self")
+
+/** An argument of an input: one value, or any name of a sort that its domain contains. */
+export type Choice = { readonly value: unknown } | { readonly sort: NameSort }
+
+/** The parts of a process that must not depend on the unknowns. */
+interface Outline {
+  readonly durable: Fields
+  readonly unforced: Fields
+  readonly volatile: Fields
+  readonly inputs: { readonly [input: string]: { readonly [parameter: string]: ReadonlyArray<Choice> } }
+}
+
+export interface Role extends Outline {
+  /** The name of its process, or the prefix of the names. */
+  readonly name: string
+  readonly sort: NameSort | undefined
+  /** The arguments that select its own process: `self`, or none. */
+  readonly key: ReadonlyArray<Formula>
+  /** Builds the process `self`. It may fork the run. */
+  readonly process: () => AnyProcess
+  readonly ghosts: Ghosts
+}
+
+const isSymbolicData = (value: unknown): boolean =>
+  symbolicOf(value) !== undefined ||
+  (typeof value === "object" && value !== null && Object.values(value).some(isSymbolicData))
+
+const choicesOf = (domain: unknown, of: string): ReadonlyArray<Choice> => {
+  if (symbolicOf(domain) === undefined && !(Array.isArray(domain) && isSymbolicData(domain))) {
+    if (standingFor(domain) !== undefined) refuse(`the sampled ${of}`, "list its values")
+    return enumerate(domain as ReadonlyArray<unknown>, of).map((value) => ({ value }))
+  }
+  return Array.from(membersOfAll(partsOf(domain), false).values(), ({ template }) => {
+    if (template.kind === "constant") return { value: template.value }
+    const sort = template.kind === "hole" ? template.sort : undefined
+    return sort !== undefined && isNameSort(sort)
+      ? { sort }
+      : refuse(`the ${of}, with unknown values other than names,`)
+  })
+}
+
+const mapValues = <A, B>(record: { readonly [key: string]: A }, change: (value: A, key: string) => B) =>
+  Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]))
+
+const outlineOf = ({ durable, inputs, unforced, volatile }: AnyProcess): Outline => ({
+  durable,
+  unforced,
+  volatile,
+  inputs: mapValues(
+    inputs,
+    ({ parameters }, input) =>
+      mapValues(parameters, (domain, name) => choicesOf(domain, `parameter ${name} of the input ${input}`)),
+  ),
+})
+
+const textOf = ({ durable, inputs, unforced, volatile }: Outline): string =>
+  encode([
+    [durable, unforced, volatile].map(Object.keys),
+    mapValues(inputs, (parameters) =>
+      mapValues(parameters, (choices) =>
+        choices.map((choice) => "sort" in choice ? choice.sort.name : choice))),
+  ])
+
+const roleOf = (part: Part, ghosts: Ghosts): Role => {
+  const { extent } = part
+  if (extent === undefined) return refuse("a list of processes that is filtered or sorted", "map over any.names")
+  const sort = extent === 1 ? undefined : extent
+  const key = sort === undefined ? [] : [SELF]
+  const member = () => part.pick(key) as Named<string, AnyProcess>
+  const sample = explore(
+    () =>
+      attempt(() => {
+        const { name, process } = member()
+        const isOwn = sort === undefined ? typeof name === "string" : termOf(name)?.formula.text === SELF.text
+        if (!isOwn) refuse("a process whose name is computed", "use a string, or a name from any.names")
+        if (process.closed !== undefined) refuse("a process that handles closed connections")
+        return { name, outline: outlineOf(process) }
+      }),
+    (_, yes, no) => {
+      if (yes instanceof Failure || no instanceof Failure) return yes instanceof Failure ? yes : no
+      const isSame = textOf(yes.outline) === textOf(no.outline)
+      return isSame ? yes : refuse("a process whose fields or inputs depend on an unknown")
+    },
+  )
+  if (sample instanceof Failure) {
+    throw Object.assign(new Refusal(`a process cannot be built, since ${sample.message}`), { place: sample.place })
+  }
+  const own = Object.entries(ghosts).filter(([, { of }]) =>
+    onEveryPath("a ghost of processes", () => callOnList(partsOf(of), "includes", [sample.name]))
+  )
+  return {
+    ...sample.outline,
+    name: sort?.prefix ?? sample.name,
+    sort,
+    key,
+    process: () => member().process,
+    ghosts: Object.fromEntries(own),
+  }
+}
+
+export const rolesOf = ({ ghosts = {}, processes }: ProofSystem): ReadonlyArray<Role> => {
+  const roles = partsOf(processes).map((part) => roleOf(part, ghosts))
+  for (const { name, sort } of roles) {
+    const isTaken = (other: Role): boolean =>
+      other.name === name || (sort === undefined && other.sort !== undefined && mayBeMember(other.sort, name))
+    if (roles.filter(isTaken).length > 1) refuse(`two roles that can have the name ${name}`, "rename one")
+  }
+  return roles
+}
+
+/** The role of a symbolic process name, if there is one. */
+export const findRole = (roles: ReadonlyArray<Role>, name: unknown): Role | undefined => {
+  const symbolic = termOf(name)
+  return roles.find((role) => role.sort === undefined ? isEqual(name, role.name) : role.sort === symbolic?.sort)
+}
+
+/** The role of a process of a finite instance. */
+export const roleOfProcess = (roles: ReadonlyArray<Role>, name: string): Role =>
+  roles.find((role) => role.sort === undefined ? role.name === name : mayBeMember(role.sort, name))!

@@ -1,0 +1,138 @@
+/**
+ * The cells of a system: local states, ghosts, messages, timers and clocks.
+ *
+ * Which names a string holds, which messages are sent and which timers are set is found by running the handlers. Each
+ * discovery raises `version`, and the translation is repeated until a whole round discovers nothing.
+ *
+ * @module
+ */
+import { fieldsOf } from "../../../src/system/process.ts"
+import { BOOL, INT, mayBeMember, type Sort, type Vocabulary } from "../logic/vocabulary.ts"
+import { refuse } from "../symbolic/refusal.ts"
+import { holesOf, keyOf, leavesOf, type Template } from "../symbolic/template.ts"
+import { type Cell, fieldPath, type Layout, type LayoutContext, layoutOf, type Relation, structOf } from "./layout.ts"
+import type { Role } from "./role.ts"
+
+/** The messages of one template that a role sends. The template is that of `{ message, to }`. */
+export interface Route extends Relation {
+  readonly sender: Role
+}
+
+/** The timers of one template that a role sets. */
+export interface Timer extends Relation {
+  readonly role: Role
+  /** Whether the timer is due. No formula constrains it, so it is arbitrary in each step. */
+  readonly due: Cell
+}
+
+export interface RoleLayout {
+  readonly state: Layout
+  readonly ghosts: { readonly [ghost: string]: Layout }
+}
+
+/** More templates than this in one place mean that a handler computes ever new strings. */
+const MOST_TEMPLATES = 64
+
+export class StateSpace {
+  readonly vocabulary: Vocabulary
+  readonly roles: ReadonlyArray<Role>
+  readonly routes = new Map<string, Route>()
+  readonly timers = new Map<string, Timer>()
+  version = 0
+  readonly #cells = new Map<string, Cell>()
+  readonly #stored = new Map<string, Map<string, Template>>()
+  readonly #counted = new Set<string>()
+  #layouts = new Map<Role, RoleLayout>()
+
+  constructor(vocabulary: Vocabulary, roles: ReadonlyArray<Role>) {
+    this.vocabulary = vocabulary
+    this.roles = roles
+  }
+
+  get cells(): ReadonlyArray<Cell> {
+    return [...this.#cells.values()]
+  }
+
+  #cell(role: Role, path: string, own: ReadonlyArray<Sort>, result: Sort): Cell {
+    const parameters = role.sort === undefined ? own : [role.sort, ...own]
+    const cell = this.#cells.get(path) ??
+      { name: this.vocabulary.fresh(path), parameters, result, owner: role.name, keyLength: role.key.length }
+    this.#cells.set(path, cell)
+    return cell
+  }
+
+  /** Rebuilds the layouts. They must not change during an exploration, whose runs repeat each other's decisions. */
+  refresh(): void {
+    this.#layouts = new Map(this.roles.map((role) => {
+      const context: LayoutContext = {
+        cell: (path, parameters, result) => this.#cell(role, path, parameters, result),
+        stored: (path) => [...this.#stored.get(path)?.values() ?? []],
+      }
+      const fields = Object.entries(fieldsOf(role)).map(([name, { ast }]) => [name, ast] as const)
+      const state = structOf(fields, fieldPath("state", role.name), context)
+      const ghosts = Object.entries(role.ghosts).map((
+        [name, { schema }],
+      ) => [name, layoutOf(schema.ast, fieldPath(fieldPath("ghost", role.name), name), context)])
+      return [role, { state, ghosts: Object.fromEntries(ghosts) }]
+    }))
+  }
+
+  layoutOf(role: Role): RoleLayout {
+    return this.#layouts.get(role)!
+  }
+
+  #discovered(template: Template, siblings: number): void {
+    if (siblings >= MOST_TEMPLATES) refuse("a handler that computes ever new strings")
+    for (const leaf of leavesOf(template)) {
+      const name = leaf.kind === "constant" && typeof leaf.value === "string" ? leaf.value : ""
+      if (!this.vocabulary.nameSorts.some((sort) => mayBeMember(sort, name))) continue
+      refuse(`the name ${name}, which singles out one member of a list,`, "treat all names of a list alike")
+    }
+    this.version++
+  }
+
+  /** Notes that values of a template are stored in a string or a list. */
+  noteStored(path: string, template: Template): void {
+    const templates = this.#stored.get(path) ?? new Map<string, Template>()
+    if (templates.has(keyOf(template))) return
+    this.#discovered(template, templates.size)
+    this.#stored.set(path, templates.set(keyOf(template), template))
+  }
+
+  /** Notes that a list is counted. Every write to it must then be shown to add no duplicate. */
+  noteCounted(path: string): void {
+    if (!this.#counted.has(path)) this.version++
+    this.#counted.add(path)
+  }
+
+  isCounted(path: string): boolean {
+    return this.#counted.has(path)
+  }
+
+  route(sender: Role, template: Template): Route {
+    const path = `${fieldPath("sent", sender.name)}.${keyOf(template)}`
+    if (!this.routes.has(path)) {
+      this.#discovered(template, this.routes.size / this.roles.length)
+      this.routes.set(path, { sender, template, cell: this.#cell(sender, path, holesOf(template), BOOL) })
+    }
+    return this.routes.get(path)!
+  }
+
+  timer(role: Role, template: Template): Timer {
+    const path = `${fieldPath("armed", role.name)}.${keyOf(template)}`
+    if (!this.timers.has(path)) {
+      this.#discovered(template, this.timers.size / this.roles.length)
+      const [cell, due] = [path, `${path}.due`].map((path) => this.#cell(role, path, holesOf(template), BOOL))
+      this.timers.set(path, { role, template, cell: cell!, due: due! })
+    }
+    return this.timers.get(path)!
+  }
+
+  timersOf(role: Role): ReadonlyArray<Timer> {
+    return [...this.timers.values()].filter((timer) => timer.role === role)
+  }
+
+  clock(role: Role): Cell {
+    return this.#cell(role, fieldPath("clock", role.name), [], INT)
+  }
+}

@@ -1,0 +1,119 @@
+/**
+ * Claims and lemmas as formulas: their predicates are run on a symbolic view of the state.
+ *
+ * @module
+ */
+import { fieldsOf, type Tagged } from "../../../src/system/process.ts"
+import type { ProofSystem, Statement } from "../../../src/system/proof-language.ts"
+import { declared, rejectEnvelopeFields, requireClock, withDeclaredFields } from "../../../src/system/proof-view.ts"
+import { cases, type Formula, truth } from "../logic/formula.ts"
+import { INT } from "../logic/vocabulary.ts"
+import { isEqual } from "../symbolic/comparison.ts"
+import { list } from "../symbolic/list.ts"
+import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
+import { Refusal, refuse } from "../symbolic/refusal.ts"
+import { call, trustAll } from "../symbolic/runtime.ts"
+import { fill, keyOf, split } from "../symbolic/template.ts"
+import { ABSENT, type Part, term, termOf } from "../symbolic/value.ts"
+import { cellAt, type Location, read } from "./local-state.ts"
+import { findRole, type Role } from "./role.ts"
+import type { Route, StateSpace } from "./state-space.ts"
+
+export interface Goal extends Pick<Statement, "kind"> {
+  readonly name: string
+  /** An invariant, of the state before a step; nothing for a claim about steps. */
+  readonly before: Formula | undefined
+  /** An invariant, of the state after a step; or a claim about steps, of both states. */
+  readonly after: Formula
+}
+
+type Ends = { readonly from?: unknown; readonly to?: unknown }
+type Addressed = { readonly message: Tagged; readonly to: unknown }
+
+const sentOn = ({ cell, sender, template }: Route, isAfter: boolean, ends: Ends): Part => ({
+  sorts: cell.parameters,
+  pick: (tuple) => {
+    if (!branch(cellAt(cell, { key: [], isAfter }, ...tuple))) return ABSENT
+    const { message, to } = fill(template, (sort, index) => term(sort, tuple[cell.keyLength + index]!)) as Addressed
+    const from = sender.sort === undefined ? sender.name : term(sender.sort, tuple[0]!)
+    rejectEnvelopeFields(message)
+    const isWanted = (!("from" in ends) || isEqual(ends.from, from)) && (!("to" in ends) || isEqual(ends.to, to))
+    return isWanted ? { ...message, from, to } : ABSENT
+  },
+})
+
+const tagOf = ({ template }: Route): string => (fill(template, () => 0) as Addressed).message._tag
+
+const viewOf = (space: StateSpace, system: ProofSystem, tags: ReadonlyArray<string>, isAfter: boolean): object => {
+  const locate = (name: unknown): readonly [Role, Location] => {
+    const role = findRole(space.roles, name) ??
+      refuse(
+        `the process ${typeof name === "string" ? name : "that this statement names"}`,
+        "it is not one of the roles",
+      )
+    return [role, { key: role.sort === undefined ? [] : [termOf(name)!.formula], isAfter }]
+  }
+  return trustAll({
+    state: (name: unknown) => {
+      const [role, at] = locate(name)
+      return withDeclaredFields(read(space, space.layoutOf(role).state, at) as object, Object.keys(fieldsOf(role)))
+    },
+    sent: (tag: string, ends: Ends = {}) => {
+      declared("message", tag, tags)
+      for (const [end, name] of Object.entries(ends)) {
+        declared("end of a message", end, ["from", "to"])
+        locate(name)
+      }
+      const routes = [...space.routes.values()].filter((route) => tagOf(route) === tag)
+      return list(routes.map((route) => sentOn(route, isAfter, ends)))
+    },
+    armed: (name: unknown, timer: unknown) => {
+      const [role, at] = locate(name)
+      const { holes, template } = split(timer)
+      const found = space.timersOf(role).find((other) => keyOf(other.template) === keyOf(template))
+      if (found !== undefined) return branch(cellAt(found.cell, at, ...holes))
+      const which = typeof timer === "string" ? `the timer ${timer}` : "a timer"
+      throw new Refusal(`a statement names ${which}, which ${role.name} never sets`)
+    },
+    ghost: (name: unknown, ghost: string) => {
+      const [role, at] = locate(name)
+      const { ghosts } = space.layoutOf(role)
+      return read(space, ghosts[declared(`ghost of ${role.name}`, ghost, Object.keys(ghosts))]!, at)
+    },
+    now: (name: unknown) => {
+      const [role, at] = locate(name)
+      requireClock(system)
+      return term(INT, cellAt(space.clock(role), at))
+    },
+  })
+}
+
+/**
+ * Translates a statement.
+ *
+ * @param tags - the messages that some process handles.
+ */
+export const goalOf = (
+  space: StateSpace,
+  system: ProofSystem,
+  tags: ReadonlyArray<string>,
+  [name, { holds, kind }]: readonly [string, Statement],
+): Goal => {
+  const [before, after] = [viewOf(space, system, tags, false), viewOf(space, system, tags, true)]
+  const formulaOf = (first: object, second: object): Formula =>
+    explore(() => {
+      const result = attempt(() => call(holds, [first, second]))
+      if (typeof result === "boolean") return truth(result)
+      if (!(result instanceof Failure)) throw new Refusal("a statement must return a boolean")
+      const refusal = new Refusal(`a statement must be defined in every state, but ${result.message}`)
+      throw Object.assign(refusal, { place: result.place })
+    }, cases)
+  try {
+    return kind === "step"
+      ? { name, kind, before: undefined, after: formulaOf(before, after) }
+      : { name, kind, before: formulaOf(before, before), after: formulaOf(after, after) }
+  } catch (error) {
+    if (error instanceof Refusal) error.within ??= name
+    throw error
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Transitions: one handler of one role as formulas. Each path through the handler has a condition, and new values for
+ * the cells that it changes.
+ *
+ * @module
+ */
+import { cases, FALSE, type Formula, TRUE, type Variable } from "../logic/formula.ts"
+import type { Environment } from "../logic/structure.ts"
+import type { Occurrence } from "../result.ts"
+import { attempt, explore, Failure, withFacts } from "../symbolic/paths.ts"
+import type { Cell } from "./layout.ts"
+import type { Role } from "./role.ts"
+
+/** What one path does. All formulas speak of the state before the step. */
+export interface Outcome {
+  /** The new values of the stepping process's cells. */
+  readonly writes: ReadonlyMap<Cell, Formula>
+  /** The tuples that it adds to its message relations. */
+  readonly sends: ReadonlyMap<Cell, Formula>
+  /** Whether the handler returned `ignore` or `defer`. */
+  readonly isIgnored: boolean
+  /** Whether it takes its message out of the network. */
+  readonly consumes: boolean
+  readonly failure?: Failure
+}
+
+export interface Path extends Outcome {
+  readonly when: Formula
+}
+
+export interface Transition {
+  /** The handler, as reports name it: `coordinator receives Yes`. */
+  readonly handler: string
+  readonly role: Role
+  /** The process that steps, and the contents of its event. */
+  readonly parameters: ReadonlyArray<Variable>
+  /** The event can occur: the message was sent, or the timer is set. */
+  readonly guard: Formula
+  /** True statements about the uninterpreted arithmetic that the paths use. */
+  readonly facts: ReadonlyArray<Formula>
+  /** Their conditions are exhaustive and exclude each other. */
+  readonly paths: ReadonlyArray<Path>
+  /** The step for some values of the parameters. */
+  readonly occurrence: (parameters: Environment) => Occurrence
+}
+
+export const NO_EFFECT: Outcome = { writes: new Map(), sends: new Map(), isIgnored: true, consumes: false }
+
+const signatureOf = ({ consumes, failure, isIgnored, sends, writes }: Outcome): string =>
+  JSON.stringify([
+    ...[writes, sends].map((values) => Array.from(values, ([cell, { text }]) => `${cell.name} ${text}`).toSorted()),
+    isIgnored,
+    consumes,
+    failure?.message,
+    failure?.place,
+  ])
+
+/** Explores a handler. Paths with the same outcome are merged. */
+export const pathsOf = (run: () => Outcome): Pick<Transition, "facts" | "paths"> => {
+  const [paths, facts] = withFacts(() =>
+    explore<ReadonlyMap<string, Path>>(
+      () => {
+        const result = attempt(run)
+        const outcome = result instanceof Failure ? { ...NO_EFFECT, failure: result } : result
+        return new Map([[signatureOf(outcome), { ...outcome, when: TRUE }]])
+      },
+      (condition, yes, no) =>
+        new Map([...yes, ...no].map(([signature, path]) => [
+          signature,
+          { ...path, when: cases(condition, yes.get(signature)?.when ?? FALSE, no.get(signature)?.when ?? FALSE) },
+        ])),
+    )
+  )
+  return { facts, paths: [...paths.values()] }
+}

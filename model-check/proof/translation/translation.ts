@@ -1,0 +1,78 @@
+/**
+ * The translation of a proof into a symbolic transition system and its goals.
+ *
+ * @module
+ */
+import type { ProofInstance } from "../../../src/system/proof-instance.ts"
+import type { ProofDefinition } from "../../../src/system/proof-language.ts"
+import { type Formula, symbolsOf } from "../logic/formula.ts"
+import { type Rigid, Vocabulary } from "../logic/vocabulary.ts"
+import { refuse } from "../symbolic/refusal.ts"
+import { Handlers } from "./handlers.ts"
+import { rolesOf } from "./role.ts"
+import { StateSpace } from "./state-space.ts"
+import { type Goal, goalOf } from "./statement.ts"
+import type { Transition } from "./transition.ts"
+import { evaluateDefinition, type SymbolicDefinition } from "./unknowns.ts"
+
+export interface Translation extends Pick<SymbolicDefinition, "valuesIn"> {
+  readonly space: StateSpace
+  /** Whether a delivered message stays in the network. */
+  readonly mayDuplicate: boolean
+  readonly hasClock: boolean
+  readonly starts: ReadonlyArray<Transition>
+  readonly transitions: ReadonlyArray<Transition>
+  readonly goals: ReadonlyArray<Goal>
+  /** The rigid symbols whose axioms the solver gets. The axioms of unused symbols would only slow it down. */
+  readonly rigid: ReadonlyArray<Rigid>
+}
+
+const formulasOf = ({ facts, guard, paths }: Transition): ReadonlyArray<Formula> => [
+  guard,
+  ...facts,
+  ...paths.flatMap(({ sends, when, writes }) => [when, ...writes.values(), ...sends.values()]),
+]
+
+const usedSymbols = (vocabulary: Vocabulary, formulas: ReadonlyArray<Formula>): ReadonlyArray<Rigid> => {
+  const unknowns = [...vocabulary.rigid.values()].filter(({ isStructural }) => !isStructural)
+  const used = new Set([...symbolsOf(formulas), ...unknowns.map(({ name }) => name)])
+  // Iteration includes the elements that it adds.
+  for (const name of used) symbolsOf(vocabulary.rigid.get(name)?.axioms ?? [], used)
+  return [...vocabulary.rigid.values()].filter(({ name }) => used.has(name))
+}
+
+/**
+ * Translates a definition.
+ *
+ * @param define - from the rewritten copy of its module.
+ * @param instance - an instance of the original definition, which has checked that it is well formed.
+ * @throws Refusal
+ */
+export const translate = (define: ProofDefinition, instance: ProofInstance): Translation => {
+  const vocabulary = new Vocabulary()
+  const { statements, system, valuesIn } = evaluateDefinition(define, vocabulary)
+  if (Object.keys(statements).join() !== Object.keys(instance.statements).join()) {
+    refuse("a definition whose statements depend on an unknown")
+  }
+  const tags = [...new Set(instance.system.processes.flatMap(({ process }) => Object.keys(process.receive)))]
+  const space = new StateSpace(vocabulary, rolesOf(system))
+  const handlers = new Handlers(space, system)
+  for (;;) {
+    const { version } = space
+    const [starts, transitions] = [handlers.starts(), handlers.steps()]
+    if (space.version !== version) continue
+    const goals = Object.entries(statements).map((entry) => goalOf(space, system, tags, entry))
+    if (space.version !== version) continue
+    const formulas = [...[...starts, ...transitions].flatMap(formulasOf), ...goals.map(({ after }) => after)]
+    return {
+      space,
+      mayDuplicate: system.duplication !== false,
+      hasClock: system.clock === true,
+      starts,
+      transitions,
+      goals,
+      rigid: usedSymbols(vocabulary, formulas),
+      valuesIn,
+    }
+  }
+}

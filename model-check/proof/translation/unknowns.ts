@@ -1,0 +1,146 @@
+/**
+ * Evaluates a proof's definition on symbolic unknowns. Each unknown becomes a sort or a rigid symbol.
+ *
+ * @module
+ */
+import { range } from "../../../src/model/domain.ts"
+import {
+  type ProofDefinition,
+  type ProofSystem,
+  type Statement,
+  statementConstructors,
+} from "../../../src/system/proof-language.ts"
+import { apply, forall, type Formula, less, not, numeral, TRUE, within } from "../logic/formula.ts"
+import type { Structure, Tuple, Value } from "../logic/structure.ts"
+import {
+  BOOL,
+  INT,
+  intersection,
+  isNameSort,
+  type NameSort,
+  type Sort,
+  type Values,
+  type Vocabulary,
+} from "../logic/vocabulary.ts"
+import { allNames, list, partsOf, sortOfNames, subset } from "../symbolic/list.ts"
+import { attempt, explore, Failure } from "../symbolic/paths.ts"
+import { Refusal, refuse } from "../symbolic/refusal.ts"
+import { call, trust, trustAll } from "../symbolic/runtime.ts"
+import { integerOf, term, termOf } from "../symbolic/value.ts"
+
+/** A definition, evaluated symbolically. Its system and its statements hold symbolic values. */
+export interface SymbolicDefinition {
+  readonly system: ProofSystem
+  readonly statements: { readonly [name: string]: Statement }
+  /** The values that a model of the solver gives to the unknowns, apart from the sizes. */
+  readonly valuesIn: (model: Structure) => Values
+}
+
+/** Runs code that must take a single path, which does not fail. */
+export const onEveryPath = <A>(what: string, body: () => A): A => {
+  const result = explore(() => attempt(body), () => refuse(`${what} that depends on the value of an unknown`))
+  if (!(result instanceof Failure)) return result
+  throw Object.assign(new Refusal(`${what} cannot be translated, since ${result.message}`), { place: result.place })
+}
+
+/** The sort of a list that `names` has returned. */
+const nameSortOf = (names: unknown, of: string): NameSort => {
+  const [part, ...others] = partsOf(names)
+  const sort = part?.extent === undefined || others.length > 0 ? undefined : sortOfNames(part)
+  return sort !== undefined && isNameSort(sort) ? sort : refuse(`${of} over a list that does not come from any.names`)
+}
+
+const bounded = (value: Formula, least: number | undefined): Formula =>
+  least === undefined ? TRUE : not(less(value, numeral(least)))
+
+export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabulary): SymbolicDefinition => {
+  const readers = new Map<string, (model: Structure) => unknown>()
+  const systems: Array<ProofSystem> = []
+
+  const table = (name: string, keys: NameSort, result: Sort, least?: number) => {
+    const symbol = vocabulary.declare(name, {
+      parameters: [keys],
+      result,
+      isStructural: false,
+      meaning: (values, [key]) => (values[name] as { readonly [key: string]: Value })[key as string]!,
+      axioms: (symbol) => [forall([{ name: "i", sort: keys.name }], bounded(symbol(apply("i")), least))],
+    })
+    readers.set(
+      name,
+      (model) =>
+        Object.fromEntries(model.elements(keys.name).map((key) => [key, model.value(symbol().operator, [key])])),
+    )
+    return trust((key: unknown) => {
+      const given = termOf(key)
+      return given?.sort === keys ? term(result, symbol(given.formula), least) : refuse(`${name} of another name`)
+    })
+  }
+
+  const quorums = (name: string, names: unknown) => {
+    const members = nameSortOf(names, "any.quorums")
+    const phaseOf = (phase: "phase1" | "phase2") => {
+      const given = (values: Values) =>
+        (values[name] as { readonly [phase: string]: ReadonlyArray<Tuple> } | undefined)?.[phase]
+      // While the solver still chooses the quorums, each phase has as many as there are members.
+      const sort = vocabulary.sort(
+        `${name}.${phase}`,
+        (values) => range(0, (given(values) ?? members.elements(values)).length - 1),
+      )
+      const meaning = (values: Values, [number, member]: Tuple) => given(values)![number as number]!.includes(member!)
+      return { sort, signature: { parameters: [sort, members], result: BOOL, isStructural: false, meaning } }
+    }
+    const [first, second] = [phaseOf("phase1"), phaseOf("phase2")]
+    const isInFirst = vocabulary.declare(`in.${name}.phase1`, first.signature)
+    const isInSecond = vocabulary.declare(`in.${name}.phase2`, {
+      ...second.signature,
+      axioms: (isInSecond) => [intersection(members, [first.sort, isInFirst], [second.sort, isInSecond])],
+    })
+    const phases = [[first.sort, isInFirst], [second.sort, isInSecond]] as const
+    readers.set(name, (model) => {
+      const [phase1, phase2] = phases.map(([sort, has]) =>
+        model.elements(sort.name).map((quorum) =>
+          model.elements(members.name).filter((member) => model.value(has().operator, [quorum, member]))
+        )
+      )
+      return { phase1, phase2 }
+    })
+    const [phase1, phase2] = phases.map(([sort, has]) =>
+      list([{ sorts: [sort], pick: ([quorum]) => list([subset(members, (member) => has(quorum!, member))]) }])
+    )
+    return { members: names, phase1, phase2 }
+  }
+
+  const any = trustAll({
+    names: (prefix: string) => list([allNames(vocabulary.names(prefix))]),
+    integer: (name: string, least?: number) => {
+      const constant = vocabulary.declare(name, {
+        parameters: [],
+        result: INT,
+        isStructural: false,
+        meaning: (values) => values[name] as number,
+        axioms: (constant) => [bounded(constant(), least)],
+      })()
+      readers.set(name, (model) => model.value(constant.operator, []))
+      return term(INT, constant, least)
+    },
+    integers: (name: string, keys: unknown, least?: number) =>
+      table(name, nameSortOf(keys, "any.integers"), INT, least),
+    choice: (name: string, keys: unknown, values: unknown) =>
+      table(name, nameSortOf(keys, "any.choice"), nameSortOf(values, "any.choice")),
+    quorums,
+    below: (limit: unknown) => {
+      const end = integerOf(limit)
+      return list([subset(INT, (number) => within(number, numeral(0), end))])
+    },
+    system: (system: ProofSystem) => {
+      systems.push(system)
+      return trustAll(statementConstructors)
+    },
+  })
+  const statements = onEveryPath("a definition", () => call(define, [any])) as SymbolicDefinition["statements"]
+  return {
+    system: systems.length === 1 ? systems[0]! : refuse("a definition that does not call system exactly once"),
+    statements,
+    valuesIn: (model) => Object.fromEntries(Array.from(readers, ([name, read]) => [name, read(model)])),
+  }
+}

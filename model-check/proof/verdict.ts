@@ -1,0 +1,151 @@
+/**
+ * From a proof to its verdict, in the current thread: translate, prove by induction, compare the formulas with the
+ * engine, and check for vacuity. `proved` needs all four.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { readFileSync } from "node:fs"
+import { isModelError } from "../../src/model/errors.ts"
+import { instantiate } from "../../src/system/proof-instance.ts"
+import { type Proof, proofsIn } from "../../src/system/proof.ts"
+import { check } from "../check/check.ts"
+import { compareWithEngine, type Comparison } from "./checking/engine-walks.ts"
+import { rejectDeadHandlers, rejectTautologies } from "./checking/vacuity.ts"
+import type { ProveOptions } from "./options.ts"
+import type { Counterexample, ProofResult, ProofVerdict, Reachability, SourceLine } from "./result.ts"
+import { type Refutation, refute } from "./solving/counterexample.ts"
+import { proveInductive, Prover } from "./solving/induction.ts"
+import type { Obligation } from "./solving/obligation.ts"
+import type { Solver } from "./solving/solver.ts"
+import { importSymbolic } from "./symbolic/loader.ts"
+import { type Place, placeIn, Refusal } from "./symbolic/refusal.ts"
+import { translate } from "./translation/translation.ts"
+
+/** The sizes at which the formulas are compared with the engine. */
+const COMPARED_SIZES = [2, 3]
+
+const sourceAt = (place: Place | undefined): { readonly source?: SourceLine } =>
+  place === undefined
+    ? {}
+    : { source: { ...place, text: readFileSync(place.file, "utf8").split("\n")[place.line - 1]?.trim() ?? "" } }
+
+/** The proof of this name among the exports of a module. */
+export const proofNamed = (module: object, url: string, name: string): Proof => {
+  const [found, ...others] = proofsIn(module).filter((proof) => proof.name === name)
+  if (found === undefined) throw new Error(`${url} does not export the proof ${name}; the prover loads it from there`)
+  if (others.length > 0) throw new Error(`${url} exports several proofs named ${name}; give each its own name`)
+  return found
+}
+
+const namesOf = ({ goal, transition }: Obligation): Pick<Counterexample, "statement" | "handler"> => ({
+  ...(goal !== undefined && { statement: goal.name }),
+  ...(transition !== undefined && { handler: transition.handler }),
+})
+
+/** Looks for a real violation: first in the counterexample's instance, then with at least two of every name. */
+const reachabilityOf = async (
+  proof: Proof,
+  statement: string,
+  found: Refutation,
+  prover: Prover,
+  maxStates: number,
+): Promise<Reachability> => {
+  const own = found.instance.values
+  const larger = Object.keys(prover.sizes(2)).map((prefix) => [prefix, Math.max(2, own[prefix] as number)])
+  const explore = async (given: Reachability["values"]): Promise<Reachability> => {
+    const model = proof.model(given)
+    const report = await Effect.runPromise(
+      check(model.withProperties!({ [statement]: model.properties[statement]! }), { maxStates }),
+    )
+    const steps = report.properties.find(({ name }) => name === statement)?.trace?.steps.slice(1)
+    const { values } = instantiate(proof.define, given)
+    return steps === undefined
+      ? { verdict: report.verdict === "holds" ? "holds" : "incomplete", values, states: report.distinct }
+      : {
+        verdict: "violated",
+        values,
+        states: report.distinct,
+        trace: steps.map(({ action, parameters }) => ({ action: action!, parameters })),
+      }
+  }
+  const first = await explore(own)
+  return first.verdict === "violated" ? first : explore(Object.fromEntries(larger))
+}
+
+const counterexampleOf = async (
+  proof: Proof,
+  found: Refutation,
+  prover: Prover,
+  maxStates: number,
+): Promise<Counterexample> => {
+  const { after, before, failure, instance, obligation, occurrence } = found
+  // The search is only a note. If a handler throws on the way, the counterexample stands without it.
+  const reachability = obligation.goal &&
+    await reachabilityOf(proof, obligation.goal.name, found, prover, maxStates).catch(() => undefined)
+  return {
+    ...namesOf(obligation),
+    ...(failure && { failure: { reason: failure.message, ...sourceAt(failure.place) } }),
+    values: instance.values,
+    ...(before && { before }),
+    ...(occurrence && { step: occurrence }),
+    ...(after && { after }),
+    ...(reachability && { reachability }),
+  }
+}
+
+const judge = async (
+  proof: Proof,
+  rewritten: Proof,
+  solver: Solver,
+  options: Required<ProveOptions>,
+): Promise<ProofVerdict> => {
+  const instances = COMPARED_SIZES.map((size) => instantiate(proof.define, size))
+  const translation = translate(rewritten.define, instances[0]!)
+  const prover = new Prover(solver, translation, options)
+  const outcome = proveInductive(prover, (obligation, size) => refute(prover, proof.define, obligation, size))
+  if (outcome.kind === "unknown") return { verdict: "unknown", open: outcome.open.map(namesOf) }
+  if (outcome.kind === "refuted") {
+    return {
+      verdict: "not-inductive",
+      counterexample: await counterexampleOf(proof, outcome.counterexample, prover, options.maxStates),
+    }
+  }
+  const comparison: Comparison = { steps: 0, states: 0, handlers: new Set() }
+  for (const instance of instances) compareWithEngine(translation, instance, comparison)
+  rejectTautologies(translation)
+  rejectDeadHandlers(prover, instances.at(-1)!, comparison.handlers)
+  return {
+    verdict: "proved",
+    queries: prover.queries,
+    compared: { steps: comparison.steps, states: comparison.states },
+  }
+}
+
+/**
+ * Proves or refutes a proof.
+ *
+ * @throws Mismatch, SolverError, and whatever building the proof's default instance throws.
+ */
+export const decide = async (proof: Proof, solver: Solver, options: Required<ProveOptions>): Promise<ProofResult> => {
+  const about = { name: proof.name, ...proof.summary() }
+  const rewritten = proofNamed(await importSymbolic(proof.module), proof.module, proof.name)
+  const { stackTraceLimit } = Error
+  // A refusal finds its source line below many frames of the runtime.
+  Error.stackTraceLimit = 50
+  try {
+    return { ...about, ...await judge(proof, rewritten, solver, options) }
+  } catch (error) {
+    if (!(error instanceof Refusal || (isModelError(error) && error instanceof Error))) throw error
+    const { place, within } = error instanceof Refusal ? error : { place: placeIn(error), within: undefined }
+    return {
+      ...about,
+      verdict: "refused",
+      reason: error.message,
+      ...(within !== undefined && { within }),
+      ...sourceAt(place),
+    }
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
+  }
+}

@@ -1,0 +1,44 @@
+/**
+ * The thread in which proofs run. The solver blocks it, and the load hook that rewrites modules stays inside it.
+ *
+ * @module
+ */
+import { parentPort, workerData } from "node:worker_threads"
+import type { ProveOptions } from "./options.ts"
+import type { ProofResult } from "./result.ts"
+
+export interface Job {
+  readonly proofs: ReadonlyArray<{ readonly module: string; readonly name: string }>
+  readonly options: Required<ProveOptions>
+  /** The URL of a module whose `loadModule` imports the proofs' modules. Node's own `import` unless given. */
+  readonly loader: string | undefined
+}
+
+/** One for each proof, in order; nothing follows a failure. */
+export type Report = { readonly result: ProofResult } | { readonly failure: string }
+
+const { loader, options, proofs } = workerData as Job
+const report = (message: Report): void => parentPort!.postMessage(message)
+
+const { Mismatch } = await import("./checking/interpretation.ts")
+const { SolverError, startSolver } = await import("./solving/solver.ts")
+const { decide, proofNamed } = await import("./verdict.ts")
+
+const reasonOf = (error: unknown): string => {
+  if (error instanceof SolverError) return `the solver reported an error: ${error.message}`
+  if (!(error instanceof Mismatch)) return error instanceof Error ? error.message : String(error)
+  return `the formulas disagree with the real code: ${error.message}; unless a handler or a statement is impure, this ` +
+    "is a bug in Touchstone, please report it"
+}
+
+try {
+  const { loadModule }: { readonly loadModule: (url: URL) => Promise<object> } = loader === undefined
+    ? { loadModule: (url: URL) => import(url.href) }
+    : await import(loader)
+  const solver = await startSolver()
+  for (const { module, name } of proofs) {
+    report({ result: await decide(proofNamed(await loadModule(new URL(module)), module, name), solver, options) })
+  }
+} catch (error) {
+  report({ failure: reasonOf(error) })
+}

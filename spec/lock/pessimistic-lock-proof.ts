@@ -1,0 +1,36 @@
+/**
+ * # Proof of the pessimistic lock's server
+ *
+ * The guarantees of the lock that do not depend on time, for any number of clients. They are inductive without lemmas.
+ *
+ * Mutual exclusion is not among them. It holds only if a client's term ends before the server's lease, and a proof lets
+ * timers fire in any order.
+ *
+ * @module
+ */
+import { pessimisticLockProcesses } from "../../src/lock/pessimistic-lock.ts"
+import { type Proof, proof } from "../../src/system/proof.ts"
+import { withReleases } from "./mutual-exclusion.ts"
+import { withExtensions } from "./pessimistic-lock.ts"
+
+/**
+ * The proof that late releases and extensions do no harm to a pessimistic lock, for any number of clients.
+ *
+ * @category Proofs
+ */
+export const pessimisticLockProof: Proof = proof({ name: "lock/pessimistic-lock", module: import.meta.url }, (any) => {
+  const clients = any.names("c", "clients")
+  const lease = { lease: any.integer("lease", 1), term: any.integer("term", 1) }
+  const most = { requests: any.integer("requests", 0), extensions: any.integer("extensions", 0) }
+  const { always } = any.system({
+    processes: pessimisticLockProcesses(clients, lease, most),
+    ghosts: {
+      foreignRelease: { ...withReleases.ghost, of: ["server"] },
+      revived: { ...withExtensions.ghost, of: ["server"] },
+    },
+  })
+  return {
+    onlyTheOwnerReleases: always("No message of another client frees the lock.", (s) => !s.ghost("server", "foreignRelease")),
+    extensionsKeepTheOwner: always("An extension neither revives the lock nor takes it from another client.", (s) => !s.ghost("server", "revived")),
+  }
+})
