@@ -185,7 +185,7 @@ describe("the packed package", () => {
     const wanted = Object.keys({ ...dependencies, ...peerDependencies })
       .filter((name) => !Object.hasOwn(peerDependenciesMeta ?? {}, name))
     for (const name of wanted) expect(existsSync(join(folder, "node_modules", name))).toBe(true)
-    for (const name of ["vitest", "fast-check", "typescript", "effect-other"]) {
+    for (const name of ["vitest", "fast-check", "typescript", "effect-other", "z3-solver", "acorn"]) {
       expect(existsSync(join(folder, "node_modules", name))).toBe(false)
     }
   })
@@ -265,6 +265,31 @@ describe("installed into an empty folder", () => {
       "report/page",
     ]
     expect([...used, ...unused].filter((name) => loaded.includes(`/${name}.js\n`))).toEqual(used)
+  })
+
+  it("names the packages that proofs need, and with them proves the four core protocols", async () => {
+    const core = [
+      "commit/two-phase-commit",
+      "consensus/single-decree-paxos",
+      "lock/fenced-lease",
+      "lock/optimistic-lock",
+    ]
+    const main = "node_modules/touchstone/dist/model-check/main.js"
+    expect(await execute(process.execPath, [main, "prove", ...core], folder)).toEqual({
+      status: 2,
+      output: "touchstone: proofs need the packages z3-solver and acorn; install them with: " +
+        "npm install --save-dev z3-solver@5.2.0 acorn\n",
+    })
+    // A copy, so that the other tests still run without the solver.
+    const project = join(folder, "proved")
+    cpSync(join(folder, "node_modules/touchstone"), join(project, "node_modules/touchstone"), { recursive: true })
+    for (const name of ["z3-solver", "acorn"]) {
+      symlinkSync(join(root, "node_modules", name), join(project, "node_modules", name))
+    }
+    const { output, status } = await execute(process.execPath, [main, "prove", ...core], project)
+    expect(output.match(/^\S.*/gm)).toEqual([...core, "4 of 4 proved"])
+    expect(output).toContain("proved  agreement: No two proposers decide differently.")
+    expect(status).toBe(0)
   })
 
   it("simulates code under node:test, on the oldest Node, and under vitest, without fast-check", async () => {

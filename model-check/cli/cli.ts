@@ -18,6 +18,7 @@ import { withFiles } from "./load/found-files.ts"
 import { allSuites, suitesFor } from "./load/loaded-suites.ts"
 import { suitesNamed } from "./load/selection.ts"
 import { acceptedNames } from "./load/suite-names.ts"
+import { proveCommand } from "./prove/prove.ts"
 import { Refused } from "./refusal.ts"
 import { resumeFlags } from "./resume/resume-flags.ts"
 
@@ -138,6 +139,7 @@ export const touchstoneFor = Effect.fnUntraced(function*(args: ReadonlyArray<str
       resumeCommand,
       clusterCommand,
       exploreCommand(target),
+      proveCommand,
       ...judge,
     ]),
   )

@@ -130,9 +130,6 @@ const judge = async (
 export const decide = async (proof: Proof, solver: Solver, options: Required<ProveOptions>): Promise<ProofResult> => {
   const about = { name: proof.name, ...proof.summary() }
   const rewritten = proofNamed(await importSymbolic(proof.module), proof.module, proof.name)
-  const { stackTraceLimit } = Error
-  // A refusal finds its source line below many frames of the runtime.
-  Error.stackTraceLimit = 50
   try {
     return { ...about, ...await judge(proof, rewritten, solver, options) }
   } catch (error) {
@@ -145,7 +142,5 @@ export const decide = async (proof: Proof, solver: Solver, options: Required<Pro
       ...(within !== undefined && { within }),
       ...sourceAt(place),
     }
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit
   }
 }

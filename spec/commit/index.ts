@@ -6,6 +6,7 @@
 export * from "./atomic-commitment.ts"
 export * from "./fail-stop.ts"
 export * from "./paxos-commit.ts"
+export * from "./presumed-abort-proof.ts"
 export {
   allForget,
   commitsAreForgotten,
@@ -18,6 +19,8 @@ export {
   withErasedDecisions,
 } from "./presumed-abort.ts"
 export * from "./said-messages.ts"
+export * from "./three-phase-commit-proof.ts"
 export * from "./three-phase-commit.ts"
 export * from "./timer-discipline.ts"
+export * from "./two-phase-commit-proof.ts"
 export * from "./two-phase-commit.ts"

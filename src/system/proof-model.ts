@@ -97,7 +97,7 @@ export const instanceModel = (name: string, { statements, system: given }: Proof
     }),
   })
   const view = viewsOf(given)
-  return model(Object.fromEntries(
+  const made = model(Object.fromEntries(
     Object.entries(statements).map(([name, statement]) => [
       name,
       statement.kind === "step"
@@ -107,4 +107,11 @@ export const instanceModel = (name: string, { statements, system: given }: Proof
         : always((s: AnyState) => statementHolds(name, statement, view(concreteOf(s)))),
     ]),
   ))
+  if (given.recovery === false) return made
+  // The system declares no faults, so its own account of its bounds would say that no process fails.
+  const network = given.duplication === false ? "no duplication" : "unbounded duplication"
+  const clock = given.clock === true ? `; clock with horizon ${CLOCK.horizon}` : ""
+  const description =
+    `unordered network with ${network}; any number of crashes, each in one step with its restart${clock}`
+  return { ...made, assumptions: [{ kind: "bound", description }] }
 }

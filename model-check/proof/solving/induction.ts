@@ -143,8 +143,9 @@ export const proveInductive = <C>(prover: Prover, refute: Refuter<C>): Outcome<C
   for (const claim of goals.filter(({ kind }) => kind === "always")) {
     // A claim that follows from the goals that remain needs no induction. Removing it keeps the argument from circling.
     const others = goals.filter((goal) => goal !== claim)
-    const consequence = { step: STUTTER, assumptions: invariantsOf(others), conclusion: claim.before! }
-    if (prover.proves(consequence, WORK.focused)) goals = others
+    const condition = { step: STUTTER, assumptions: invariantsOf(others), conclusion: claim.before! }
+    const consequence = { goal: claim, transition: undefined, paths: [], condition }
+    if (discharge(prover, [consequence], () => "needs induction").kind === "proved") goals = others
   }
   return discharge(prover, obligationsOf(prover.translation, goals), refute)
 }

@@ -31,6 +31,9 @@ export interface Solver {
   readonly ask: <A>(query: Query, read: (answer: Answer, session: Session) => A) => A
 }
 
+/** Z3's default tactics have time limits of their own, which would make an answer depend on the machine. */
+const WITHOUT_TACTICS = "(set-option :combined_solver.ignore_solver1 true)"
+
 /** Starts Z3. Its calls block the thread. */
 export const startSolver = async (): Promise<Solver> => {
   const { em, Z3 } = await init()
@@ -53,7 +56,7 @@ export const startSolver = async (): Promise<Solver> => {
       }
       try {
         const options = `(set-option :produce-unsat-cores ${wantsCore})(set-option :smt.core.minimize true)` +
-          `(set-option :smt.random_seed ${seed})`
+          `(set-option :smt.random_seed ${seed})${WITHOUT_TACTICS}`
         const output = run(`${options}\n${text}`)
         if (output !== "") throw new SolverError(output.slice(0, 500))
         // The limit covers the search alone: reaching it while parsing would be an error.

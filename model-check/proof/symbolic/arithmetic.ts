@@ -15,9 +15,11 @@ const negated = (value: Formula): Formula => apply("-", value)
 
 const isNumeral = ({ text }: Formula): boolean => /^\d+$/.test(text)
 
+const leastOf = (value: unknown): number | undefined => typeof value === "number" ? value : termOf(value)?.least
+
 /** A divisor of 0 would give NaN, which no integer can stand for. */
 const divisorOf = (value: unknown): Formula => {
-  const least = typeof value === "number" ? value : termOf(value)?.least
+  const least = leastOf(value)
   return least !== undefined && least > 0 ? integerOf(value) : refuse("dividing by a number that may not be positive")
 }
 
@@ -30,7 +32,8 @@ const add = (one: unknown, other: unknown): object => {
     const isResidue = and(within(offset, ZERO, divisor), not(less(sum, ZERO)))
     noteFact(implies(isResidue, equal(apply("remainder", sum, divisor), offset)))
   }
-  return term(INT, sum)
+  const [first, second] = [leastOf(one), leastOf(other)]
+  return term(INT, sum, first === undefined || second === undefined ? undefined : first + second)
 }
 
 const multiply = (one: unknown, other: unknown): object => {

@@ -69,10 +69,12 @@ export const someIn = (
     return element === ABSENT ? FALSE : test(element, variables)
   })
 
-const positionOf = (parts: Parts, number: number, [name]: ReadonlyArray<Formula>): object => {
+const positionOf = (parts: Parts, number: number, [name]: ReadonlyArray<Formula>): unknown => {
   const [offset, { extent }] = [extentOf(parts.slice(0, number)), parts[number]!]
   if (offset === undefined || extent === undefined) return opaque({ kind: "position" })
-  return term(INT, extent === 1 ? offset : plus(offset, extent.index(name!)), 0)
+  if (parts.slice(0, number + 1).every((part) => part.extent === 1)) return number
+  // Each earlier part has at least one element.
+  return term(INT, extent === 1 ? offset : plus(offset, extent.index(name!)), number)
 }
 
 /** Calls a callback as an array method does: with the element, its position and the list. */

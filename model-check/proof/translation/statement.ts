@@ -14,7 +14,7 @@ import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
 import { Refusal, refuse } from "../symbolic/refusal.ts"
 import { call, trustAll } from "../symbolic/runtime.ts"
 import { fill, keyOf, split } from "../symbolic/template.ts"
-import { ABSENT, type Part, term, termOf } from "../symbolic/value.ts"
+import { ABSENT, type Part, symbolicOf, term, termOf } from "../symbolic/value.ts"
 import { cellAt, type Location, read } from "./local-state.ts"
 import { findRole, type Role } from "./role.ts"
 import type { Route, StateSpace } from "./state-space.ts"
@@ -104,7 +104,9 @@ export const goalOf = (
     explore(() => {
       const result = attempt(() => call(holds, [first, second]))
       if (typeof result === "boolean") return truth(result)
-      if (!(result instanceof Failure)) throw new Refusal("a statement must return a boolean")
+      if (symbolicOf(result) !== undefined || !(result instanceof Failure)) {
+        throw new Refusal("a statement must return a boolean")
+      }
       const refusal = new Refusal(`a statement must be defined in every state, but ${result.message}`)
       throw Object.assign(refusal, { place: result.place })
     }, cases)

@@ -41,14 +41,7 @@ const usedSymbols = (vocabulary: Vocabulary, formulas: ReadonlyArray<Formula>): 
   return [...vocabulary.rigid.values()].filter(({ name }) => used.has(name))
 }
 
-/**
- * Translates a definition.
- *
- * @param define - from the rewritten copy of its module.
- * @param instance - an instance of the original definition, which has checked that it is well formed.
- * @throws Refusal
- */
-export const translate = (define: ProofDefinition, instance: ProofInstance): Translation => {
+const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): Translation => {
   const vocabulary = new Vocabulary()
   const { statements, system, valuesIn } = evaluateDefinition(define, vocabulary)
   if (Object.keys(statements).join() !== Object.keys(instance.statements).join()) {
@@ -74,5 +67,23 @@ export const translate = (define: ProofDefinition, instance: ProofInstance): Tra
       rigid: usedSymbols(vocabulary, formulas),
       valuesIn,
     }
+  }
+}
+
+/**
+ * Translates a definition.
+ *
+ * @param define - from the rewritten copy of its module.
+ * @param instance - an instance of the original definition, which has checked that it is well formed.
+ * @throws Refusal
+ */
+export const translate = (define: ProofDefinition, instance: ProofInstance): Translation => {
+  const { stackTraceLimit } = Error
+  // A refusal finds its source line below many frames of the runtime.
+  Error.stackTraceLimit = 50
+  try {
+    return translateToFixpoint(define, instance)
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
   }
 }

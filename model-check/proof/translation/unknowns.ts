@@ -38,7 +38,10 @@ export interface SymbolicDefinition {
 
 /** Runs code that must take a single path, which does not fail. */
 export const onEveryPath = <A>(what: string, body: () => A): A => {
-  const result = explore(() => attempt(body), () => refuse(`${what} that depends on the value of an unknown`))
+  const forked = (): never => refuse(`${what} that branches on an unknown, or may throw,`, "do that inside a handler")
+  // A second run would declare the unknowns again.
+  let runs = 0
+  const result = explore(() => runs++ === 0 ? attempt(body) : forked(), forked)
   if (!(result instanceof Failure)) return result
   throw Object.assign(new Refusal(`${what} cannot be translated, since ${result.message}`), { place: result.place })
 }

@@ -1,0 +1,86 @@
+/**
+ * Proofs written by tests: modules in a temporary folder, since the prover loads each proof from its file.
+ *
+ * @module
+ */
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { importSymbolic } from "../../../model-check/proof/symbolic/loader.ts"
+import { translate, type Translation } from "../../../model-check/proof/translation/translation.ts"
+import { instantiate } from "../../../src/system/proof-instance.ts"
+import { type Proof, proofsIn } from "../../../src/system/proof.ts"
+
+export const ROOT = new URL("../../../", import.meta.url)
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), "touchstone-proofs-")))
+let folders = 0
+
+/** Writes files into a new folder, and returns its URL. */
+export const written = (files: { readonly [path: string]: string }): URL => {
+  const own = join(folder, String(folders++))
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(own, path)), { recursive: true })
+    writeFileSync(join(own, path), text)
+  }
+  writeFileSync(join(own, "package.json"), `{ "type": "module" }`)
+  return pathToFileURL(`${own}/`)
+}
+
+export const sourceOf = (path: string): string => readFileSync(new URL(path, ROOT), "utf8")
+
+/** The text of a file of the repository for use elsewhere. Only its imports of `beside` stay relative. */
+export const relocated = (path: string, text: string, beside: ReadonlyArray<string> = []): string =>
+  text.replaceAll(/(?<=from ")(?:\.[^"]*|effect)(?=")/g, (specifier) => {
+    if (specifier === "effect") return import.meta.resolve("effect")
+    const { href } = new URL(specifier, new URL(path, ROOT))
+    return beside.includes(href.slice(ROOT.href.length)) ? specifier : href
+  })
+
+/** The imports that a written proof may need, on one line. */
+export const IMPORTS = [
+  `import { Schema } from "${import.meta.resolve("effect")}"`,
+  ...Object.entries({ named: "blueprint", machine: "machine", "defer, ignore": "process", proof: "proof" })
+    .map(([names, file]) => `import { ${names} } from "${ROOT.href}src/system/${file}.ts"`),
+].join("; ")
+
+export const proofsAt = async (url: URL): Promise<ReadonlyArray<Proof>> => proofsIn(await import(url.href))
+
+/** The proofs that a JavaScript text exports. */
+export const proofsOf = (text: string): Promise<ReadonlyArray<Proof>> =>
+  proofsAt(new URL("proof.js", written({ "proof.js": `${IMPORTS}\n${text}` })))
+
+export const translationOf = async ({ define, module, name }: Proof): Promise<Translation> =>
+  translate(proofsIn(await importSymbolic(module)).find((proof) => proof.name === name)!.define, instantiate(define, 2))
+
+/**
+ * A proof about nodes `p1`, `p2`, … with a field of every kind. `handler` is the reaction to a message, on the first line
+ * of the text; `claim` is about the state `s` of the node `self`, and the view `v`.
+ */
+export const nodeProof = (name: string, handler: string, claim = "s.n !== 77"): string =>
+  `const on${name} = ({ all, broadcast, cancelTimer, k, next, self, send, setTimer }) => (s, m, { from, isDue }) => ${handler}
+export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any) => {
+  const all = any.names("p"), k = any.integer("k", 1)
+  const made = machine({
+    durable: {
+      n: Schema.Int, b: Schema.Boolean, e: Schema.Literals(["x", "y", "z"]),
+      o: Schema.NullOr(Schema.String), xs: Schema.Array(Schema.String),
+    },
+    messages: Schema.TaggedUnion({ M: { a: Schema.Int, c: Schema.Boolean, w: Schema.String } }),
+    timers: ["t"],
+  })
+  const { input, next, process, send, setTimer } = made
+  const node = (self) => process({
+    initial: { n: 0, b: false, e: "x", o: null, xs: [] },
+    inputs: {
+      go: input({ c: [true, false], to: all }, (s, { c, to }) =>
+        next({ ...s, o: to, xs: [to] }, send(to, { _tag: "M", a: s.n, c, w: self }), setTimer("t"))),
+    },
+    receive: { M: on${name}({ ...made, all, k, self }) },
+    timers: { t: (s) => next(s) },
+  })
+  const { always } = any.system({ processes: all.map((name) => named(name, node(name))) })
+  return { claim: always("", (v) => all.every((self) => ((s) => Boolean(${claim}))(v.state(self)))) }
+})
+`

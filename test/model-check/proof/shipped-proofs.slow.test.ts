@@ -1,0 +1,134 @@
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { globSync } from "node:fs"
+import { fileURLToPath } from "node:url"
+import { describe, expect, it } from "vitest"
+import { proofs } from "../../../model-check/suites/proofs.ts"
+import { check } from "../../../model-check/touchstone.ts"
+import type { Proof } from "../../../src/system/proof.ts"
+import { all, models, replay } from "../../replay.ts"
+import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
+import { resultOf } from "./solver.ts"
+
+/** The test of the packed package proves these, with the command. */
+const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
+
+const claimsOf = (proof: Proof) =>
+  proof.summary().statements.filter(({ kind }) => kind !== "lemma").map(({ name }) => name)
+
+describe.each(proofs.filter(({ name }) => all || !CORE.test(name)))("$name", (proof) => {
+  it.each(all ? [0, 1, 2, 3, 4] : [0])("is proved with the solver seed %i", async (seed) => {
+    expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved" })
+  })
+})
+
+/**
+ * One proof for each seeded bug of a suite that changes a process and violates a claim of the suite's proof. A copy of
+ * the suite's file records the arguments of `broken`.
+ */
+const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
+  const path = `model-check/suites/${proof.name}.ts`
+  const suite =
+    "export const bugs = []; const recorded = (broken) => (...args) => (bugs.push(args), broken(...args))\n" +
+    relocated(path, sourceOf(path)).replaceAll(/(?<=^ {4,})broken\(/gm, "recorded(broken)(")
+  const text = `${IMPORTS}
+    import { changed } from "${ROOT.href}model-check/suites/sabotage.ts"
+    import * as shipped from "${proof.module}"
+    import { bugs } from "./suite.ts"
+    const [{ define }] = Object.values(shipped)
+    const SINGLE = ["coordinator", "server", "resource", "store"]
+    const isMeant = (who, name, { receive }) =>
+      who === "everybody" || name === who ||
+      (!SINGLE.includes(who) && !SINGLE.includes(name) && (who === "a") === Object.hasOwn(receive, "Accept"))
+    export const proofs = bugs.filter(([, , property]) => ${JSON.stringify(claimsOf(proof))}.includes(property))
+      .map(([name, , , , who, change]) => typeof who === "string" ? { name, who, change } : { name, who: "a", ...who })
+      .filter(({ change, quorums }) => change !== undefined && quorums === undefined)
+      .map(({ change, name, who }) => {
+        const broken = (process, name) =>
+          typeof change === "function" ? { ...process, ...change(process, name) } : changed(process, change)
+        const sabotaged = ({ name, process }) => named(name, isMeant(who, name, process) ? broken(process, name) : process)
+        return proof({ name, module: import.meta.url }, (any) =>
+          define({ ...any, system: (system) => any.system({ ...system, processes: system.processes.map(sabotaged) }) }))
+      })`
+  return proofsAt(new URL("proof.js", written({ "suite.ts": suite, "proof.js": text })))
+}
+
+describe("a seeded bug that violates a proved claim", () => {
+  it.each(proofs.filter(({ name }) => all || name === "lock/fenced-lease"))("is not proved: $name", async (proof) => {
+    const verdicts: { [bug: string]: string } = {}
+    for (const bug of await withSeededBugs(proof)) verdicts[bug.name] = (await resultOf(bug, { maxStates: 1 })).verdict
+    if (all) console.log(proof.name, verdicts)
+    expect(Object.values(verdicts)).not.toContain("proved")
+    expect(Object.values(verdicts)).toContain("not-inductive")
+  })
+})
+
+/** A copy of a proof and its protocol, in which one file has another text. */
+const withText = async (proof: Proof, files: ReadonlyArray<string>, changed: string, text: string): Promise<Proof> => {
+  const own = `spec/${proof.name}-proof.ts`
+  const copies = [own, ...files].map((path) => [path, relocated(path, path === changed ? text : sourceOf(path), files)])
+  return (await proofsAt(new URL(own, written(Object.fromEntries(copies)))))[0]!
+}
+
+describe("a setting that is known to be unsafe", () => {
+  it.each([
+    ["lock/fenced-lease", `"all"`, `"writes"`],
+    ["lock/optimistic-lock", `"version")`, `"nothing")`],
+    ["lock/ricart-agrawala", "duplication: false", "duplication: true"],
+  ])("is not proved: %s with %s replaced by %s", async (name, safe, unsafe) => {
+    const path = `spec/${name}-proof.ts`
+    const shipped = proofs.find((proof) => proof.name === name)!
+    const proof = await withText(shipped, [], path, sourceOf(path).replace(safe, unsafe))
+    expect(await resultOf(proof, { maxStates: 1 })).toMatchObject({ verdict: "not-inductive" })
+  })
+})
+
+const SHARED = new Map([["commit/two-phase-commit", ["src/commit/participant.ts"]], ["lock/fenced-lease", [
+  "src/lock/resource.ts",
+]]])
+
+/** Whether the model checker finds a violation of a claim. A mutant that throws does not count. */
+const isRejected = (proof: Proof): boolean => {
+  try {
+    const model = proof.model(2)
+    const claims = Object.fromEntries(claimsOf(proof).map((name) => [name, model.properties[name]!]))
+    return Effect.runSync(check(model.withProperties!(claims), { maxStates: 3_000 })).verdict === "violated"
+  } catch {
+    return false
+  }
+}
+
+// Finding the mutants needs the compiler, which alone takes longer than the other tests.
+describe.each(all ? ["a mutant for which the model checker violates a proved claim"] : [])("%s", () => {
+  it("is not proved", { timeout: 7_200_000 }, async () => {
+    const [{ default: ts }, { mutantsOf }] = await Promise.all([
+      import("typescript"),
+      import("../../mutation/mutants.ts"),
+    ])
+    const root = fileURLToPath(ROOT)
+    const filesOf = (
+      { name }: Proof,
+    ) => [...globSync([`src/${name}.ts`, `src/${name}/*.ts`], { cwd: root }), ...SHARED.get(name) ?? []]
+    const options = { strict: true, module: ts.ModuleKind.NodeNext, allowImportingTsExtensions: true, types: [] }
+    const program = ts.createProgram(proofs.flatMap(filesOf).map((path) => root + path), options)
+    const mutants = proofs.flatMap((proof) =>
+      filesOf(proof).flatMap((path) => mutantsOf(program.getSourceFile(root + path)!, program.getTypeChecker(), path))
+        .map((mutant) => ({ proof, mutant }))
+    )
+    const count = Math.min(mutants.length, models(1_000))
+    const some = fc.shuffledSubarray(mutants, { minLength: count, maxLength: count })
+    const verdicts: Array<readonly [mutant: string, verdict: string]> = []
+    for (const { mutant: { file, name, text }, proof } of fc.sample(some, { seed: replay.seed, numRuns: 1 })[0]!) {
+      const mutated = await withText(proof, filesOf(proof), file, text).catch(() => undefined)
+      if (mutated === undefined || !isRejected(mutated)) continue
+      verdicts.push([`${file}: ${name}`, (await resultOf(mutated, { maxStates: 1 })).verdict])
+    }
+    const tally = Array.from(
+      Map.groupBy(verdicts, ([, verdict]) => verdict),
+      ([verdict, of]) => `${of.length} ${verdict}`,
+    )
+    console.log(`${count} of ${mutants.length} mutants; rejected by the model checker: ${tally.join(", ")}`)
+    expect(verdicts.filter(([, verdict]) => verdict === "proved")).toEqual([])
+    expect(verdicts.length).toBeGreaterThan(count / 50)
+  })
+})

@@ -1,0 +1,136 @@
+import * as fc from "fast-check"
+import { beforeAll, describe, expect, it } from "vitest"
+import { Agreement } from "../../../model-check/proof/checking/agreement.ts"
+import { Mismatch } from "../../../model-check/proof/checking/interpretation.ts"
+import { advance } from "../../../model-check/proof/checking/snapshot.ts"
+import type { Occurrence } from "../../../model-check/proof/result.ts"
+import { Refusal } from "../../../model-check/proof/symbolic/refusal.ts"
+import { instantiate } from "../../../src/system/proof-instance.ts"
+import type { Proof } from "../../../src/system/proof.ts"
+import { models, replay } from "../../replay.ts"
+import { nodeProof, proofsOf, translationOf } from "./modules.ts"
+import { code, snapshot } from "./random-code.ts"
+
+const refusalOf = (proof: Proof): Promise<unknown> =>
+  translationOf(proof).then(() => undefined, (error: unknown) => error)
+
+/** Compares the formulas of `translated` with plain evaluation of `real` on random states. Returns the claim's values. */
+const compare = async (
+  translated: Proof,
+  real: Proof,
+  seed: number,
+  numRuns: number,
+): Promise<ReadonlyArray<boolean>> => {
+  const translation = await translationOf(translated)
+  const instance = instantiate(real.define, { p: 3, k: 1 + Math.abs(seed) % 3 })
+  const agreement = new Agreement(translation, instance)
+  return fc.sample(snapshot, { seed, numRuns }).flatMap((before) => {
+    const { from, message, to } = before.messages[0]!
+    const occurrence: Occurrence = { process: to, from, event: { _tag: "Message", message } }
+    const after = advance(instance, before, occurrence)
+    const [, { failure }] = agreement.checkStep(before, occurrence, after)
+    // These handlers never throw, so only a duplicate in a counted list may end a path.
+    if (failure !== undefined && !failure.message.includes("duplicate")) throw failure
+    return failure === undefined ? [agreement.checkStatements(before, after).length === 0] : []
+  })
+}
+
+describe("the translation of random code", () => {
+  it("agrees with plain evaluation, in the steps of handlers and in the values of claims", async () => {
+    const cases = fc.sample(code, { seed: replay.seed, numRuns: models(60) })
+    const proofs = await proofsOf(
+      cases.map(({ claim, handler }, index) => nodeProof(`r${index}`, handler, claim)).join(""),
+    )
+    const values: Array<boolean> = []
+    for (const [index, { claim, handler }] of cases.entries()) {
+      const proof = proofs.find(({ name }) => name === `r${index}`)!
+      await compare(proof, proof, replay.seed + index, 8).then((found) => values.push(...found), (cause: unknown) => {
+        if (!(cause instanceof Refusal)) throw new Error(`${handler}\n${claim}`, { cause })
+      })
+    }
+    expect(values.length).toBeGreaterThan(cases.length * 5)
+    expect(new Set(values)).toEqual(new Set([true, false]))
+  })
+
+  it.each([
+    ["a state", "next({ ...s, n: s.n % 2 })", "next({ ...s, n: Math.abs(s.n % 2) })", "s.b"],
+    ["a message", "next(s, send(from, m))", "next(s, send(self, m))", "s.b"],
+    ["a timer", "next(s, setTimer('t'))", "next(s, setTimer('t'), cancelTimer('t'))", "s.b"],
+    ["a claim", "next(s)", "next(s)", "s.b || !s.b"],
+  ])("notices formulas that are wrong about %s", async (_, handler, other, claim) => {
+    const [one, two] = await proofsOf(nodeProof("a", handler, "s.b") + nodeProof("b", other, claim))
+    await expect(compare(one!, two!, 1, 40)).rejects.toBeInstanceOf(Mismatch)
+  })
+})
+
+describe("code outside the subset", () => {
+  const refused = Object.entries({
+    "Math.random() < 2": "the call of random",
+    "Date.now() > 0": "the call of now",
+    "new Set([from]).has(self)": "new",
+    "Object.is(from, self)": "the call of is",
+    "JSON.stringify(m) === ''": "the call of stringify",
+    "`${from}` === 'p1'": "converting an unknown name",
+    "from === 'p1'": "comparing an unknown name with p1",
+    "from + '' === ''": "arithmetic on an unknown name",
+    "from.startsWith('p')": "the property startsWith of an unknown name",
+    "[...from].length > 0": "iterating over something other than an array",
+    "({ p1: true })[from]": "converting an unknown name",
+    "from in {}": "the operator in",
+    "s instanceof Object": "the operator instanceof",
+    "m.a == '1'": "the operator ==",
+    "(m.a & 1) === 1": "the operator &",
+    "m.a * s.n > 0": "a product of unknown numbers",
+    "m.a % s.n > 0": "dividing by a number that may not be positive",
+    "m.a / 2 > 1": "arithmetic on a quotient",
+    "m.a + 0.5 > 1": "0.5 in the place of an integer",
+    "+m.a > 0": "converting an unknown number",
+    "s.xs[0] === from": "indexing on a list whose order is unknown",
+    "(([first]) => first === from)(s.xs)": "iterating over a list of unknown length",
+    "s.xs.length === 2": "this comparison of a list's length",
+    "s.xs.length": "the truthiness of the length of a list",
+    "s.xs.map(() => from).length * 2 > all.length": "counting elements that map may have made equal",
+    "s.xs.some((...args) => args[1] > 0)": "arithmetic on a position",
+    "s.xs.some((x, i = 0) => i)": "the truthiness of a position",
+    "s.xs.includes(from, 1)": "includes with 2 arguments",
+    "s.xs.find((x) => x === from)": "find on a list of unknown length",
+    "s.xs === all": "comparing a list of unknown length",
+    "s === s": "comparing objects by identity",
+    "[s.xs.map(() => outside.push(1)), true][1]": "the call of push",
+    "[all.map(() => counter++), true][1]": "an assignment",
+    "(s.n = 1)": "an assignment",
+    "delete s.n": "delete",
+    "[from].some(isNaN)": "the call of isNaN",
+    "Object.keys(m)[0] === 'a'": "Object.keys of data",
+    "(() => { try { return m.a > 0 } catch { return true } })()": "a try statement",
+    "(() => { switch (m.a) { case 1: return true } })()": "a switch on an unknown number",
+    "(() => { var a = 1; return a })()": "a var declaration",
+    "(() => { while (s.b) return true })()": "a while statement",
+    "(() => { for (const x of s.xs) return true })()": "iterating over a list of unknown length",
+    "(function down(n) { return n > 0 && down(n - 1) })(m.a)": "a path with more than 100 decisions",
+  })
+  let proofs: ReadonlyArray<Proof>
+  beforeAll(async () => {
+    const texts = refused.map(([test], index) => nodeProof(`c${index}`, `(${test}) ? next(s) : ignore`))
+    proofs = await proofsOf(`const outside = []; let counter = 0\n${texts.join("")}`)
+  })
+
+  it.each(refused.map((entry, index) => [...entry, index] as const))(
+    "%s is refused, with its line",
+    async (_, construct, index) => {
+      const length = nodeProof("c", "").split("\n").length - 1
+      expect(await refusalOf(proofs.find(({ name }) => name === `c${index}`)!)).toMatchObject({
+        message: expect.stringContaining(construct),
+        within: "p receives M",
+        place: { line: 3 + index * length },
+      })
+    },
+  )
+
+  it("includes commands whose unknown order matters", async () => {
+    const [proof] = await proofsOf(
+      nodeProof("a", "next(s, s.xs.map((x) => x === from ? setTimer('t') : cancelTimer('t')))"),
+    )
+    expect(await refusalOf(proof!)).toMatchObject({ message: expect.stringContaining("timers in an unknown order") })
+  })
+})

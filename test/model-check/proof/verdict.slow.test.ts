@@ -1,0 +1,189 @@
+import { Effect } from "effect"
+import { describe, expect, it } from "vitest"
+import { proof, type ProofResult, proofText, prove, type ProveOptions } from "../../../model-check/proof/index.ts"
+import { SolverError } from "../../../model-check/proof/solving/solver.ts"
+import { check } from "../../../model-check/touchstone.ts"
+import { optimisticLockProof } from "../../../spec/lock/optimistic-lock-proof.ts"
+import { fencedLeaseProcesses } from "../../../src/lock/fenced-lease.ts"
+import { nodeProof, proofsOf } from "./modules.ts"
+import { resultOf, solver } from "./solver.ts"
+
+const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0]!)
+
+/** Each voter votes once. A candidate leads when it has counted a majority. */
+const election = ({
+  claim = "candidates.every((c) => candidates.every((d) => c === d || !s.state(c).leads || !s.state(d).leads))",
+  guard = "s.votes.includes(from)",
+  threshold = "votes.length * 2 > voters.length",
+}) => `
+const messages = Schema.TaggedUnion({ Vote: {} })
+export const election = proof({ name: "election", module: import.meta.url }, (any) => {
+  const voters = any.names("v"), candidates = any.names("c")
+  const voter = machine({ durable: { choice: Schema.NullOr(Schema.String) }, messages })
+  const candidate = machine({ durable: { votes: Schema.Array(Schema.String), leads: Schema.Boolean }, messages })
+  const vote = voter.input({ c: candidates }, (s, { c }) =>
+    s.choice === null ? voter.next({ choice: c }, voter.send(c, { _tag: "Vote" })) : ignore)
+  const Vote = (s, _, { from }) =>
+    ${guard} ? ignore : ((votes) => candidate.next({ votes, leads: ${threshold} }))([...s.votes, from])
+  const { always, lemma } = any.system({
+    processes: [
+      ...voters.map((v) => named(v, voter.process({ initial: { choice: null }, inputs: { vote } }))),
+      ...candidates.map((c) => named(c, candidate.process({ initial: { votes: [], leads: false }, receive: { Vote } }))),
+    ],
+  })
+  return {
+    oneLeader: always("", (s) => ${claim}),
+    cast: lemma("", (s) => s.sent("Vote").every(({ from, to }) => s.state(from).choice === to)),
+    counted: lemma("", (s) => candidates.every((c) => s.state(c).votes.every((v) => s.state(v).choice === c))),
+    majority: lemma("", (s) => candidates.every((c) => !s.state(c).leads || s.state(c).votes.length > voters.length / 2)),
+  }
+})`
+
+/** One process with these fields and behaviour, and a claim about its state `s` and the view `v`. */
+const single = (declaration: string, behaviour: string, claim: string, more = "") => `
+const { input, next, process, send } = machine({ messages: Schema.TaggedUnion({ Ping: {} }), ${declaration} })
+export const single = proof({ name: "single", module: import.meta.url }, (any) => {
+  const { always } = any.system({ processes: [named("a", process({ ${behaviour} }))], ${more} })
+  return { claim: always("", (v) => ((s) => ${claim})(v.state("a"))) }
+})`
+
+const counter = "durable: { n: Schema.Int }"
+const counting = (up: string): string => `initial: { n: 0 }, inputs: { up: input(${up}) }`
+const reasonOf = (result: ProofResult) => result.verdict === "refused" ? result.reason : proofText(result)
+
+describe("counting to a majority", () => {
+  it("proves that an election has one leader", async () => {
+    expect(await resultFor(election({}))).toMatchObject({ verdict: "proved" })
+  })
+
+  it("finds the vote that is counted twice", async () => {
+    expect(await resultFor(election({ guard: "false" }))).toMatchObject({
+      counterexample: { handler: "c receives Vote", failure: { reason: "a list that is counted gets a duplicate" } },
+    })
+  })
+
+  it("does not take half for a majority", async () => {
+    const result = await resultFor(election({ threshold: "votes.length * 2 >= voters.length" }))
+    expect(reasonOf(result)).toContain("this comparison of a list's length")
+  })
+})
+
+describe("a counterexample to induction", () => {
+  it("is as small as can be, and is not reachable if a lemma is missing", async () => {
+    expect(await resultFor(election({}).replace(/ {4}cast:.*/, ""))).toMatchObject({
+      counterexample: {
+        statement: "counted",
+        values: { v: 1, c: 1 },
+        before: {
+          state: { v1: { choice: null }, c1: { votes: [], leads: false } },
+          messages: [{ from: "v1", to: "c1" }],
+        },
+        after: { state: { c1: { votes: ["v1"], leads: true } } },
+        reachability: { verdict: "holds" },
+      },
+    })
+  })
+
+  it("comes with the real violation if the claim is false", async () => {
+    expect(await resultFor(single(counter, counting("(s) => next({ n: s.n + 50 })"), "s.n < 100"))).toMatchObject({
+      counterexample: { statement: "claim", reachability: { verdict: "violated", trace: [{}, {}] } },
+    })
+  })
+
+  it("needs three processes where two cannot show it", async () => {
+    const claim = "all.every((q) => all.every((r) => self === q || q === r || r === self || s.o !== q))"
+    expect(await resultFor(nodeProof("a", "next(s)", claim))).toMatchObject({ counterexample: { values: { p: 3 } } })
+  })
+
+  it("names the line on which a handler throws", async () => {
+    const up = "(s) => { if (s.n === 1) throw new Error(); return next({ n: s.n + 1 }) }"
+    expect(await resultFor(single(counter, counting(up), "s.n >= 0"))).toMatchObject({
+      counterexample: { before: { state: { a: { n: 1 } } }, failure: { reason: "it throws", source: { line: 5 } } },
+    })
+  })
+})
+
+describe("the faults of a proof", () => {
+  const pinged = (again: string) =>
+    `initial: { n: 0 }, start: (s) => next(s, send("a", { _tag: "Ping" })), receive: { Ping: (s) => next({ n: s.n + 1 }) },
+    restart: (s) => next(s, ${again} ? send("a", { _tag: "Ping" }) : [])`
+  const once = "s.n === 0 || (s.n === 1 && v.sent('Ping').length === 0)"
+  const flag = (kind: string, more?: string) =>
+    single(
+      `durable: { seen: Schema.Boolean }, ${kind}: { set: Schema.Boolean }`,
+      `initial: { set: false, seen: false },
+      inputs: { see: input((s) => next({ ...s, seen: s.set })), set: input((s) => next({ ...s, set: true })) }`,
+      "s.set || !s.seen",
+      more,
+    )
+  const timed = counting("(_, __, { now }) => next({ n: now })")
+  it.each([
+    ["duplication", single(counter, pinged("false"), once), "not-inductive"],
+    ["no duplication", single(counter, pinged("false"), once, "duplication: false"), "proved"],
+    ["a message sent twice", single(counter, pinged("s.n === 0"), once, "duplication: false"), "not-inductive"],
+    ["a volatile field", flag("volatile"), "not-inductive"],
+    ["no restarts", flag("volatile", "recovery: false"), "proved"],
+    ["an unforced field", flag("unforced"), "not-inductive"],
+    ["a clock that never goes back", single(counter, timed, "s.n <= v.now('a')", "clock: true"), "proved"],
+    ["a clock that advances", single(counter, timed, "s.n === v.now('a')", "clock: true"), "not-inductive"],
+    ["no clock", single(counter, timed, "s.n >= 0"), "refused"],
+  ])("include %s", async (_, text, verdict) => {
+    expect(await resultFor(text)).toMatchObject({ verdict })
+  })
+})
+
+describe("a mistake that would make a proof vacuous", () => {
+  const dead = counting("(s) => s.n > 5 ? next(s) : ignore")
+  it.each([
+    [election({ claim: "s.sent('Typo').length === 0" }), `unknown message "Typo"; expected one of: Vote`],
+    [single(counter, dead, "s.m !== 1"), `unknown field "m"; expected one of: n`],
+    [single(counter, dead, "!v.armed('a', 'typo')"), "the timer typo, which a never sets"],
+    [single(counter, dead, "s.n"), "a statement must return a boolean"],
+    [single(counter, dead, "s.n !== 'typo'"), "claim is vacuous"],
+    [single(counter, dead, "s.n === 0"), "these handlers never take a step: a input up"],
+    [single(counter, dead, "s.n === 0", "unreachable: { 'a input up': '', x: '' }"), `unreachable lists "x"`],
+  ])("is refused: %#", async (text, reason) => {
+    expect(reasonOf(await resultFor(text))).toContain(reason)
+  })
+
+  it("does not compile, and the model checker rejects it too", () => {
+    const { model } = proof({ name: "typed", module: import.meta.url }, (any) => {
+      const { always } = any.system({
+        processes: fencedLeaseProcesses(any.names("c"), { lease: 2, term: 1 }, "all", 1),
+      })
+      // @ts-expect-error -- no such message
+      return { typo: always("", (s) => s.sent("Typo").length === 0) }
+    })
+    expect(() => Effect.runSync(check(model()))).toThrow(`unknown message "Typo"`)
+  })
+})
+
+describe("the solver", () => {
+  it("gives unknown, and never proved, for a true claim that is beyond it", async () => {
+    const result = await resultFor(nodeProof("a", "next({ ...s, n: m.a })", "s.n % k < k"))
+    expect(proofText(result)).toContain("unknown: the solver found neither a proof nor a counterexample")
+  })
+
+  it("makes any error fatal, although Z3 would answer for the rest", async () => {
+    const { ask } = await solver()
+    const query = { text: "(assert undeclared)(assert false)", work: 1_000, seed: 0 }
+    expect(() => ask(query, (answer) => answer)).toThrow(SolverError)
+  })
+
+  it("is not believed if the real code disagrees with the formulas", async () => {
+    const differs = counting("(s) => next({ n: s.n + (import.meta.url.includes('?') ? 1 : 2) })")
+    await expect(resultFor(single(counter, differs, "s.n >= 0"))).rejects.toThrow("but the formulas give")
+  })
+})
+
+describe("prove", () => {
+  it.each([
+    [optimisticLockProof, { effort: 0 }, "the effort must be a number from 0.001 to 100, but is 0"],
+    [optimisticLockProof, { sead: 1 } as ProveOptions, "sead"],
+    [optimisticLockProof, { seed: -1 }, "the seed must be an integer"],
+    [proof({ name: "x", module: "lock.ts" }, () => ({})), {}, "give import.meta.url"],
+  ])("fails on bad input: %#", async (given, options, reason) => {
+    const error = await Effect.runPromise(Effect.flip(prove(given, options)))
+    expect(error).toMatchObject({ _tag: "ProofFailed", message: expect.stringContaining(reason) })
+  })
+})
