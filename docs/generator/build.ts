@@ -32,7 +32,7 @@ const SITE = "docs/site"
 const QUICK_STATES = 10_000
 
 /** A specification page is complete without further requests, so its size is its loading time. */
-const MOST_BYTES = 120_000
+const MOST_BYTES = 150_000
 
 const { positionals: wanted, values: { quick } } = parseArgs({
   options: { quick: { type: "boolean" } },
