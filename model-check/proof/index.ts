@@ -5,7 +5,15 @@
  * @module touchstone/proof
  */
 export type { InstanceValues } from "../../src/system/proof-instance.ts"
-export type { ProofDefinition, ProofLanguage, ProofSystem, ProofView, Statement, Unknowns, ViewOf } from "../../src/system/proof-language.ts"
+export type {
+  ProofDefinition,
+  ProofLanguage,
+  ProofSystem,
+  ProofView,
+  Statement,
+  Unknowns,
+  ViewOf,
+} from "../../src/system/proof-language.ts"
 export { type Proof, proof, type ProofSummary } from "../../src/system/proof.ts"
 export type { ProveOptions } from "./options.ts"
 export { ProofFailed, prove, SolverMissing } from "./prove.ts"

@@ -50,7 +50,9 @@ const jobOf = (proofs: ReadonlyArray<Proof>, options: ProveOptions, loader: stri
     if (!isProof(proof)) throw new Error("prove was not given a proof; make one with proof({ name, module }, …)")
     const { module, name } = proof
     if (typeof module === "string" && module.startsWith("file:")) return { name, module: module.replace(/[?#].*/, "") }
-    throw new Error(`the module of the proof ${name} is ${module}; give import.meta.url, in a file that is an ES module`)
+    throw new Error(
+      `the module of the proof ${name} is ${module}; give import.meta.url, in a file that is an ES module`,
+    )
   }),
 })
 
@@ -76,7 +78,8 @@ export const proveAll = Effect.fnUntraced(function*(
     (worker) =>
       Effect.callback<ReadonlyArray<ProofResult>, ProofFailed>((resume) => {
         const results: Array<ProofResult> = []
-        const fail = (reason: string): void => resume(Effect.fail(new ProofFailed({ reason: `${proofs[results.length]?.name}: ${reason}` })))
+        const fail = (reason: string): void =>
+          resume(Effect.fail(new ProofFailed({ reason: `${proofs[results.length]?.name}: ${reason}` })))
         worker.on("error", (error) => fail(error instanceof Error ? error.message : String(error)))
         worker.on("exit", (status) => fail(`the prover ended with status ${status} before it had a verdict`))
         worker.on("message", (report: Report) => {
@@ -108,5 +111,8 @@ export const proveAll = Effect.fnUntraced(function*(
  *
  * @category Proving
  */
-export const prove = (proof: Proof, options: ProveOptions = {}): Effect.Effect<ProofResult, SolverMissing | ProofFailed> =>
+export const prove = (
+  proof: Proof,
+  options: ProveOptions = {},
+): Effect.Effect<ProofResult, SolverMissing | ProofFailed> =>
   Effect.map(proveAll([proof], options), ([result]) => result!)

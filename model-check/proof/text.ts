@@ -57,7 +57,8 @@ const stepText = ({ event, from, lost, process }: Occurrence): string => {
   }
 }
 
-const instanceText = (values: Counterexample["values"]): string => isSameValue(values, {}) ? "" : ` (${showArguments(values)})`
+const instanceText = (values: Counterexample["values"]): string =>
+  isSameValue(values, {}) ? "" : ` (${showArguments(values)})`
 
 const reachabilityLines = (statement: string, { states, trace, values, verdict }: Reachability): Lines => {
   if (trace !== undefined) {
@@ -68,13 +69,25 @@ const reachabilityLines = (statement: string, { states, trace, values, verdict }
     ]
   }
   const explored = `${verdict === "holds" ? "all" : "the first"} ${states.toLocaleString("en-US")} states`
-  return paragraph(`The model checker finds no violation in ${explored}${instanceText(values)}. If the state above is unreachable, add a lemma that excludes it.`)
+  return paragraph(
+    `The model checker finds no violation in ${explored}${
+      instanceText(values)
+    }. If the state above is unreachable, add a lemma that excludes it.`,
+  )
 }
 
-const counterexampleLines = ({ after, before, failure, handler, reachability, statement, step, values }: Counterexample): Lines => {
-  const where = handler === undefined ? (before === undefined ? "in the initial state" : "for a step that changes nothing") : `after "${handler}"`
+const counterexampleLines = (
+  { after, before, failure, handler, reachability, statement, step, values }: Counterexample,
+): Lines => {
+  const where = handler === undefined
+    ? (before === undefined ? "in the initial state" : "for a step that changes nothing")
+    : `after "${handler}"`
   return [
-    ...paragraph(`not-inductive: ${failure === undefined ? `${statement} is false ${where}` : `"${handler}" fails: ${failure.reason}`}`),
+    ...paragraph(
+      `not-inductive: ${
+        failure === undefined ? `${statement} is false ${where}` : `"${handler}" fails: ${failure.reason}`
+      }`,
+    ),
     ...indented([
       ...sourceLines(failure?.source),
       ...before === undefined
@@ -92,7 +105,9 @@ const verdictLines = (result: ProofResult): Lines => {
     case "proved": {
       const lemmas = result.statements.filter(({ kind }) => kind === "lemma").map(({ name }) => name)
       return [
-        ...result.statements.filter(({ kind }) => kind !== "lemma").map(({ description, name }) => `proved  ${name}: ${description}`),
+        ...result.statements.filter(({ kind }) => kind !== "lemma").map(({ description, name }) =>
+          `proved  ${name}: ${description}`
+        ),
         ...lemmas.length === 0 ? [] : paragraph(`Lemmas: ${lemmas.join(", ")}.`),
         ...paragraph(result.scope),
         ...paragraph(`Trusted: ${result.trusted}`),
@@ -104,7 +119,9 @@ const verdictLines = (result: ProofResult): Lines => {
     case "unknown":
       return [
         "unknown: the solver found neither a proof nor a counterexample for",
-        ...indented(result.open.map(({ handler = "the start", statement = "no failure" }) => `${statement} after "${handler}"`)),
+        ...indented(
+          result.open.map(({ handler = "the start", statement = "no failure" }) => `${statement} after "${handler}"`),
+        ),
         "Raise the effort, try another seed, or split the lemma into simpler ones.",
       ]
     case "refused":

@@ -91,7 +91,9 @@ const labelsOf = (diagram: SpaceTime): ReadonlyArray<Label> => {
     const [start, end] = wayOf(diagram, message) as [Point, Point]
     const text = cut(label, 24)
     const near = labels.filter(({ at }) => at[1] > start[1] - 1 && at[1] < end[1] + 1)
-    const free = LABEL_PLACES.map((part): Label => ({ text, at: between(start, end, part) }))
+    // The middle of an arrow that spans an even number of lanes lies on another lane.
+    const places = from !== to && (to - from) % 2 === 0 ? [0.3, ...LABEL_PLACES] : LABEL_PLACES
+    const free = places.map((part): Label => ({ text, at: between(start, end, part) }))
       .find((candidate) => !near.some((other) => overlaps(candidate, other)))
     if (free === undefined) continue
     labelled.add(side)

@@ -21,7 +21,11 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
   const participants = any.names("p", "participants")
   const { decision, vote } = decisionGhosts(participants)
   const { always, lemma, step } = any.system({
-    processes: presumedAbortProcesses(participants, any.integer("maxDecisionRequests", 0), any.integer("maxAnnouncements", 0)),
+    processes: presumedAbortProcesses(
+      participants,
+      any.integer("maxDecisionRequests", 0),
+      any.integer("maxAnnouncements", 0),
+    ),
     ghosts: { decision, vote },
   })
   type View = ViewOf<typeof always>
@@ -30,12 +34,15 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
   const hasCommitted = (s: View) => s.state("coordinator").commitRecord !== null
   const isVoting = (s: View) => s.state("coordinator").phase === "voting"
   const someoneCommitted = (s: View) => participants.some((p) => s.ghost(p, "decision") === "committed")
-  const yesVoters = (s: View, test: (p: Participant) => boolean) => participants.every((p) => s.ghost(p, "vote") !== "yes" || test(p))
+  const yesVoters = (s: View, test: (p: Participant) => boolean) =>
+    participants.every((p) => s.ghost(p, "vote") !== "yes" || test(p))
 
   return {
     agreement: always(
       "No two participants decide differently; one that only reads does not count.",
-      (s) => !someoneCommitted(s) || participants.every((p) => s.ghost(p, "decision") !== "aborted" || s.ghost(p, "vote") === "readOnly"),
+      (s) =>
+        !someoneCommitted(s) ||
+        participants.every((p) => s.ghost(p, "decision") !== "aborted" || s.ghost(p, "vote") === "readOnly"),
     ),
     validity: always(
       "A participant commits only if all have voted yes, or only read.",
@@ -43,14 +50,20 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
     ),
     stability: step(
       "A decision never changes.",
-      (s, t) => participants.every((p) => s.ghost(p, "decision") === "none" || t.ghost(p, "decision") === s.ghost(p, "decision")),
+      (s, t) =>
+        participants.every((p) =>
+          s.ghost(p, "decision") === "none" || t.ghost(p, "decision") === s.ghost(p, "decision")
+        ),
     ),
-    recordsAreTrue: lemma("A participant's records agree with its vote and its decision.", (s) =>
-      participants.every((p) =>
-        s.state(p).prepareRecord === (s.ghost(p, "vote") === "yes") &&
-        s.state(p).commitRecord === (s.ghost(p, "decision") === "committed") &&
-        (!s.state(p).abortRecord || s.ghost(p, "decision") === "aborted")
-      )),
+    recordsAreTrue: lemma(
+      "A participant's records agree with its vote and its decision.",
+      (s) =>
+        participants.every((p) =>
+          s.state(p).prepareRecord === (s.ghost(p, "vote") === "yes") &&
+          s.state(p).commitRecord === (s.ghost(p, "decision") === "committed") &&
+          (!s.state(p).abortRecord || s.ghost(p, "decision") === "aborted")
+        ),
+    ),
     phasesFollowRecords: lemma("A participant's phase agrees with its records.", (s) =>
       participants.every((p) => {
         const { abortRecord, commitRecord, phase, prepareRecord } = s.state(p)
@@ -58,11 +71,15 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
         if (phase === "forgotten") return !prepareRecord || commitRecord || abortRecord
         return s.ghost(p, "vote") === "none" && s.ghost(p, "decision") === "none"
       })),
-    votesAreCast: lemma("A vote that was sent or counted was cast.", (s) =>
-      participants.every((p) =>
-        (s.ghost(p, "vote") === "yes" || (s.sent("Yes", { from: p }).length === 0 && !s.state("coordinator").prepared.includes(p))) &&
-        (s.ghost(p, "vote") === "readOnly" || s.sent("ReadOnly", { from: p }).length === 0)
-      )),
+    votesAreCast: lemma(
+      "A vote that was sent or counted was cast.",
+      (s) =>
+        participants.every((p) =>
+          (s.ghost(p, "vote") === "yes" ||
+            (s.sent("Yes", { from: p }).length === 0 && !s.state("coordinator").prepared.includes(p))) &&
+          (s.ghost(p, "vote") === "readOnly" || s.sent("ReadOnly", { from: p }).length === 0)
+        ),
+    ),
     votingIsUndecided: lemma(
       "During the vote no abort has been sent, no yes-voter has aborted, and each participant is awaited or counted.",
       (s) => {
@@ -72,15 +89,23 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
           participants.every((p) => awaited.includes(p) || prepared.includes(p) || s.ghost(p, "vote") === "readOnly"))
       },
     ),
-    commitHasCause: lemma("The second phase begins only with the coordinator's commit record.", (s) =>
-      hasCommitted(s) || (s.state("coordinator").phase !== "committing" && !s.state("coordinator").endRecord &&
-        s.sent("Commit").length === 0 && s.sent("Ack").length === 0 && !someoneCommitted(s) &&
-        (isVoting(s) || participants.every((p) => !s.armed("coordinator", p))))),
-    recordListsYesVoters: lemma("The commit record lists every participant that did not only read, and each has voted yes.", (s) => {
-      const { commitRecord } = s.state("coordinator")
-      return commitRecord === null ||
-        participants.every((p) => s.ghost(p, "vote") === "readOnly" || (s.ghost(p, "vote") === "yes" && commitRecord.includes(p)))
-    }),
+    commitHasCause: lemma(
+      "The second phase begins only with the coordinator's commit record.",
+      (s) =>
+        hasCommitted(s) || (s.state("coordinator").phase !== "committing" && !s.state("coordinator").endRecord &&
+          s.sent("Commit").length === 0 && s.sent("Ack").length === 0 && !someoneCommitted(s) &&
+          (isVoting(s) || participants.every((p) => !s.armed("coordinator", p)))),
+    ),
+    recordListsYesVoters: lemma(
+      "The commit record lists every participant that did not only read, and each has voted yes.",
+      (s) => {
+        const { commitRecord } = s.state("coordinator")
+        return commitRecord === null ||
+          participants.every((p) =>
+            s.ghost(p, "vote") === "readOnly" || (s.ghost(p, "vote") === "yes" && commitRecord.includes(p))
+          )
+      },
+    ),
     forgetsOnlyCommitted: lemma(
       "After the commit record, a yes-voter without its own record is still awaited, and was never told to abort.",
       (s) => {

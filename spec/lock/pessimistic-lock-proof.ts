@@ -30,7 +30,13 @@ export const pessimisticLockProof: Proof = proof({ name: "lock/pessimistic-lock"
     },
   })
   return {
-    onlyTheOwnerReleases: always("No message of another client frees the lock.", (s) => !s.ghost("server", "foreignRelease")),
-    extensionsKeepTheOwner: always("An extension neither revives the lock nor takes it from another client.", (s) => !s.ghost("server", "revived")),
+    onlyTheOwnerReleases: always(
+      "No message of another client frees the lock.",
+      (s) => !s.ghost("server", "foreignRelease"),
+    ),
+    extensionsKeepTheOwner: always(
+      "An extension neither revives the lock nor takes it from another client.",
+      (s) => !s.ghost("server", "revived"),
+    ),
   }
 })

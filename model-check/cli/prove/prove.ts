@@ -15,13 +15,17 @@ export const proveCommand = Command.make(
     ),
     json: Flag.Boolean("json").pipe(Flag.withDescription("Print the results as JSON"), Flag.withDefault(false)),
     seed: Flag.Int("seed").pipe(Flag.withDescription("The solver's random seed (default: 0)"), Flag.withDefault(0)),
-    effort: Flag.Finite("effort").pipe(Flag.withDescription("A factor on the solver's limits on work (default: 1)"), Flag.withDefault(1)),
+    effort: Flag.Finite("effort").pipe(
+      Flag.withDescription("A factor on the solver's limits on work (default: 1)"),
+      Flag.withDefault(1),
+    ),
     maxStates: Flag.Int("max-states").pipe(
       Flag.withDescription("How many states to explore in search of a real violation (default: 10000)"),
       Flag.withDefault(10_000),
     ),
   },
-  (flags) => Effect.promise(() => import("./proving.ts")).pipe(Effect.flatMap(({ proveTargets }) => proveTargets(flags))),
+  (flags) =>
+    Effect.promise(() => import("./proving.ts")).pipe(Effect.flatMap(({ proveTargets }) => proveTargets(flags))),
 ).pipe(
   Command.withDescription("Proves safety for any number of processes, with an SMT solver"),
   Command.withExamples([

@@ -26,7 +26,9 @@ const LOADER = new URL(`../load/module-loader${extname(new URL(import.meta.url).
 const shipped = Effect.promise(async () => (await import("../../suites/proofs.ts")).proofs)
 
 const proofsOfFile = Effect.fnUntraced(function*(path: string) {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return yield* new Refused(`${path}: there is no such file`)
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
+    return yield* new Refused(`${path}: there is no such file`)
+  }
   const module = yield* Effect.tryPromise({
     try: () => loadModule(pathToFileURL(resolve(path))),
     catch: (error) => new Refused(`${path}: it cannot be loaded: ${reasonOf(error)}`),
@@ -39,7 +41,9 @@ const proofsOfSuite = Effect.fnUntraced(function*(target: string) {
   const all = yield* shipped
   const found = all.filter(({ name }) => name === target || name.slice(name.indexOf("/") + 1) === target)
   if (found.length > 0) return found
-  return yield* new Refused(`there is no proof named ${target}; expected a file, or one of: ${all.map(({ name }) => name).join(", ")}`)
+  return yield* new Refused(
+    `there is no proof named ${target}; expected a file, or one of: ${all.map(({ name }) => name).join(", ")}`,
+  )
 })
 
 /** Proves the targets and prints the results. The exit status is 0 only if all are proved. */
@@ -54,6 +58,8 @@ export const proveTargets = Effect.fnUntraced(function*(
     onResult: (result) => json || console.log(`${proofText(result)}\n`),
   }).pipe(Effect.mapError(({ message }) => new Refused(message)))
   const proved = results.filter(({ verdict }) => verdict === "proved").length
-  console.log(json ? JSON.stringify({ format: FORMAT, proofs: results }, null, 2) : `${proved} of ${results.length} proved`)
+  console.log(
+    json ? JSON.stringify({ format: FORMAT, proofs: results }, null, 2) : `${proved} of ${results.length} proved`,
+  )
   if (proved < results.length) process.exitCode = ExitStatus.notAsExpected
 })
