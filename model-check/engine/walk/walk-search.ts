@@ -239,7 +239,7 @@ export class WalkSearch implements Search {
       parameters,
       trace,
       ...(fairness !== undefined && { fairness }),
-      replay: this.#walkers.current.numbers(course),
+      replay: this.#walkers.current.replayOf(course, false),
     })
   }
 
