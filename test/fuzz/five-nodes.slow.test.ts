@@ -21,14 +21,12 @@ describe("with five nodes, the fuzzer finds", () => {
     // By name, so that a new configuration does not change the rest of the sample.
     const sample = bugs.filter(({ name }) => hashOf("sample", name) % 20 === 0)
     expect(sample.length).toBeGreaterThan(10)
-    const names = missed(sample, 200)
-    expect(names.length, names.join(", ")).toBeLessThanOrEqual(sample.length / 2)
+    expect(missed(sample, 200)).toSatisfy((names: ReadonlyArray<string>) => names.length <= sample.length / 2)
   }, 600_000)
 
   // A bug that cannot occur at this size counts as missed, so the true share is at least as high.
   it.each(all ? [10_000] : [])("90 %% of the seeded bugs within %d walks each", { timeout: 4 * 3_600_000 }, (walks) => {
-    const names = missed(bugs, walks)
-    expect(names.length, names.join(", ")).toBeLessThanOrEqual(bugs.length / 10)
+    expect(missed(bugs, walks)).toSatisfy((names: ReadonlyArray<string>) => names.length <= bugs.length / 10)
   })
 })
 

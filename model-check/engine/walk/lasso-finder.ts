@@ -119,7 +119,10 @@ export class LassoFinder {
       if (!isRepeated && !this.#isIdle(junction)) return
       const missed = goals.filter(({ holds }) => !holds(junction))
       if (missed.length === 0 || this.#isBounded(junction)) return
-      for (const goal of missed) ends.get(goal)?.push(at) ?? ends.set(goal, [at])
+      for (const goal of missed) {
+        if (ends.has(goal)) ends.get(goal)!.push(at)
+        else ends.set(goal, [at])
+      }
     })
     const course = this.#walker.went
     const candidates = this.#candidates(course, ends)

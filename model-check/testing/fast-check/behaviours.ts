@@ -126,7 +126,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     return value
   }
 
-  canShrinkWithoutContext(_: unknown): _ is FuzzedBehaviour {
+  canShrinkWithoutContext(_value: unknown): _value is FuzzedBehaviour {
     return false
   }
 
