@@ -111,6 +111,7 @@ describe("bundled for a browser", () => {
       "touchstone/experiment",
       "touchstone/simulation",
       "touchstone/cluster",
+      "touchstone/proof",
     ])
     const open = [...doors.keys()].filter((door) => !ofNode.has(door))
     const script = await bundle(open.map((door, index) => `export * as door${index} from "${door}"`).join("\n"))
