@@ -165,6 +165,13 @@ module.exports = {
       to: { path: "(^|/)effect(/|$)" },
     },
     {
+      name: "fast-check-is-optional",
+      comment: "only its own entry point may load it statically; the simulation loads it on demand",
+      severity: "error",
+      from: { path: "^(src|spec|model-check)/", pathNot: "^model-check/testing/fast-check/" },
+      to: { path: "(^|/)fast-check(/|$)", dependencyTypesNot: ["dynamic-import", "type-only"] },
+    },
+    {
       name: "no-cycles",
       comment: "nor by types: of two files, one can be read first",
       severity: "error",
