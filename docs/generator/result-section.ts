@@ -35,7 +35,7 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
     const states = outcome?.report.distinct ?? expected.distinct
     return [[
       `${scenarioOf(subject, name)}${outcome === undefined ? "" : complaint(outcome)}`,
-      code(name),
+      `${code(name)}${expected.search === undefined ? "" : " (symbolic search)"}`,
       escaped(showConstants(constants)),
       `${states === undefined ? "" : count(states)}${outcome === undefined ? "†" : ""}`,
     ]]

@@ -218,7 +218,7 @@ const audited = Effect.fnUntraced(function*(model: Model<any>, { generated }: Re
 const exploredAgain = (options: CheckOptions) => {
   const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
   // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
-  const how: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs" } : same
+  const how: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs", expectedStates: 0 } : same
   return (model: Model<any>, limits: CheckOptions): Effect.Effect<Report> =>
     Effect.catch(explored(model, { ...how, ...limits }, false), ({ report }) => Effect.succeed(report))
 }

@@ -82,7 +82,7 @@ export const DIAGRAM_TABLE = 1 << 10
 /** The maximum number of entries in a cache of operations on diagrams. */
 export const LARGEST_CACHE = 1 << 23
 /** Garbage is collected above this many nodes, or earlier if memory is short. */
-export const COLLECT_AFTER = 1 << 21
+export const COLLECT_AFTER = 1 << 22
 /** The steps of an operation on diagrams between two points at which it can pause. */
 export const DIAGRAM_WORK = 1 << 12
 /** The walks before a round of symbolic search end after this many steps without a new path. */

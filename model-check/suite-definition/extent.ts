@@ -40,8 +40,8 @@ export interface Extent {
  * import { extentOf, suites } from "touchstone/model-check"
  *
  * const { largest } = extentOf(suites.find(({ name }) => name === "commit/two-phase-commit")!)
- * largest?.name // => "impatient-3"
- * largest?.distinct // => 1576277
+ * largest?.name // => "participant-stops-10"
+ * largest?.distinct // => 203841814378
  * ```
  */
 export const extentOf = (

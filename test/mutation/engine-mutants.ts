@@ -11,6 +11,7 @@ import { checkpointMutants } from "./checkpoint-mutants.ts"
 import { clusterMutants } from "./cluster-mutants.ts"
 import { kernelMutants } from "./kernel-mutants.ts"
 import { livenessMutants } from "./liveness-mutants.ts"
+import { symbolicMutants } from "./symbolic-mutants.ts"
 import { symmetryMutants } from "./symmetry-mutants.ts"
 import { threadMutants } from "./thread-mutants.ts"
 
@@ -33,6 +34,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   ...checkpointMutants,
   ...clusterMutants,
   ...symmetryMutants,
+  ...symbolicMutants,
   {
     name: "layout: fields that widen are not moved",
     file: "state/layout.ts",

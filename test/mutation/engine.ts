@@ -26,6 +26,8 @@ const CLUSTER = ["cluster/cluster-search"]
 const KERNEL = ["kernel/kernel"]
 /** The tests that are asked about names that are alike: random models come first. */
 const SYMMETRY = ["reduce/orbits", "reduce/random-symmetry", "reduce/symmetry", "small-thresholds"]
+/** The tests of symbolic search. */
+const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", "symbolic/random-models"]
 /** The tests that are asked about all else, most of which try random models: those that notice most come first. */
 const TESTS = [
   "small-thresholds",
@@ -72,6 +74,7 @@ const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string
     cluster: CLUSTER,
     symmetry: SYMMETRY,
     kernel: KERNEL,
+    symbolic: SYMBOLIC,
   }[subject as string] ?? TESTS
   for (const name of tests) {
     const said = await checker.ask({ _tag: "Test", tests: [`test/model-check/engine/${name}.test.ts`], change })

@@ -187,6 +187,8 @@ export class Examiner {
       const { mappings, property } = refinement
       // Once the mapping is complete for the set, a step that writes nothing that it reads is an abstract stutter.
       yield* this.#run(set, mappings.map((question) => this.#complete(question, property)))
+      // An abandoned tree has forgotten what it reads.
+      if (mappings.some(({ direct }) => direct)) this.#abandon(property)
       const isVisible = (field: number): boolean => mappings.some(({ tree }) => trees.reads(tree).has(2 * field))
       yield* this.#run(set, writing(isVisible).map((instance) => this.#refinementCheck(refinement, instance)))
     }

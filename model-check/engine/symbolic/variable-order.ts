@@ -3,7 +3,8 @@
  * *FORCE: A Fast and Easy-To-Implement Variable-Ordering Heuristic* (GLSVLSI 2003).
  *
  * A diagram stays small if fields that change together are close. FORCE repeatedly moves each field to the mean centre of
- * the instances that use it. It finds only a local optimum, so it starts from several orders.
+ * the instances that use it. It finds only a local optimum, so it starts from several orders. Short spans
+ * do not guarantee narrow diagrams, so its results compete, by estimated width, with an order that groups fields by process.
  *
  * @module
  */
@@ -98,6 +99,39 @@ const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { sp
   return { span, top }
 }
 
+/**
+ * Estimates how wide diagrams get under an order. Across a cut between two levels, a diagram must remember either the fields
+ * below that interact with fields above, or those above that interact with fields below, whichever are fewer. Two fields
+ * interact if an instance writes one and uses the other.
+ */
+const widthOf = ({ instances, questions: { trees } }: Transitions, order: ReadonlyArray<number>): number => {
+  const positions = inverse(order)
+  /** Per position: the lowest and the highest position with which it interacts. */
+  const [lowest, highest] = [[...order.keys()], [...order.keys()]]
+  const connect = (some: ReadonlyArray<number>, others: ReadonlyArray<number>): void => {
+    const low = others.reduce((least, other) => Math.min(least, other), Infinity)
+    const high = others.reduce((most, other) => Math.max(most, other), 0)
+    for (const one of some) [lowest[one], highest[one]] = [Math.min(lowest[one], low), Math.max(highest[one], high)]
+  }
+  for (const { question, writes } of instances) {
+    const written = Array.from(writes, (field) => positions[field])
+    const used = [...written, ...trees.reads(question.tree).values().map((read) => positions[read >> 1])]
+    connect(written, used)
+    connect(used, written)
+  }
+  /** Per cut, which lies above the position of the same number: the change in the number of fields on each side. */
+  const [below, above] = [new Int32Array(order.length), new Int32Array(order.length)]
+  for (const position of order.keys()) {
+    below[position]++
+    below[highest[position]]--
+    above[lowest[position]]++
+    above[position]--
+  }
+  let [width, fromBelow, fromAbove] = [0, 0, 0]
+  for (const cut of order.keys()) width += Math.min(fromBelow += below[cut], fromAbove += above[cut]) ** 2
+  return width
+}
+
 /** The order with the least span that FORCE reaches from a start. */
 const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): ReadonlyArray<number> => {
   const degrees = degreesOf(edges, start.length)
@@ -150,8 +184,9 @@ const byOwner = (layout: Layout): ReadonlyArray<number> => {
 export const variableOrder = (transitions: Transitions): ReadonlyArray<number> => {
   const { layout } = transitions
   const edges = edgesOf(transitions)
-  const [best] = [byOwner(layout), [...layout.slotOf.keys()]].map((start) => force(edges, start))
-    .toSorted((one, other) => measure(edges, one).span - measure(edges, other).span)
+  const owned = byOwner(layout)
+  const [{ order: best }] = [owned, force(edges, owned), force(edges, [...layout.slotOf.keys()])]
+    .map((order) => ({ order, width: widthOf(transitions, order) })).toSorted((one, other) => one.width - other.width)
   // Saturation is fastest if most steps are local to low levels.
   const reversed = best.toReversed()
   return measure(edges, reversed).top < measure(edges, best).top ? reversed : best

@@ -11,8 +11,8 @@ import { blocksOnlyIfUncertain, everybodyIsTold, mayBlock } from "../../../spec/
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { andThen, type Budget, type Faults, fifo, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { covering, fuzzed, holds, type Suite, suite, symbolic, violated } from "../../suite-definition/suite.ts"
+import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
@@ -180,6 +180,8 @@ export const twoPhaseCommitSuite: Suite = suite({
     ),
     holds("participant-stops-2", two, participantStops, 178, 360, 10),
     holds("participant-stops-3", three, participantStops, 2144, 6535, 14),
+    // `truthful` reads the decisions of all participants in one call, which is too much for symbolic search.
+    symbolic("participant-stops-10", { participants: 10 }, omitting(participantStops, "truthful"), 203841814378),
     holds("coordinator-stops-2", two, coordinatorStops, 319, 645, 14),
     holds("coordinator-stops-3", three, coordinatorStops, 10638, 33069, 23),
     holds("uncertain-2", two, uncertain, 260, 459, 13),

@@ -107,6 +107,7 @@ export const twoPhaseCommitPage: ProtocolPage = {
     "all-recover-3": { fails: "Unbounded crashes; lost, delayed and duplicated messages" },
     "participant-stops-2": { fails: "A participant crashes permanently" },
     "participant-stops-3": { fails: "A participant crashes permanently" },
+    "participant-stops-10": { fails: "A participant crashes permanently; all properties except `truthful`" },
     "coordinator-stops-2": { fails: "The coordinator crashes permanently" },
     "coordinator-stops-3": { fails: "The coordinator crashes permanently" },
     "uncertain-2": { fails: "The coordinator crashes permanently; early requests stay pending" },

@@ -48,6 +48,7 @@ export const paxosCommitPage: ProtocolPage = {
   configurations: {
     "1-rm": { fails: "One resource manager, three acceptors" },
     "2-rms": { fails: "Two resource managers, three acceptors" },
+    "3-rms": { fails: "Three resource managers, three acceptors" },
     "one-acceptor": { fails: "Three resource managers and one acceptor, which is two-phase commit" },
     "sabotage-votes-ignored": {
       fails: "A new leader ignores the reported votes",

@@ -56,6 +56,7 @@ export const paxosPage: ProtocolPage = {
   configurations: {
     "2-ballots": { fails: "Two ballots; lost, delayed and duplicated messages" },
     "3-ballots": { fails: "Three ballots; lost, delayed and duplicated messages" },
+    "5-acceptors": { fails: "Five acceptors and three ballots; all properties except the refinement" },
     "sabotage-promise-forgotten": {
       fails: "An acceptor forgets its promise",
       story: {

@@ -30,7 +30,7 @@ const finished = <A>(task: Task<A>): A => {
   }
 }
 
-it.each(all ? Array.from({ length: 100 }, (_, index) => index + 1) : [1, 2, 10, 40])(
+it.each(all ? Array.from({ length: 100 }, (_, index) => index + 1) : [1, 2, 30])(
   "counts 6ⁿ + 4ⁿ + 2ⁿ states of TwoPhase for n = %i",
   (rms) => {
     const model = TwoPhase({ rms })

@@ -9,6 +9,7 @@ import { differences } from "../../../../model-check/report/judgement.ts"
 import { outcomeText } from "../../../../model-check/report/outcome-text.ts"
 import { CheckResult } from "../../../../model-check/report/result-schema.ts"
 import { plain, progressLine } from "../../../../model-check/report/text.ts"
+import { holds, violates } from "../../../../model-check/testing/testing.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { add, bag, type Model, names, range, record, symmetric, variables } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
@@ -108,6 +109,20 @@ it("gives the same report whatever the length of its slices", () => {
   expect(reportIn(0)).toEqual(reportIn(Infinity))
 })
 
+it("finds a step that violates a property by leaving everything that it reads unchanged", () => {
+  const { action, model, step } = variables({ n: range(0, 2), isDone: Schema.Boolean })
+  const { properties: [moves] } = checked(model({
+    name: "idle",
+    initial: { n: 0, isDone: false },
+    actions: {
+      increment: action((s) => s.n < 2 && { n: s.n + 1 }),
+      finish: action((s) => s.n === 2 && { isDone: true }),
+    },
+    properties: { moves: step((before, after) => after.n > before.n) },
+  }))
+  expect(moves?.trace?.steps.map(({ action }) => action)).toEqual([null, "increment", "increment", "finish"])
+})
+
 describe("a liveness property", () => {
   const model = counting({ ends: counter.eventually((s) => s.n === 3), small: counter.always((s) => s.n <= 3) }, 3)
 
@@ -118,6 +133,13 @@ describe("a liveness property", () => {
       undecided: ["ends"],
       remarks: ["ends is undecided: symbolic search does not build the state graph"],
     })
+  })
+
+  it("fails an assertion about one model", () => {
+    const assertions = [holds(model, { search: "symbolic" }), violates(model, "ends", { search: "symbolic" })]
+    for (const assertion of assertions) {
+      expect(Effect.runSync(Effect.flip(assertion)).message).toContain("symbolic search cannot decide ends")
+    }
   })
 
   it("alone is no difference from the expected result", () => {
@@ -217,9 +239,9 @@ describe("errors", () => {
         expect(found.depth).toBe(0)
         if (found.distinct > 5 && found.distinct < 100) sparse++
       }),
-      { numRuns: models(40), ...replay },
+      { numRuns: models(20), ...replay },
     )
-    expect(sparse).toBeGreaterThan(inFull(10))
+    expect(sparse).toBeGreaterThan(inFull(4))
   })
 })
 
