@@ -32,17 +32,17 @@ export const withDefaults = (options: ProveOptions): Required<ProveOptions> => {
     "effort",
     "maxStates",
   ])
-  const require = (name: string, value: unknown, isValid: boolean, expected: string): void => {
+  const expect = (name: string, value: unknown, isValid: boolean, expected: string): void => {
     if (!isValid) throw new InvalidDefinition({ reason: `${name} must be ${expected}, but is ${show(value)}` })
   }
-  require("the seed", seed, Number.isInteger(seed) && seed >= 0 && seed <= 1e9, "an integer from 0 to 1000000000")
+  expect("the seed", seed, Number.isInteger(seed) && seed >= 0 && seed <= 1e9, "an integer from 0 to 1000000000")
   // Z3 takes a limit of 32 bits, and reads 0 as no limit.
-  require(
+  expect(
     "the effort",
     effort,
     typeof effort === "number" && effort >= 0.001 && effort <= 100,
     "a number from 0.001 to 100",
   )
-  require("maxStates", maxStates, Number.isInteger(maxStates) && maxStates >= 1, "a positive integer")
+  expect("maxStates", maxStates, Number.isInteger(maxStates) && maxStates >= 1, "a positive integer")
   return { effort, maxStates, seed }
 }
