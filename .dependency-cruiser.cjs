@@ -112,9 +112,15 @@ module.exports = {
       "the judge of histories is loaded alone",
     ),
     only(
+      "proofs-know-the-engine-and-the-languages",
+      "^model-check/proof/",
+      "^(src/(model|history|system)|model-check/(engine|check|report|proof))/",
+      "the prover knows no protocol and no command",
+    ),
+    only(
       "tests-drive-systems",
       "^model-check/testing/",
-      "^(src/(model|history|system)|model-check/(engine|report|oracle|testing))/|^model-check/(check|suite-definition)/",
+      "^(src/(model|history|system)|model-check/(engine|report|oracle|proof|testing))/|^model-check/(check|suite-definition)/",
       "what is called from tests knows no protocol and no command",
     ),
     only(

@@ -16,6 +16,7 @@ import {
 } from "../oracle/histories/assertion.ts"
 import { isJudgedObject } from "../oracle/histories/consistency.ts"
 import type { JudgedObject } from "../oracle/index.ts"
+import type { Proof, ProveOptions } from "../proof/index.ts"
 import { judgeSimulation, type SimulationAssertionOptions } from "./simulation/assertion.ts"
 import type { Scenario } from "./simulation/scenario.ts"
 import { holds, type HoldsOptions, type NotAsExpected, violates, type ViolatesOptions } from "./testing.ts"
@@ -112,10 +113,25 @@ export interface SimulationMatchers {
   readonly toHoldInSimulation: (options?: SimulationAssertionOptions) => Promise<void>
 }
 
+/**
+ * The matcher for a proof of `touchstone/proof`. It must be awaited.
+ *
+ * @category Matchers
+ */
+export interface ProofMatchers {
+  /**
+   * Asserts that {@link touchstone/proof!prove | prove} gives the verdict `proved`. Otherwise the message is its report.
+   *
+   * @example
+   * `await expect(lockProof).toBeProved()`
+   */
+  readonly toBeProved: (options?: ProveOptions) => Promise<void>
+}
+
 declare module "vitest" {
   // oxlint-disable-next-line no-unused-vars -- the parameters must be those of the interface that is extended
   interface Matchers<R extends void | Promise<void>, T>
-    extends ModelMatchers, HistoryMatchers, TraceMatchers, SimulationMatchers
+    extends ModelMatchers, HistoryMatchers, TraceMatchers, SimulationMatchers, ProofMatchers
   {}
 }
 
@@ -168,6 +184,13 @@ expect.extend({
     }
     const { failure } = await judgeSimulation(received as Scenario, options)
     return { pass: failure === undefined, message: () => failure ?? "" }
+  },
+  async toBeProved(received: unknown, options?: ProveOptions) {
+    // A refusal, or the solver's limit, would satisfy it.
+    if (this.isNot) throw new Error("toBeProved cannot be negated; expect the verdict of prove(proof) instead")
+    const { proofText, prove } = await import("../proof/index.ts")
+    const result = await Effect.runPromise(prove(received as Proof, options))
+    return { pass: result.verdict === "proved", message: () => proofText(result) }
   },
   toViolate(received: unknown, property: string, options?: ViolatesOptions) {
     return result(this.isNot, "toHold()", received, (model) => violates(model, property, options))

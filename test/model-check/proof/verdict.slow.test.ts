@@ -2,6 +2,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { proof, type ProofResult, proofText, prove, type ProveOptions } from "../../../model-check/proof/index.ts"
 import { SolverError } from "../../../model-check/proof/solving/solver.ts"
+import "../../../model-check/testing/vitest.ts"
 import { check } from "../../../model-check/touchstone.ts"
 import { optimisticLockProof } from "../../../spec/lock/optimistic-lock-proof.ts"
 import { fencedLeaseProcesses } from "../../../src/lock/fenced-lease.ts"
@@ -177,6 +178,12 @@ describe("the solver", () => {
 })
 
 describe("prove", () => {
+  it("runs in a worker, and the matcher fails with the report", async () => {
+    const [wrong] = await proofsOf(single(counter, "initial: { n: 0 }", "s.n > 0"))
+    await expect(expect(wrong).toBeProved()).rejects.toThrow("not-inductive: claim is false in the initial state")
+    await expect(expect(wrong).not.toBeProved()).rejects.toThrow("cannot be negated")
+  })
+
   it.each([
     [optimisticLockProof, { effort: 0 }, "the effort must be a number from 0.001 to 100, but is 0"],
     [optimisticLockProof, { sead: 1 } as ProveOptions, "sead"],
