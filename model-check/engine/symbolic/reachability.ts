@@ -254,7 +254,7 @@ export class Reachability {
   }
 
   /**
-   * Searches breadth-first, and stops after the same level as the explicit search.
+   * Searches breadth-first, and stops after the first level that has a violation.
    *
    * @param onlyTraces - set if the actions are complete and the counts are known. The search then ends as soon as every
    *   property that is not skipped has its trace.

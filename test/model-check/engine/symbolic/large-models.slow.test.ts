@@ -84,11 +84,9 @@ describe.each(all ? suites : suites.filter(({ name }) => name === "tla/peterson"
         }
         const search = new ExplicitSearch(withoutLiveness(model), { symmetry: false })
         while (!search.run(Infinity));
-        expect([name, verdicts(found, undecided), counts(found)]).toEqual([
-          name,
-          verdicts(search.report(), undecided),
-          counts(search.report()),
-        ])
+        // After a violation, explicit search may have expanded part of one more level.
+        const summary = (report: Report) => [name, verdicts(report, undecided), report.stopped ?? counts(report)]
+        expect(summary(found)).toEqual(summary(search.report()))
       }
       console.log(`${compared} of ${configurations.length} configurations compared`)
       expect(compared).toBeGreaterThanOrEqual(all ? 0 : 1)
