@@ -10,6 +10,7 @@ const only = (name, from, allowed, comment) => ({
 /** The layers of the engine, lowest first. Folders in one layer do not import each other; the loose files are below all. */
 const LAYERS = [["state"], ["ask"], ["step"], ["reduce"], ["check"], ["liveness", "kernel"], ["explore"], [
   "walk",
+  "symbolic",
   "threads",
 ], ["cluster"]]
 
