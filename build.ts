@@ -1,8 +1,8 @@
 /**
  * `npm run build`: compiles the package into `dist`.
  *
- * Every module ships as JavaScript. Its declaration, declaration map and source ship only if the types of an entry
- * point reach it: editors open no others, and each small file takes a block on the user's disk.
+ * Every module ships as JavaScript. Its declaration and source ship only if the types of an entry point reach it:
+ * editors open no others. Each small file takes a block on the user's disk, so declaration maps are inlined.
  *
  * @module
  */
@@ -39,6 +39,12 @@ const reached = new Set(
 )
 // Iteration includes the elements that it adds.
 for (const declaration of reached) for (const imported of importsOf(declaration)) reached.add(imported)
+
+for (const declaration of reached) {
+  const map = `data:application/json;charset=utf-8;base64,${readFileSync(`${declaration}.map`, "base64")}`
+  writeFileSync(declaration, readFileSync(declaration, "utf8").replace(/(?<=\/\/# sourceMappingURL=).*$/, map))
+  rmSync(`${declaration}.map`)
+}
 
 for (const folder of ["src", "spec", "model-check"]) {
   const sources = globSync("**/*.ts", { cwd: folder }).map((path) => path.replaceAll(sep, "/")).toSorted()

@@ -106,16 +106,14 @@ describe("the packed package", () => {
       !/^(LICENSE|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json|docs\/[\w-]+\.(md|schema\.json))$/.test(
         file,
       ) &&
-      !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js|d\.ts\.map)$/.test(file)
+      !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js)$/.test(file)
     )
     expect(superfluous).toEqual([])
     const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file))
     const made = (extension: string) => sources.map((source) => `dist/${source.replace(/\.ts$/, extension)}`)
     expect(sources).toContain("src/commit/two-phase-commit.ts")
     expect(files).toEqual(expect.arrayContaining(made(".js")))
-    for (const extension of [".d.ts", ".d.ts.map"]) {
-      expect(files.filter((file) => file.endsWith(extension)).toSorted()).toEqual(made(extension).toSorted())
-    }
+    expect(files.filter((file) => file.endsWith(".d.ts")).toSorted()).toEqual(made(".d.ts").toSorted())
     expect(files.filter((file) => /\.test\.|(^|\/)(test|fixtures?)\//.test(file))).toEqual([])
   })
 
@@ -133,6 +131,27 @@ describe("the packed package", () => {
         .filter((imported) => !files.includes(imported))
     )
     expect(missing).toEqual([])
+  })
+
+  it("leads an editor from a declaration to its source", () => {
+    const pathOf = (file: string) => join(folder, "node_modules/touchstone", file)
+    const declaration = pathOf("dist/src/commit/two-phase-commit.d.ts")
+    const service = ts.createLanguageService({
+      ...ts.sys,
+      useCaseSensitiveFileNames: () => true,
+      getCompilationSettings: () => ({ noLib: true, noResolve: true }),
+      getDefaultLibFileName: ts.getDefaultLibFilePath,
+      getScriptFileNames: () => [declaration],
+      getScriptSnapshot: (file) => ts.ScriptSnapshot.fromString(readFileSync(file, "utf8")),
+      getScriptVersion: () => "1",
+    })
+    service.getProgram()
+    // This is what tsserver calls for "go to definition". It has no public type.
+    const mapper = Reflect.get(service, "getSourceMapper")()
+    const pos = readFileSync(declaration, "utf8").indexOf("const twoPhaseCommit:") + "const ".length
+    const found = mapper.tryGetSourcePosition({ fileName: declaration, pos })
+    expect(found.fileName).toBe(pathOf("src/commit/two-phase-commit.ts"))
+    expect(readFileSync(found.fileName, "utf8").slice(found.pos)).toMatch(/^twoPhaseCommit = /)
   })
 
   it("contains all that the README leads to", () => {

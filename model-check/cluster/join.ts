@@ -18,7 +18,11 @@ import { ClusterFailed, Regrouped, type Runners } from "../engine/cluster/runner
 import { type Address, LARGEST, type Transport } from "./http-server.ts"
 import { type Letter, openMailbox } from "./mailbox.ts"
 
-/** The options of {@link joinCluster}. */
+/**
+ * The options of {@link joinCluster}.
+ *
+ * @category Clusters
+ */
 export interface ClusterOptions extends SecurityOptions {
   /** The `host:port` addresses of all runners, including this one. The list must be identical on every runner. */
   readonly runners: ReadonlyArray<string>
@@ -148,6 +152,8 @@ class Inbox {
  * const reports = await Effect.runPromise(Effect.all(runners.map(runner), { concurrency: "unbounded" }))
  * reports.map(({ distinct }) => distinct) // => [288, 288]
  * ```
+ *
+ * @category Clusters
  */
 export const joinCluster = (options: ClusterOptions): Effect.Effect<Runners, ClusterFailed, Scope.Scope> =>
   // What Effect Cluster would log of a runner that is away, `onNotice` is told.

@@ -132,7 +132,11 @@ export interface Unknowns {
   readonly system: <const L extends Processes, G extends Ghosts = {}>(system: ProofSystem<L, G>) => ProofLanguage<L, G>
 }
 
-/** Declares the unknowns and the system, and returns the statements by name. */
+/**
+ * Declares the unknowns and the system, and returns the statements by name.
+ *
+ * @category Definitions
+ */
 export type ProofDefinition = (any: Unknowns) => { readonly [name: string]: Statement }
 
 /** The same constructors serve every system: only their types differ. */

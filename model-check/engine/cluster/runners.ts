@@ -9,7 +9,11 @@ import type { Searched } from "../threads/identity.ts"
 /** A runner crashed and was replaced. All runners restart, and exchanges are numbered from the start. */
 export class Regrouped extends Error {}
 
-/** The runners of a cluster cannot search together, for example because of an invalid address or different models. */
+/**
+ * The runners of a cluster cannot search together, for example because of an invalid address or different models.
+ *
+ * @category Errors
+ */
 export class ClusterFailed extends Error {
   readonly _tag = "ClusterFailed"
   override readonly name = "ClusterFailed"
@@ -17,6 +21,8 @@ export class ClusterFailed extends Error {
 
 /**
  * The processes of a distributed search, as returned by `joinCluster`. All of them list the runners in the same order.
+ *
+ * @category Clusters
  */
 export interface Runners {
   /** The names of the runners, as used in error messages. */
