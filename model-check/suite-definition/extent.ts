@@ -5,7 +5,8 @@
  */
 import type { Report } from "../engine/report.ts"
 import type { ConstantsOf } from "./constant.ts"
-import type { Fuzzing, Suite } from "./suite.ts"
+import type { Fuzzing } from "./expected.ts"
+import type { Suite } from "./suite.ts"
 
 /**
  * How far the configurations of a suite that are expected to hold have been checked.

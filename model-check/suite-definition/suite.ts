@@ -9,57 +9,9 @@ import { show } from "../../src/model/show.ts"
 import { Shown } from "../../src/system/specification.ts"
 import type { Expressions } from "../report/expression.ts"
 import { type Constant, constantOf, type ConstantSchemas, type ConstantsOf, refusal } from "./constant.ts"
+import { type Expected, type Fuzzing } from "./expected.ts"
 import type { ProtocolPage } from "./protocol-page.ts"
 import { FAULT_KINDS, namesIn, type Pairwise, witnessed } from "./witness.ts"
-
-/**
- * The settings of a configuration that is fuzzed instead of explored. The same settings always give the same walks.
- *
- * @category Suites
- */
-export interface Fuzzing {
-  /** The number of random walks. */
-  readonly walks: number
-  /** The maximum number of steps in a walk. */
-  readonly depth: number
-  /** The random seed. Default: 0. */
-  readonly seed?: number
-}
-
-/**
- * The expected result of a configuration. Counts are compared only if they are given.
- *
- * @category Suites
- */
-export type Expected =
-  | {
-    readonly verdict: "holds"
-    readonly distinct?: number
-    readonly generated?: number
-    readonly depth?: number
-    /**
-     * Fuzzes the configuration instead of exploring it. Its report is `incomplete`, never `holds`. It is as expected if
-     * no walk violates a property and every `reachable` property is reached.
-     */
-    readonly fuzz?: Fuzzing
-    /** Explores the configuration with symbolic search instead of the default, because it is too large to enumerate. */
-    readonly search?: "symbolic"
-  }
-  /** The named property is violated, and the shortest counterexample has `steps` steps. */
-  | { readonly verdict: "violated"; readonly property: string; readonly steps?: number }
-
-/** Whether a configuration with this expected result is fuzzed instead of explored. */
-export const isFuzzed = (expected: Expected): boolean => expected.verdict === "holds" && expected.fuzz !== undefined
-
-/** The expected result when constants are overridden: pinned counts apply only to the configuration's own constants. */
-export const withoutCounts = (expected: Expected): Expected =>
-  expected.verdict === "holds"
-    ? {
-      verdict: "holds",
-      ...expected.fuzz !== undefined && { fuzz: expected.fuzz },
-      ...expected.search !== undefined && { search: expected.search },
-    }
-    : { verdict: "violated", property: expected.property }
 
 /**
  * A model with values for its constants, and its expected result.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { isFuzzed } from "../../model-check/suite-definition/suite.ts"
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { type Model, range, variant } from "../../src/index.ts"
 import { all, models, replay } from "../replay.ts"

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { hashOf } from "../../model-check/engine/walk/walk.ts"
-import { type Configuration, isFuzzed } from "../../model-check/suite-definition/suite.ts"
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { all } from "../replay.ts"
 import { bugsAtFiveNodes, nodesOf, PROTOCOLS, type SeededBug } from "./five-nodes.ts"

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Report } from "../../model-check/engine/report.ts"
-import type { Expected } from "../../model-check/suite-definition/suite.ts"
+import type { Expected } from "../../model-check/suite-definition/expected.ts"
 
 /** `npm test` checks the configurations with at most this many states, and none that is fuzzed. */
 export const MOST_QUICK = 5_000

@@ -2,7 +2,7 @@ import { Effect } from "effect"
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
-import { isFuzzed } from "../../model-check/suite-definition/suite.ts"
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { LARGE, outcome } from "./suite-tiers.ts"
 

@@ -4,7 +4,8 @@
  * @module
  */
 import { type Tested, untested } from "../../model-check/report/untested.ts"
-import type { Expected, Suite } from "../../model-check/suite-definition/suite.ts"
+import type { Expected } from "../../model-check/suite-definition/expected.ts"
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
 
 /**
  * From the strongest to the weakest:

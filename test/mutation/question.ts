@@ -4,7 +4,8 @@
  * @module
  */
 import type { CheckOptions } from "../../model-check/check/check.ts"
-import type { Expected, Suite } from "../../model-check/suite-definition/suite.ts"
+import type { Expected } from "../../model-check/suite-definition/expected.ts"
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import type { Observed } from "./kill.ts"
 
 /** The file that is changed, and its text. */

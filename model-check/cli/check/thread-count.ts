@@ -6,7 +6,7 @@
 import { Option } from "effect"
 import { availableParallelism } from "node:os"
 import { availableMemory } from "../../check/process-memory.ts"
-import type { Expected } from "../../suite-definition/suite.ts"
+import type { Expected } from "../../suite-definition/expected.ts"
 import type { CheckFlags } from "./check-flags.ts"
 
 /** Each thread learns the model by itself, so more than these seldom pay. */

@@ -297,7 +297,10 @@ export const presumedAbortSuite: Suite = suite({
     covering(holds("fifo-2", two, fifoFails, 108943, 569871, 25), "commit + readOnly + loss + crashRecovery"),
     holds("participant-stops-2", two, claiming(stopping("p1"), safety, { abortsForCause, nonBlocking }), 296, 550, 14),
     covering(holds("coordinator-stops-2", two, coordinatorStops, 366, 659, 14), "readOnly + crashStop"),
-    holds("erases-2", two, erased.claiming(patient(1), atomicCommitment, erasing), 200577, 1258769, 28),
+    {
+      ...holds("erases-2", two, erased.claiming(patient(1), atomicCommitment, erasing), 200577, 1258769, 28),
+      long: true,
+    },
     holds(
       "erases-lossy-1",
       one,

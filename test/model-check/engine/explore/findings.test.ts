@@ -19,7 +19,7 @@ const counting = {
 /** What is said where some properties are decided. */
 const findings = (decided: ReadonlyArray<string>, violated: ReturnType<Followers["violated"]> = []) => {
   const found = new Map(decided.map((name): [string, Found] => [name, { parameters: {}, state: 1, instance: 0 }]))
-  const checks = { found, vacuity: (name: string) => name === "low" ? "it says nothing" : undefined }
+  const checks = { found, predicates: { vacuity: (name: string) => name === "low" ? "it says nothing" : undefined } }
   let traces = 0
   const followers = { violated: () => violated } as Followers
   const liveness = {

@@ -9,7 +9,7 @@ import { ADD, type Cube, Relations, SET } from "../../../../model-check/engine/s
 import { saturate } from "../../../../model-check/engine/symbolic/saturation.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { differences } from "../../../../model-check/report/judgement.ts"
-import { isFuzzed } from "../../../../model-check/suite-definition/suite.ts"
+import { isFuzzed } from "../../../../model-check/suite-definition/expected.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import type { Model } from "../../../../src/index.ts"
