@@ -34,7 +34,7 @@ export const models = (usually: number): number =>
   Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil(usually * times / (isSlice ? 10 : 1)))
 
 /**
- * A lower bound on how many random cases were interesting, which shows that a test reaches its case. Only the full run
- * is held to it: a slice is too small for statistics.
+ * A lower bound on how many random cases were interesting, which shows that a test reaches its case. A slice is too
+ * small for statistics, and is not held to it. A smaller run varies more, so its bound shrinks faster than its size.
  */
-export const inFull = (least: number): number => isSlice ? -1 : least
+export const inFull = (least: number): number => isSlice ? -1 : Math.floor(least * Math.min(times, 1) ** 2)

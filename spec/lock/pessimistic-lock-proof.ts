@@ -25,8 +25,8 @@ export const pessimisticLockProof: Proof = proof({ name: "lock/pessimistic-lock"
   const { always } = any.system({
     processes: pessimisticLockProcesses(clients, lease, most),
     ghosts: {
-      foreignRelease: { ...withReleases.ghost, of: ["server"] },
-      revived: { ...withExtensions.ghost, of: ["server"] },
+      foreignRelease: { ...withReleases.ghost, of: ["server"] as const },
+      revived: { ...withExtensions.ghost, of: ["server"] as const },
     },
   })
   return {
