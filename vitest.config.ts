@@ -41,8 +41,11 @@ const PACKAGE = "test/packed-package.test.ts"
 /** Real servers, which `npm run test:conformance` fetches first. */
 const CONFORMANCE = "test/conformance/**/*.test.ts"
 
-const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, PACKAGE] })
-const isSlow = (name: string): boolean => name.endsWith(".slow.test.ts")
+/** Slow tests that only `npm run test:long` runs. */
+const LONG = process.env["TOUCHSTONE_ALL"] === "true" ? [] : ["test/**/*.long.test.ts"]
+
+const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, PACKAGE, ...LONG] })
+const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
 /** Files in both tiers: the quick one runs a slice of their random tests (`test/replay.ts`), and none of `test/slow.ts`. */
 const isInBoth = (name: string): boolean => /\b(models|everyKind|slow)\(/.test(textOf(name))
 

@@ -163,8 +163,8 @@ describe("the packed package", () => {
     expect(links.filter((link) => !files.includes(link))).toEqual([])
   })
 
-  it("is built as a command that can be run", () => {
-    expect(statSync(join(dirname(tarball), "dist/model-check/main.js")).mode & 0o111).toBe(0o111)
+  it("is built as a command that can be run", async () => {
+    expect(statSync(join((await pack()).checkout, "dist/model-check/main.js")).mode & 0o111).toBe(0o111)
   })
 
   it("is what tools expect of a package", async () => {

@@ -30,18 +30,20 @@ export const emptyFolder = (): string => mkdtempSync(join(tmpdir(), "touchstone-
 
 /** A package that was packed. */
 interface Packed {
+  /** The folder in which it was built. */
+  readonly checkout: string
   readonly tarball: string
   readonly files: ReadonlyArray<string>
 }
 
 /** Reads the output of `npm pack --json`, which has left its tarball in `folder`. */
-const packedIn = (folder: string, output: string): Packed => {
+const packedIn = (checkout: string, folder: string, output: string): Packed => {
   const [packed] = Object.values(JSON.parse(output) as object) as ReadonlyArray<{
     readonly filename: string
     readonly files: ReadonlyArray<{ readonly path: string }>
   }>
   if (packed === undefined) throw new Error(`npm pack printed ${output}`)
-  return { tarball: join(folder, packed.filename), files: packed.files.map(({ path }) => path) }
+  return { checkout, tarball: join(folder, packed.filename), files: packed.files.map(({ path }) => path) }
 }
 
 const packCopy = async (): Promise<Packed> => {
@@ -51,7 +53,7 @@ const packCopy = async (): Promise<Packed> => {
   // The scripts' own output would come before the JSON.
   await run("npm", ["run", "build"], { cwd: copy })
   const { stdout } = await run("npm", ["pack", "--json", "--ignore-scripts"], { cwd: copy })
-  return packedIn(copy, stdout)
+  return packedIn(copy, copy, stdout)
 }
 
 let packed: Promise<Packed> | undefined
@@ -64,7 +66,7 @@ let packed: Promise<Packed> | undefined
  */
 export const pack = async (): Promise<Packed> => {
   const output = process.env["TOUCHSTONE_PACKED"]
-  return output ? packedIn(dirname(output), readFileSync(output, "utf8")) : await (packed ??= packCopy())
+  return output ? packedIn(root, dirname(output), readFileSync(output, "utf8")) : await (packed ??= packCopy())
 }
 
 /**

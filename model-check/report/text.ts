@@ -511,7 +511,7 @@ export const renderedErrorText = (outcome: OutcomeInWords): string => {
  * ```ts
  * import { listText, plain, suites } from "touchstone/model-check"
  *
- * listText(suites, plain).split("\n")[0] // => "tla/transaction-commit  What an atomic commitment protocol must achieve"
+ * listText(suites, plain).split("\n")[0] // => "tla/transaction-commit  The abstract specification of atomic commitment"
  * ```
  *
  * @category Reports

@@ -261,7 +261,7 @@ export const balancer = <S extends Membership, C = null>(
  * import { backends, ignoredWeights, roundRobin, smoothWeightedRoundRobin } from "touchstone/balance"
  *
  * ignoredWeights(roundRobin, backends({ a: 5, b: 1 }))
- * // => "round robin ignores weights: 5 and 1 are the same to it; give all backends the same, or take a balancer with weights"
+ * // => "round robin ignores weights: 5 and 1 are treated as equal; give all backends the same weight, or use a weighted balancer"
  * ignoredWeights(roundRobin, backends({ a: 1, b: 1, c: 0 })) // => null
  * ignoredWeights(smoothWeightedRoundRobin, backends({ a: 5, b: 1 })) // => null
  * ```

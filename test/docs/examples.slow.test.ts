@@ -7,7 +7,7 @@ import { examples, tested } from "./examples.ts"
 
 const root = new URL("../../", import.meta.url).pathname
 
-describe("the examples in doc comments, and on the pages about limits, symmetry and transactions", () => {
+describe("the examples in doc comments, and on the pages about limits and state explosion", () => {
   it.each(examples)("$name", async ({ name }) => {
     await expect(import(`example:${name}`)).resolves.toBeDefined()
   })

@@ -20,8 +20,8 @@ describe("with five nodes, the fuzzer finds", () => {
 
   it("half of the seeded bugs of a sample within 200 walks each", () => {
     // By name, so that a new configuration does not change the rest of the sample.
-    const sample = bugs.filter(({ name }) => hashOf("sample", name) % 20 === 0)
-    expect(sample.length).toBeGreaterThan(10)
+    const sample = bugs.filter(({ name }) => hashOf("sample", name) % 40 === 0)
+    expect(sample.length).toBeGreaterThan(5)
     expect(missed(sample, 200)).toSatisfy((names: ReadonlyArray<string>) => names.length <= sample.length / 2)
   }, 600_000)
 

@@ -268,7 +268,7 @@ export const presumedAbortSuite: Suite = suite({
     holds("all-recover-2", two, claiming(patient("unbounded"), safety), 156698, 990882, 23),
     holds("no-crash-2", two, crashesEnd(0), 1688, 9571, 19),
     holds("no-crash-3", three, crashesEnd(0), 42839, 383263, 28),
-    holds("two-crashes-2", two, crashesEnd(2), 113878, 672334, 24),
+    { ...holds("two-crashes-2", two, crashesEnd(2), 113878, 672334, 24), long: true },
     holds("crash-3", three, crashEndsWithRepeats, 140195, 893772, 30),
     // One process crashes and participants never send requests. Each participant still receives and acknowledges a
     // commit.

@@ -160,7 +160,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     holds("nothing-fails-2", two, nothingFails, 76, 133, 9),
     holds("nothing-fails-3", three, nothingFails, 998, 2767, 13),
     holds("impatient-2", two, impatient, 3278, 11879, 16),
-    holds("impatient-3", three, impatient, 1576277, 11274151, 26),
+    { ...holds("impatient-3", three, impatient, 1576277, 11274151, 26), long: true },
     holds("all-recover-2", two, allRecover, 3195, 21646, 16),
     holds("all-recover-3", three, allRecover, 178257, 2184865, 26),
     holds("fifo-2", two, fifoFails, 69389, 353227, 22),

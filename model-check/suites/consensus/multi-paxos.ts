@@ -106,7 +106,7 @@ export const multiPaxosSuite: Suite = suite({
     holds("one-vote-remembered", { ...pair, ...oneCrash }, serve(oneVoteChooses, slotVotes), 4466, 27683, 20),
     inTurn(holds("request-twice", twice, serve(anyoneLeads, answering, led, repeating), 65206, 600882, 26)),
     holds("crash", { ...base, leaders: 2, crashes: 1 }, learnt, 79330, 645664, 21),
-    holds("two-entries-crash", { ...rivals, ...oneCrash }, agreed, 1331040, 14761304, 30),
+    { ...holds("two-entries-crash", { ...rivals, ...oneCrash }, agreed, 1331040, 14761304, 30), long: true },
     holds("stop", { ...base, leaders: 2, stops: 1 }, answered, 16616, 123343, 20),
     // Two of the five servers crash permanently.
     holds("five-servers", fiveServers, answered, 49720, 529826, 23),
@@ -119,7 +119,7 @@ export const multiPaxosSuite: Suite = suite({
     holds("outbid", { ...outbidding, leaders: 2 }, serve(majority, slotVotes, answering, asked), 34393, 403754, 21),
     // All servers can lead and there are no requests, so only the ballots are exercised.
     holds("outbid-ballots", { ...outbidding, leaders: 3, requests: 0 }, serve(majority, asked), 27398, 241446, 17),
-    holds("outbid-entries", { ...rivals, negativeAnswers: true }, refused, 1116126, 17002730, 30),
+    { ...holds("outbid-entries", { ...rivals, negativeAnswers: true }, refused, 1116126, 17002730, 30), long: true },
     holds("outbid-crash", { ...outbidding, leaders: 2, ...oneCrash }, refused, 150434, 1768305, 23),
     holds(
       "outbid-unaided",

@@ -160,7 +160,7 @@ export const leaderElectionSuite: Suite = suite({
     holds("in-time-2", { ...base, updates: 2 }, claiming({}, whole()), 40388, 93341, 64),
     holds("leader-stops-2", base, leaderStops, 13522, 42522, 52),
     holds("elected-again-2", base, electedAgain(() => ({})), 10793, 34125, 46),
-    holds("crashes-2", base, crashes, 236026, 692433, 70),
+    { ...holds("crashes-2", base, crashes, 236026, 692433, 70), long: true },
     holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anybodyCrashes, 11548, 23813, 40),
     holds("store-crashes-2", base, claiming(storeCrashes(4), whole()), 71636, 202250, 30),
     holds("stamp-without-skew-2", base, stampWithoutSkew, 25068, 55195, 37),

@@ -241,7 +241,7 @@ export const redlockSuite: Suite = suite({
     holds("on-disk-3", base, onDisk, 156373, 891499, 27),
     holds("delayed-restart-3", base, delayedRestart, 382956, 2196422, 28),
     holds("one-down-3", { ...base, clients: 1, requests: 2 }, oneDown, 41504, 231385, 28),
-    holds("one-down-for-two-3", base, oneDown, 1059538, 8907669, 28),
+    { ...holds("one-down-for-two-3", base, oneDown, 1059538, 8907669, 28), long: true },
     holds("tried-again-at-different-times-3", base, tryingAgain([1, 2]), 1986, 4052, 198),
     pausedBeforeHolding(holds("one-node-paused-before-check-2", oneNode, claiming(pause, whole), 2109, 7679, 15)),
     fuzzed(

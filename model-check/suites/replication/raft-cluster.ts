@@ -349,14 +349,17 @@ export const raftClusterSuite: Suite = suite({
       37,
     ),
     holds("lost", { ...base }, claiming({ ...watched, network: fifo({ loss: 1 }) }, safe, lemmas), 849, 2422, 25),
-    holds(
-      "snapshots-leader-change",
-      changing,
-      claiming({ takesSnapshots: true, timers: patient }, safe, achieves),
-      118224,
-      506948,
-      43,
-    ),
+    {
+      ...holds(
+        "snapshots-leader-change",
+        changing,
+        claiming({ takesSnapshots: true, timers: patient }, safe, achieves),
+        118224,
+        506948,
+        43,
+      ),
+      long: true,
+    },
     holds(
       "snapshots",
       { ...base, terms: [2, 0, 0], crashes: 1 },

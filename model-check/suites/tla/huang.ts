@@ -44,7 +44,7 @@ export const huangSuite: Suite = suite({
     parts: atLeast(1, "parts into which the weight is divided, a power of 2"),
   },
   configurations: [
-    holds("4-processes", { processes: 4, parts: 8 }, Huang, 512820, undefined, 21),
+    { ...holds("4-processes", { processes: 4, parts: 8 }, Huang, 512820, undefined, 21), long: true },
     violated("sabotage-keeps-weight", { processes: 1, parts: 2 }, keeping, "Live", 4),
     violated("sabotage-weightless", { processes: 1, parts: 2 }, weightless, "Safe", 2),
   ],
