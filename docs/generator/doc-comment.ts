@@ -108,7 +108,7 @@ const rowsOf = (source: ts.SourceFile): ReadonlyArray<DocumentedRow> => {
 
 /** The rows of the property tables in a file's text. A row may name several properties. */
 export const propertiesOf = (text: string): ReadonlyArray<DocumentedProperty> =>
-  Array.from(text.matchAll(/^ +\* \| property \|.*\n(?: +\* \|.*\n)+/gm)).flatMap(({ 0: table, index }) => {
+  Array.from(text.matchAll(/^ +\* \| (?:property|rule) \|.*\n(?: +\* \|.*\n)+/gm)).flatMap(({ 0: table, index }) => {
     const [head = [], , ...rows] = table.trimEnd().split("\n")
       .map((line) => line.split(/(?<!\\)\|/).slice(1, -1).map((cell) => cell.trim().replaceAll("\\|", "|")))
     const [, owner = ""] = /^(?:export )?const (\w+)/.exec(text.slice(text.indexOf("*/\n", index) + 3)) ?? []

@@ -5,7 +5,8 @@
  */
 import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
 import { escaped } from "../../model-check/report/markup.ts"
-import type { Property } from "../../src/index.ts"
+import { waits } from "../../spec/timer-discipline.ts"
+import { type Property, variables } from "../../src/index.ts"
 import { exploredWords, extentWith, fuzzedWords } from "./evidence.ts"
 import { kindOf } from "./failure-kind.ts"
 import { formulaOf } from "./formula.ts"
@@ -43,6 +44,17 @@ const documented = ({ files, name: subject, suiteFile }: Subject, { specificatio
     ? best
     : undefined
 }
+
+const TIMER_DISCIPLINE = String(waits(variables<any>({ state: [0] }), [], () => []).holds)
+
+/** The row of the invariants that `waits` builds, which have another name in each protocol. */
+const timerRow = (property: Property | undefined) =>
+  property?.about === "states" && String(property.holds) === TIMER_DISCIPLINE
+    ? {
+      meaning: "a timer is set exactly while its process has something to do when it fires",
+      formula: "`∀ p : timers[p] = IF running(p) THEN needed(p) ELSE {}`",
+    }
+    : undefined
 
 const sentence = (words: string): string =>
   `${words.replace(/^[a-z](?![a-z]*[A-Z\d])/, (first) => first.toUpperCase()).replace(/\.$/, "")}.`
@@ -102,7 +114,7 @@ export const propertySection = (subject: Subject, links: Links): string => {
         .map(({ configuration }) => configuration),
     )
     const { property } = claims.find(({ configuration }) => configuration.name === largest?.name) ?? claims[0] ?? {}
-    const row = documented(subject, links, name)
+    const row = documented(subject, links, name) ?? timerRow(property)
     // Some tables describe a property in words under the heading "formula".
     const [formula, words] = row?.formula?.includes("`") ? [row.formula] : [undefined, row?.formula]
     const meaning = page?.claims?.[name] ?? row?.meaning ?? words ?? proved.get(name)?.description

@@ -13,6 +13,10 @@ import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts
 /**
  * The balancer's connection count for each backend equals that backend's actual load.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `accounted` | the balancer's counts match the actual load | `∀ b : connections[b] = load[b]` |
+ *
  * @category Load balancing
  */
 export const accounted = ({ always, backends }: BalancedSystem): Always =>

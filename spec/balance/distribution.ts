@@ -32,6 +32,10 @@ export const somethingHappens = ({ always, outcomes }: BalancedSystem): Always =
  * A healthy backend receives the next request with probability `w/W`, for its weight `w` and the total weight `W` of
  * the healthy backends.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `asLikelyAsWeighted` | each backend's probability matches its weight | `∀ b : P(b) = IF healthy(b) THEN w[b] / W ELSE 0` |
+ *
  * @category Fairness
  */
 export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSystem): Always =>
@@ -46,6 +50,10 @@ export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSyste
 
 /**
  * Sampling follows the distribution: each outcome is sampled for exactly its share of evenly spaced numbers in [0, 1).
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `thrownAsLikely` | sampling follows the distribution | `∀ o ∈ outcomes : share of the samples(o) = P(o)` |
  *
  * @category Fairness
  */
@@ -64,6 +72,10 @@ export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
 /**
  * For each `x`, the next request goes to a backend with at least `x` requests with probability `p²`, where `p` is the
  * fraction of healthy backends with that load.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `fullestAvoided` | the most loaded backends are selected with probability p² | `∀ x : P(load[chosen] ≥ x) = p(x)²` |
  *
  * @param most - the greatest `x`.
  * @category Fairness

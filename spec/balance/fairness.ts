@@ -92,6 +92,10 @@ export const evenly = ({ always, backends }: BalancedSystem): Always => {
  * In every window of `k` requests, each candidate's count is less than `H(n) = 1 + 1/2 + … + 1/n` from its share
  * `k·w/W`, for `n` candidates with the total weight `W`. Both sides are multiplied by `W` and `n!` to stay in integers.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `proportionally` | every backend stays close to its share | `∀ b : abs(served[b] − k · w[b] / W) < H(n)` |
+ *
  * @category Fairness
  */
 export const proportionally = ({ always, backends }: BalancedSystem): Always =>

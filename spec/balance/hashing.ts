@@ -46,6 +46,10 @@ export const onlyItsKeysMove = ({ backends, keys, outcomes, step }: BalancedSyst
  * Every healthy backend is the home of at least one key. This covers only the model's few keys; the distribution of
  * many keys is left to a statistical test.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `everybodyHasKeys` | every healthy backend owns a key | `∀ b : healthy(b) ⇒ ∃ k : home(k) = b` |
+ *
  * @category Hashing
  */
 export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
@@ -57,6 +61,10 @@ export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedS
 /**
  * The definition of consistent hashing: a key's home is the healthy backend with the first point clockwise from the
  * key. This applies only without a load bound.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `firstClockwise` | a key belongs to the next healthy backend clockwise | `∀ k, p ∈ points : healthy(p.backend) ⇒ distance(k, point(k)) ≤ distance(k, p)` |
  *
  * @category Hashing
  */
@@ -71,6 +79,10 @@ export const firstClockwise = ({ always, keys, outcomes }: BalancedSystem): Alwa
 
 /**
  * Each key is served by the healthy backend with the highest score, which mixes the hashes of the key and the backend.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `highestScore` | the highest score wins | `∀ k, b : healthy(b) ⇒ score(k, b) ≤ score(k, home(k))` |
  *
  * @category Hashing
  */
@@ -104,6 +116,10 @@ export const fewPlacesMove = ({ backends, step }: BalancedSystem, size: number, 
 
 /**
  * The slot counts in the balancer's Maglev table differ by at most 1 among the backends for which it was built.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `evenTable` | all backends own about equally many slots | `∀ a, b : slots(a) − slots(b) ≤ 1` |
  *
  * @category Hashing
  */

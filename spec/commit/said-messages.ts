@@ -100,6 +100,10 @@ const votesOf = (s: Observed, acceptor: string, instance: string) =>
  * abort only if some instance has chosen *aborted*. A value is chosen when a majority of the acceptors has voted for it
  * in one ballot.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `decidedIsChosen` | a leader announces only what was chosen | `(Commit ∈ said ⇒ ∀ p : Chosen(p, prepared)) ∧ (Abort ∈ said ⇒ ∃ p : Chosen(p, aborted))` |
+ *
  * @param language - the property constructors of a system built by {@link withMessages}.
  * @param roles - the names of the processes.
  * @category Paxos Commit

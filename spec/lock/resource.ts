@@ -69,6 +69,10 @@ export type SectionVariables = { readonly sections: RecordOf<string, typeof Sect
  * Mutual exclusion at the resource: the operations of different users never interleave. A client's use starts with its
  * read, and lasts until another client reads. After that, the earlier client's write is never accepted.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `exclusiveAtResource` | the operations of different holders never interleave | `∀ c : writeAccepted(c) ⇒ no other client has read since the read of c` |
+ *
  * @category Leases
  */
 export const exclusiveAtResource = (
@@ -111,6 +115,10 @@ export type ReaderVariables = { readonly readers: RecordOf<string, typeof Reader
  * No update is lost: a client has read the value that it overwrites. Other clients may read it too, as long as they do
  * not write, so this also applies to version checks without a lock. It follows from {@link exclusiveAtResource} if
  * every client reads before it writes.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `noLostUpdate` | no update is lost | `∀ c : overwrites(c, value) ⇒ c ∈ readers(value)` |
  *
  * @category Leases
  */

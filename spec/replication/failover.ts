@@ -99,6 +99,10 @@ export const leadsUndisturbed = (
 /**
  * A primary monitors only its replicas, a replica only the primary, and a server without a state nobody.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `watchesItsOwn` | a primary monitors only its replicas, and a replica only the primary | `∀ s : monitored(s) ⊆ IF primary(s) THEN replicas(s) ELSE {primaryOf(s)}` |
+ *
  * @category Failover
  */
 export const watchesItsOwn = (

@@ -289,6 +289,10 @@ export const changingMembers = (
 /**
  * While a leader holds a lease, no later term has a leader. Otherwise a lease read could miss a write.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `leaseIsExclusive` | while a server holds a lease, no later term has a leader | `∀ s, t : holdsLease(s) ∧ leader(t) ⇒ currentTerm[t] ≤ currentTerm[s]` |
+ *
  * @category Raft
  */
 export const leaseIsExclusive = (

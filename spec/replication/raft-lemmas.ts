@@ -49,7 +49,7 @@ type Message = typeof RaftMessage.Type | typeof ServiceMessage.Type
  * | `termsRise` | terms never decrease along a log | `∀ s, i : log[s][i].term ≤ log[s][i + 1].term` |
  * | `commitsInOwnTerm` | a leader commits only up to an entry of its own term: section 5.4.2 | `∀ l : leader(l)′ ∧ commitIndex′[l] > commitIndex[l] ⇒ log′[l][commitIndex′[l]].term = currentTerm′[l]` |
  * | `changesInTurn` | a leader changes the membership only after the previous change and an entry of its own term are committed, and never to the empty set | |
- * | `onceInTerm` | a leader appends a request once, however often it is retried | |
+ * | `onceInTerm` | a leader appends a request once, however often it is retried | `∀ s, i ≠ j : log[s][i].request ≠ null ⇒ log[s][i] ≠ log[s][j]` |
  */
 export const raftLemmas = (
   { always, step }: Pick<Language<RaftClusterVariables>, "always" | "step">,
@@ -264,7 +264,7 @@ const leftOf = ({ timers }: Timed, process: string, timer: "election" | "heartbe
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `readsAreNotLogged` | no log contains a read | |
+ * | `readsAreNotLogged` | no log contains a read | `∀ s, e ∈ log[s] : ¬isRead(e.request)` |
  * | `readsAreCurrent` | a leader with a pending read has applied everything that was committed up to its term | `∀ l, s : reads[l] ≠ ∅ ∧ currentTerm[s] ≤ currentTerm[l] ⇒ commitIndex[s] ≤ commitIndex[l]` |
  * | `readsWaitForMajority` | a read is pending only until a majority has confirmed its round | `∀ l, r ∈ rounds[l] : r.reads ≠ ∅ ⇒ ¬Majority(r.confirmed)` |
  * | `leaseIsTimed` | the lease timer is set while a lease is requested or held, and never without leases | |

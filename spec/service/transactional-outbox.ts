@@ -68,6 +68,10 @@ export const eventsOfOrders = (
 /**
  * Without crashes, every id up to the latest belongs to exactly one open or committed transaction.
  *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `numberedOnce` | each event number is used exactly once | `sorted(ids of open and outbox) = 1..lastId` |
+ *
  * @category Transactional outbox
  */
 export const numberedOnce = (

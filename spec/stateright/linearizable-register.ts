@@ -133,10 +133,10 @@ export const linearizableRegisterServer = (self: string, servers: ReadonlyArray<
 /**
  * An ABD register among servers, over a network without loss or duplication.
  *
- * | property | meaning |
- * |---|---|
- * | `linearizable` | the clients' history is linearizable for a register |
- * | `valueChosen` | in some run, a read returns a written value |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `linearizable` | the clients' history is linearizable for a register | `Linearizable(register, history)` |
+ * | `valueChosen` | in some run, a read returns a written value | |
  *
  * @param constants - the numbers of `clients` and `servers`, and the `order` of messages between two processes.
  * @param serverOf - replaces the server, for example to seed a bug.

@@ -153,10 +153,10 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
 /**
  * Single-decree Paxos behind a register, with three servers and an unordered network without loss or duplication.
  *
- * | property | meaning |
- * |---|---|
- * | `linearizable` | the clients' history is linearizable for a register |
- * | `valueChosen` | in some run, a read returns |
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `linearizable` | the clients' history is linearizable for a register | `Linearizable(register, history)` |
+ * | `valueChosen` | in some run, a read returns | |
  *
  * @param constants - `clients`: the number of clients.
  * @param serverOf - replaces the server, for example to seed a bug.

@@ -39,6 +39,9 @@ export const herdPage: ProtocolPage = {
     },
     report: "All balancers receive a new report.",
   },
+  formulas: {
+    noHerd: "∀ a, b : load[a] − load[b] ≤ bound",
+  },
   claims: { noHerd: "the servers' loads stay close" },
   configurations: {
     fresh: { fails: "Fresh load information" },

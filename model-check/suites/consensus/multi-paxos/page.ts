@@ -94,6 +94,9 @@ export const multiPaxosPage: ProtocolPage = {
     restart: ({ process }) => `${process} restarts.`,
     lose: ({ message, process }) => `“${message._tag}” to ${process} is lost.`,
   },
+  formulas: {
+    logIsChosen: "∀ s, slot : Chosen(slot, log[s][slot])",
+  },
   claims: {
     linearizable: "the service is linearizable",
     prefixAgreement: "logs never conflict",

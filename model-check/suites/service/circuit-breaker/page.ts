@@ -86,6 +86,9 @@ export const circuitBreakerPage: ProtocolPage = {
     crash: ({ process }) => `${process === SERVICE ? "The service" : process} crashes.`,
     restart: ({ process }) => `${process === SERVICE ? "The service" : process} restarts.`,
   },
+  formulas: {
+    ownAnswer: "answer ≠ null ⇒ answer = request",
+  },
   claims: {
     refusesWhileOpen: "no call passes while the breaker is open",
     oneProbe: "at most one call passes while it is half-open",

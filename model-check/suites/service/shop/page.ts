@@ -137,6 +137,10 @@ export const shopPage: ProtocolPage = {
         : `${called(process)} suspects a server.`,
     stop: ({ process }) => `${called(process)} stops permanently.`,
   },
+  formulas: {
+    neverNegative: "∀ inventory server, item : left[item] ≥ 0",
+    nothingIsLost: "∀ server, item : left[item] + prepared[item] + committed[item] = initial[item]",
+  },
   claims: {
     chargedOnce: "no customer is charged twice",
     neverNegative: "nothing is oversold",

@@ -42,6 +42,11 @@ export const standardRaftPage: ProtocolPage = {
     AcceptAppendEntriesRequest: ({ args: { m } }) => `${m.dest} accepts AppendEntries from ${m.source}.`,
     HandleAppendEntriesResponse: ({ args: { m } }) => `${m.dest} receives the response of ${m.source}.`,
   },
+  formulas: {
+    LeaderHasAllAckedValues: "∀ i, v ∈ acked : leader(i) ∧ (∀ j : currentTerm[j] ≤ currentTerm[i]) ⇒ v ∈ log[i]",
+    CommittedEntriesReachMajority:
+      "committing ≠ {} ⇒ ∃ i ∈ committing : {j : log[j][commitIndex[i]] = log[i][commitIndex[i]]} ∈ Quorum",
+  },
   claims: {
     NoLogDivergence: "logs agree on committed entries",
     LeaderHasAllAckedValues: "a leader has every acknowledged value",
