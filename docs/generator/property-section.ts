@@ -5,7 +5,7 @@
  */
 import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
 import { escaped } from "../../model-check/report/markup.ts"
-import { waits } from "../../spec/timer-discipline.ts"
+import { type TimerLanguage, waits } from "../../spec/timer-discipline.ts"
 import { type Property, variables } from "../../src/index.ts"
 import { exploredWords, extentWith, fuzzedWords } from "./evidence.ts"
 import { kindOf } from "./failure-kind.ts"
@@ -45,7 +45,8 @@ const documented = ({ files, name: subject, suiteFile }: Subject, { specificatio
     : undefined
 }
 
-const TIMER_DISCIPLINE = String(waits(variables<any>({ state: [0] }), [], () => []).holds)
+/** The source of the predicate that `waits` builds. Only its text is used, so any constructor will do. */
+const TIMER_DISCIPLINE = String(waits(variables({}) as unknown as TimerLanguage, [], () => []).holds)
 
 /** The row of the invariants that `waits` builds, which have another name in each protocol. */
 const timerRow = (property: Property | undefined) =>

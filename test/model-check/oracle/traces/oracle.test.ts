@@ -95,9 +95,9 @@ describe("the judge of traces", () => {
         seen[verdict.verdict]++
         return explained(verdict, wrong) === naivelyExplained(model, wrong, 0)
       }),
-      { numRuns: models(60), ...replay },
+      { numRuns: models(120), ...replay },
     )
-    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(models(60) / 20)
+    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(models(120) / 20)
     console.log(turnedRound)
     expect(Math.min(turnedRound.consistent, turnedRound.inconsistent)).toBeGreaterThan(0)
   }, 7_200_000)
