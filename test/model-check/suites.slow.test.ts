@@ -20,7 +20,9 @@ describe.each(suites)("the suite $name", (suite) => {
     const { constants, expected } = configuration
     expect(Object.keys(constants).toSorted()).toEqual(Object.keys(suite.constants).toSorted())
     const report = await reportOf(configuration)
-    if (report.distinct > MOST_QUICK && configuration.long !== true) large.push(`${suite.name}/${configuration.name}\n`)
+    if (Math.max(report.distinct, report.generated) > MOST_QUICK && configuration.long !== true) {
+      large.push(`${suite.name}/${configuration.name}\n`)
+    }
     // What is not given is not compared.
     expect(outcome(report, expected)).toMatchObject(expected)
   })
