@@ -98,8 +98,8 @@ type QuietVariables = {
 }
 
 /**
- * Timers that are long enough: none fires while something is on its way or somebody has yet to vote, and none of a
- * participant before the coordinator has given up waiting for votes.
+ * Long timeouts: no timer fires while a message is in flight or a vote is pending, and no participant times out before
+ * the coordinator has stopped waiting for votes.
  */
 const whenQuiet = (model: Model<any>): Model<any> =>
   variant(model, `${model.name}, timers when it is quiet`, () => ({
@@ -121,8 +121,8 @@ const whenQuiet = (model: Model<any>): Model<any> =>
   }))
 
 /**
- * Processes that ask and announce until they are answered, over a network in which messages are duplicated, reordered
- * and late, any number of them; those that are never delivered are lost. Processes crash and recover so many times.
+ * Processes that retry until they get a response, under unbounded duplication, reordering and delay. A message that is
+ * never delivered counts as lost. `crashRecovery` is the budget of crashes.
  */
 const patient = (crashRecovery: Budget): Circumstances => ({
   asks: "unbounded",
