@@ -64,6 +64,17 @@ const serverFor = ({ tls, warn }: Transport, listener: RequestListener): Server 
 const ownHost = ({ address, family }: AddressInfo): string =>
   family === "IPv6" ? `[${address === "::" ? "::1" : address}]` : address === "0.0.0.0" ? "127.0.0.1" : address
 
+/** `fetch` never connects to some ports, such as 6000, so the other runners would wait for this one forever. */
+const rejectBlockedPort = async (url: string): Promise<void> => {
+  try {
+    await (await fetch(url)).text()
+  } catch (error) {
+    // A socket error has a code, and shows that `fetch` did try the port. It may have used a pooled connection to the
+    // runner that this one replaces.
+    if (Object(Object(error).cause).code === undefined) throw error
+  }
+}
+
 /** Serves requests until the scope ends. */
 export const serve = Effect.fnUntraced(
   function*(transport: Transport, handler: (request: Request) => Promise<Response>) {
@@ -96,10 +107,8 @@ export const serve = Effect.fnUntraced(
       () => closed,
     )
     const bound = server.address() as AddressInfo
-    // To some ports, such as 6000, `fetch` never connects: the others would wait for ever.
     if (tls === undefined) {
-      const url = `http://${ownHost(bound)}:${port}/`
-      yield* Effect.tryPromise({ try: async () => (await fetch(url)).text(), catch: refused })
+      yield* Effect.tryPromise({ try: () => rejectBlockedPort(`http://${ownHost(bound)}:${port}/`), catch: refused })
     }
     for (const warning of addressWarnings(transport, bound.address)) warn(warning)
   },

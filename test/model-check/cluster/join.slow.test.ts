@@ -1,5 +1,5 @@
 import { Effect, Exit, Scope } from "effect"
-import { afterEach, describe, expect, it } from "vitest"
+import { afterEach, describe, expect, it, vi } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { type ClusterOptions, joinCluster } from "../../../model-check/cluster/index.ts"
 import { Regrouped } from "../../../model-check/engine/cluster/runners.ts"
@@ -38,6 +38,15 @@ it("tells each what is for him, and lets all begin again when one is replaced", 
   expect(notices).toContain(
     "a runner was replaced; all runners restart from their last checkpoint, or from the beginning",
   )
+})
+
+it("starts although fetch reuses a dead connection to the previous runner on its port", async () => {
+  const runners = await addresses(1)
+  const cause = Object.assign(new Error("other side closed"), { code: "UND_ERR_SOCKET" })
+  using fetching = vi.spyOn(globalThis, "fetch").mockRejectedValueOnce(new TypeError("fetch failed", { cause }))
+  const { exchange } = await joined({ runners, self: runners[0]! })
+  expect(fetching).toHaveBeenCalled()
+  expect(await exchange(["own"])).toEqual(["own"])
 })
 
 it("goes on after somebody has sent what is no message", async () => {
