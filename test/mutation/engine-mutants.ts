@@ -135,13 +135,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "trees: other children of a forgotten tree stay",
     file: "ask/decision-tree.ts",
-    from: "    this.#others.keep((node) => !freed.has(node >> LOG2))\n",
+    from: "    this.#others.keep((node) => this.#isLive(node))\n",
     to: "",
   },
   {
     name: "trees: marks of a forgotten tree stay",
     file: "ask/decision-tree.ts",
-    from: "      this.#marks[search] = marks.filter((mark) => mark.tree !== tree)\n",
+    from: "      this.#marks[search] = marks.filter((mark) => this.#isLive(mark.node))\n",
     to: "",
   },
   {
@@ -317,8 +317,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "outcomes: what trees read for zero is not noticed",
     file: "ask/decision-tree.ts",
-    from: "    reads.add(read)\n    this.shape++\n  }\n}",
-    to: "    reads.add(read)\n  }\n}",
+    from: "if (this.#addRead(this.#readsOfZero, tree, read)) this.#reshape(tree)",
+    to: "this.#addRead(this.#readsOfZero, tree, read)",
   },
   {
     name: "outcomes: learned although the tree reads more",

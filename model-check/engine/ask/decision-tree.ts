@@ -27,10 +27,16 @@ export class Inconsistent extends Error {}
 const LOG2 = 7
 const CHUNK = 1 << LOG2
 const SMALLEST_POOL = 4_096
-/** What a tree takes before it has learned anything, one of the fields that it reads, and one of its marks, in bytes. */
-const TREE = 700
+/** The bytes of an empty tree with its question, of a set of reads, of one read, and of a mark. */
+const TREE = 300
+const READS = 200
 const READ = 50
 const MARK = 80
+/** Entries of forgotten trees are swept once they are this fraction of all entries, so sweeping takes linear time. */
+const SWEEP_AT = 1 / 4
+
+/** Shared by all trees that have read nothing; never modified. */
+const NO_READS = new Set<number>()
 
 /** Who is asked for what a tree reads when it is {@link DecisionTrees.retrace | retraced}. */
 export interface Reader {
@@ -87,6 +93,14 @@ export class DecisionTrees {
   readonly #readsOfZero: Array<Set<number>> = []
   /** Per search: the nodes (with their trees) that wait for elements that match it. */
   readonly #marks: Array<Array<Mark>> = []
+  /** Per tree: the number of its entries outside the pool, which are marks and other children. */
+  readonly #entriesOf: Array<number> = []
+  /** The entries of all trees, and those among them that belong to forgotten trees. */
+  #entries = 0
+  #deadEntries = 0
+  /** The chunks of forgotten trees to which entries may still refer. They are reused only after a sweep. */
+  readonly #retired = new Set<number>()
+  readonly #onReshape: Array<(tree: number) => void> = []
 
   constructor(layout: Layout, recorder: Recorder) {
     this.#layout = layout
@@ -110,9 +124,15 @@ export class DecisionTrees {
     this.#ends.push(0)
     this.#bytesOf.push(0)
     this.#bytesOfObjects.push(0)
-    this.#reads.push(new Set())
-    this.#readsOfZero.push(new Set())
+    this.#entriesOf.push(0)
+    this.#reads.push(NO_READS)
+    this.#readsOfZero.push(NO_READS)
     return this.#roots.push(0) - 1
+  }
+
+  /** Calls `listener` with the tree whenever {@link shape} changes. */
+  onReshape(listener: (tree: number) => void): void {
+    this.#onReshape.push(listener)
   }
 
   /** What the nodes of a tree read, as `2 · field + side`. */
@@ -284,25 +304,43 @@ export class DecisionTrees {
       }
     }
     this.#paths[tree] = (this.#paths[tree] as number) + 1
-    if (this.#paths[tree] === 1) this.shape++
+    if (this.#paths[tree] === 1) this.#reshape(tree)
   }
 
   /** Forgets all that a tree has learned; other trees may have its memory. */
   forget(tree: number): void {
-    const freed = new Set<number>()
+    const entries = this.#entriesOf[tree] as number
     for (let chunk = ((this.#ends[tree] as number) - 1) >> LOG2; chunk > 0;) {
-      freed.add(chunk)
-      this.#pool.fill(0, chunk << LOG2, (chunk + 1) << LOG2)
       const before = this.#before[chunk] as number
-      this.#before[chunk] = this.#free
-      this.#free = chunk
+      if (entries > 0) this.#retired.add(chunk)
+      else this.#release(chunk)
       chunk = before
     }
-    this.#others.keep((node) => !freed.has(node >> LOG2))
-    this.#marks.forEach((marks, search) => {
-      this.#marks[search] = marks.filter((mark) => mark.tree !== tree)
-    })
+    this.#deadEntries += entries
+    if (entries > 0 && this.#deadEntries >= SWEEP_AT * this.#entries) this.#sweep()
     this.#reset(tree)
+  }
+
+  /** Drops the entries of forgotten trees, and frees their chunks. */
+  #sweep(): void {
+    this.#others.keep((node) => this.#isLive(node))
+    this.#marks.forEach((marks, search) => {
+      this.#marks[search] = marks.filter((mark) => this.#isLive(mark.node))
+    })
+    for (const chunk of this.#retired) this.#release(chunk)
+    this.#retired.clear()
+    this.#entries -= this.#deadEntries
+    this.#deadEntries = 0
+  }
+
+  #isLive(node: number): boolean {
+    return !this.#retired.has(node >> LOG2)
+  }
+
+  #release(chunk: number): void {
+    this.#pool.fill(0, chunk << LOG2, (chunk + 1) << LOG2)
+    this.#before[chunk] = this.#free
+    this.#free = chunk
   }
 
   /** Forgets all that all trees have learned, and gives their memory back. */
@@ -314,6 +352,8 @@ export class DecisionTrees {
     this.#free = 0
     this.#others.keep(() => false)
     this.#marks.length = 0
+    this.#retired.clear()
+    this.#entries = this.#deadEntries = 0
     for (let tree = 0; tree < this.count; tree++) this.#reset(tree)
   }
 
@@ -326,9 +366,14 @@ export class DecisionTrees {
       this.#roots[tree] =
       this.#paths[tree] =
         0
-    this.#reads[tree] = new Set()
-    this.#readsOfZero[tree] = new Set()
+    this.#entriesOf[tree] = 0
+    this.#reads[tree] = this.#readsOfZero[tree] = NO_READS
+    this.#reshape(tree)
+  }
+
+  #reshape(tree: number): void {
     this.shape++
+    for (const listener of this.#onReshape) listener(tree)
   }
 
   /** The child of a node for a value; the child of node 0 is the root. */
@@ -342,7 +387,16 @@ export class DecisionTrees {
   #setChild(tree: number, node: number, value: number, child: number): void {
     if (node === 0) this.#roots[tree] = child
     else if (value < (this.#pool[node + ARITY] as number)) this.#pool[node + CHILDREN + value] = child
-    else this.#takes(tree, this.#others.set(node, value, child))
+    else {
+      const bytes = this.#others.set(node, value, child)
+      this.#takes(tree, bytes)
+      if (bytes > 0) this.#addEntry(tree)
+    }
+  }
+
+  #addEntry(tree: number): void {
+    ;(this.#entriesOf[tree] as number)++
+    this.#entries++
   }
 
   #takes(tree: number, bytes: number): void {
@@ -372,6 +426,7 @@ export class DecisionTrees {
     const search = -1 - mark
     this.#pool[node + FIELD] = mark
     ;(this.#marks[search >> 1] ??= []).push({ tree, side: search & 1, steps, node })
+    this.#addEntry(tree)
     return node
   }
 
@@ -402,6 +457,7 @@ export class DecisionTrees {
   /** An element turned up that a search did not look at: where it is absent, all stays as learned. */
   #splice(search: number, field: number): void {
     for (const mark of this.#marks[search] ?? []) {
+      if (!this.#isLive(mark.node)) continue
       this.changes++
       const rest = this.#allocate(mark.tree, 2)
       this.#pool[rest] = this.#pool[mark.node] as number
@@ -415,18 +471,24 @@ export class DecisionTrees {
   }
 
   #reading(tree: number, read: number): void {
-    const reads = this.#reads[tree] as Set<number>
-    if (reads.has(read)) return
-    this.#takesObject(tree, READ)
-    reads.add(read)
-    this.shape++
+    if (this.#addRead(this.#reads, tree, read)) this.#reshape(tree)
   }
 
   #readingForZero(tree: number, read: number): void {
-    const reads = this.#readsOfZero[tree] as Set<number>
-    if (reads.has(read)) return
+    if (this.#addRead(this.#readsOfZero, tree, read)) this.#reshape(tree)
+  }
+
+  /** Adds a read to a tree's set; returns whether it is new. */
+  #addRead(sets: Array<Set<number>>, tree: number, read: number): boolean {
+    let reads = sets[tree] as Set<number>
+    if (reads.has(read)) return false
+    if (reads === NO_READS) {
+      this.#memory.take(READS)
+      ;(this.#bytesOfObjects[tree] as number) += READS
+      reads = sets[tree] = new Set()
+    }
     this.#takesObject(tree, READ)
     reads.add(read)
-    this.shape++
+    return true
   }
 }

@@ -44,6 +44,10 @@ const MANY_BYTES = 2 ** 26
 /** All trees together take too much where they take more bytes than this, or than this part of what may be held. */
 const TOO_MUCH = 2 ** 26
 const TOO_LARGE_A_PART = 1 / 8
+/** With many trees, the first of these limits is this many bytes per tree instead. */
+const TREE_ALLOWANCE = 2 ** 13
+/** A tree with at most this many paths is too young to judge, and costs no more than its question. */
+const YOUNG_PATHS = 8
 /** The answers that are asked for twice at once, per function. */
 const ASKED_TWICE = 8
 
@@ -106,6 +110,8 @@ export interface Question {
   readonly example?: number | undefined
   /** What it says about states, if that is more than its number. */
   readonly says?: Says
+  /** Whether an answer comes from a call that was cut short, and so does not count as a purity check. */
+  readonly isPartial?: (answer: number) => boolean
   /** Set when the tree was given up. */
   direct: boolean
   /** How many of its answers took the whole state: no other state has any use of them. */
@@ -336,8 +342,8 @@ export class Questions {
     if (question.direct) return this.#keep(question, this.#proved(question, this.#call(question)))
     const name = `${question.asked.kind} ${question.asked.name}`
     const times = this.#askedTwice.get(name) ?? 0
-    if (times < ASKED_TWICE) this.#askedTwice.set(name, times + 1)
     const run = times < ASKED_TWICE ? this.#askTwice(question, name) : this.#run(question)
+    if (times < ASKED_TWICE && question.isPartial?.(run.answer) !== true) this.#askedTwice.set(name, times + 1)
     const answer = this.#proved(question, run.answer)
     if (this.recorder.log.length > 0) this.#blind.set(name, undefined)
     try {
@@ -414,7 +420,9 @@ export class Questions {
     const paths = this.trees.paths(tree)
     if (paths <= WORTHWHILE * this.states) return false
     if (bytes > FEW_BYTES || (paths > LONG_PATHS && this.recorder.log.length > 2 * LONG_PATH)) return true
-    const most = Math.min(TOO_MUCH, TOO_LARGE_A_PART * this.layout.memory.limit)
+    if (paths <= YOUNG_PATHS) return false
+    const allowed = Math.max(TOO_MUCH, TREE_ALLOWANCE * this.trees.count)
+    const most = Math.min(allowed, TOO_LARGE_A_PART * this.layout.memory.limit)
     return this.trees.bytes > most && bytes * this.trees.count > most
   }
 
