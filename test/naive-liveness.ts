@@ -12,10 +12,13 @@ import type { Model } from "../src/model/model.ts"
 import { bindings, naiveInitial, naiveState, type NaiveStep, naiveSteps, type State, text } from "./naive-twin.ts"
 
 /** What a step keeps of what is promised: nothing if it is a fault, or changes nothing. */
-const kept = ({ actions }: Model<any>, before: State, { action, isFault, parameters, state }: NaiveStep) => {
-  const { fairness } = actions[action] ?? {}
-  if (fairness === undefined || isFault || text(state) === text(before)) return []
-  return [`${fairness.strength} ${text([action, ...fairness.each.map((name) => parameters[name])])}`]
+const kept = (model: Model<any>, before: State, { action, isFault, parameters, state }: NaiveStep) => {
+  if (isFault || text(state) === text(before)) return []
+  const { fairness } = model.actions[action] ?? {}
+  const groups = Object.entries(model.fairness ?? {}).filter(([, { actions }]) => actions.includes(action))
+  return [...fairness === undefined ? [] : [[action, fairness] as const], ...groups].map((
+    [name, { each = [], strength }],
+  ) => `${strength} ${text([name, ...each.map((parameter) => parameters[parameter])])}`)
 }
 
 const isStrong = (promise: string): boolean => promise.startsWith("strong")
@@ -129,9 +132,10 @@ export const naivePromises = (
         leadsTo: reached(asked, all & ~done, steps),
         infinitelyOften: all,
         eventuallyAlways: all,
+        leadsToAlways: reached(asked, all, steps),
       }[kind]
       const isBroken = (some: Some): boolean =>
-        kind === "eventuallyAlways" ? (some & ~done) !== 0 : (some & done) === 0 && (some & ~late) === 0
+        (some & ~late) === 0 && (kind.endsWith("Always") ? (some & ~done) !== 0 : (some & done) === 0)
       if (sets.some(isBroken)) return "violated"
       return (late & goesOn) === 0 && !withoutBudgets.some(isBroken) ? "holds" : "incomplete"
     })
@@ -235,6 +239,7 @@ export const naiveLasso = (
     eventually: isNever(0),
     infinitelyOften: isNever(loop),
     eventuallyAlways: cycle.some((at) => !done[at]),
+    leadsToAlways: states.some((state) => after(state, parameters)) && cycle.some((at) => !done[at]),
     leadsTo: states.some((state, at) => after(state, parameters) && isNever(Math.min(at, loop))),
   }[kind]
   return isBroken ? undefined : "it breaks no promise"

@@ -194,11 +194,11 @@ const bodyOf = (property: Property): string => {
   const holds = predicateTerm(property.holds, property.about === "steps" ? 2 : 1)
   if (property.about !== "cycles") return holds[0]
   if (property.after !== undefined) {
-    return `${within(predicateTerm(property.after, 1), RELATION)} ↝ ${within(holds, RELATION)}`
+    const goal = property.kind === "leadsToAlways" ? `□ ${within(holds, ATOM)}` : within(holds, RELATION)
+    return `${within(predicateTerm(property.after, 1), RELATION)} ↝ ${goal}`
   }
-  return `${{ eventually: "◇", infinitelyOften: "□◇", eventuallyAlways: "◇□", leadsTo: "" }[property.kind]} ${
-    within(holds, ATOM)
-  }`
+  const operators = { eventually: "◇", infinitelyOften: "□◇", eventuallyAlways: "◇□", leadsTo: "", leadsToAlways: "" }
+  return `${operators[property.kind]} ${within(holds, ATOM)}`
 }
 
 /** The formula of a property; undefined if its predicate uses a construct that has no notation, or is too long. */

@@ -19,12 +19,15 @@ import type { PlainState, Trace } from "../../src/model/trace.ts"
 export type Verdict = "holds" | "violated" | "incomplete"
 
 /**
- * How an infinite counterexample satisfies the fairness assumption of one action.
+ * How an infinite counterexample satisfies the fairness assumption of one action or group.
  *
  * @category Reports
  */
 export interface KeptFairness {
+  /** The name of the action, or of the fair group. */
   readonly action: string
+  /** For a group: its actions. */
+  readonly actions?: ReadonlyArray<string>
   /** The arguments to which the fairness assumption applies. */
   readonly parameters: { readonly [name: string]: unknown }
   readonly strength: Fairness

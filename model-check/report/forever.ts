@@ -31,8 +31,9 @@ const MOST_NAMED = 8
 /** Why it is fair to an action; its arguments are in words already. */
 type KeptInWords = Omit<KeptFairness, "parameters"> & { readonly parameters: string }
 
-const whyKept = ({ action, kept, parameters, step, strength }: KeptInWords): string => {
-  const name = parameters === "" ? action : `${action}(${parameters})`
+const whyKept = ({ action, actions, kept, parameters, step, strength }: KeptInWords): string => {
+  const instance = parameters === "" ? action : `${action}(${parameters})`
+  const name = actions === undefined ? instance : `the group ${instance}`
   switch (kept) {
     case "taken":
       return `${name} is taken in step ${step}`

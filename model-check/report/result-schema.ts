@@ -66,7 +66,7 @@ export const CheckResult = Schema.Struct({
     name: Schema.String,
     kind: Schema.String.annotate({
       description:
-        "always, step, reachable, deadlockFree, refines, eventually, leadsTo, infinitelyOften, eventuallyAlways, or a custom kind",
+        "always, step, reachable, deadlockFree, refines, eventually, leadsTo, infinitelyOften, eventuallyAlways, leadsToAlways, or a custom kind",
     }),
     verdict: Verdict,
     parameters: Schema.optionalKey(Values).annotate({
@@ -77,6 +77,9 @@ export const CheckResult = Schema.Struct({
     }),
     fairness: Schema.optionalKey(Schema.Array(Schema.Struct({
       action: Schema.String,
+      actions: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
+        description: "if action names a fair group: the actions of the group",
+      }),
       parameters: Values,
       strength: Schema.Literals(["weak", "strong"]),
       kept: Schema.Literals(["taken", "reset", "renumbered", "disabled", "never enabled"]),

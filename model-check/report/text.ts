@@ -135,6 +135,7 @@ const LIVENESS: ReadonlySet<string> = new Set<LivenessKind>([
   "leadsTo",
   "infinitelyOften",
   "eventuallyAlways",
+  "leadsToAlways",
 ])
 
 /** Why a search may have found no end, and what to do where that leaves open what must happen. */

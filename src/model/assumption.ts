@@ -22,11 +22,20 @@ const declaredFairness = (actions: ReadonlyArray<readonly [string, Action<any>]>
     return names.length === 0 ? [] : [`${strength} fairness of ${names.join(", ")}`]
   })
 
+/** The fairness of groups: a sentence for each. */
+const groupFairness = ({ fairness = {} }: Model<any>): ReadonlyArray<string> =>
+  Object.entries(fairness).map(([name, { actions, each = [], strength }]) =>
+    `${strength} fairness of the group ${name} (${actions.join(" or ")})${
+      each.length === 0 ? "" : `, for each ${each.join(", ")}`
+    }`
+  )
+
 const fairnessOf = (model: Model<any>): ReadonlyArray<string> => {
   const { described = [], descriptions = [] } = model.fairnessRules?.(model) ?? {}
   return [
     ...descriptions,
     ...declaredFairness(Object.entries<Action<any>>(model.actions).filter(([name]) => !described.includes(name))),
+    ...groupFairness(model),
     ...model.assumes === undefined ? [] : [model.assumes],
   ]
 }

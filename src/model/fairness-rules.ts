@@ -16,7 +16,10 @@ import type { Update } from "./update.ts"
 
 /** Something that a fair behaviour does not postpone forever. */
 export interface Obligation {
+  /** The name of an action, or of a fair group. */
   readonly action: string
+  /** For a group: its actions. */
+  readonly actions?: ReadonlyArray<string>
   /** The arguments that identify it; the action may have more. */
   readonly parameters: { readonly [name: string]: unknown }
   readonly strength: Fairness

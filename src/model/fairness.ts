@@ -18,7 +18,7 @@ import { InvalidDefinition } from "./errors.ts"
 
 /**
  * Adds a weak or strong fairness assumption to an action (`WF` and `SF` in TLA+). Liveness properties need one: without
- * fairness, a behaviour may stop at any point.
+ * fairness, a behaviour may stop at any point. For several actions together, see {@link FairGroup}.
  *
  * @param strength - `weak`: the action is eventually taken if it stays enabled. `strong`: it is eventually taken if it
  *   is enabled infinitely often.

@@ -16,6 +16,7 @@ import type {
 } from "./action.ts"
 import { isRecord, ModelTypeId, refuseWithoutDomain, withKnownKeys } from "./definition.ts"
 import { InvalidDefinition } from "./errors.ts"
+import { type FairGroups, validateGroups } from "./fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./liveness.ts"
 import type { Milestone, Model, Properties, Property, Refines } from "./model.ts"
 import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./property.ts"
@@ -40,6 +41,9 @@ import type {
 
 /** An array, typed without the names of its methods: a variable may have one of those names. */
 type Several<A> = Iterable<A> & { readonly [index: number]: A }
+
+/** The names of all parameters of the actions `A`. */
+type ParameterNames<A> = { [name in keyof A]: A[name] extends Action<any, infer P> ? keyof P & string : never }[keyof A]
 
 /** What may stand in a sequence. */
 type InSequence<V, R> = (Exact<V, R> & Update<V>) | Sequence<V>
@@ -309,7 +313,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * Defines a model: a state machine with initial states, actions and the properties to check.
    *
    * `initial` is one state or an array of states. A `constraint` bounds the search, and the verdict then applies only
-   * within that bound: see {@link Model.constraint}.
+   * within that bound: see {@link Model.constraint}. `fairness` names groups of actions that are fair together: see
+   * {@link FairGroup}.
    *
    * @example
    * ```ts
@@ -333,6 +338,7 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
     readonly name: string
     readonly initial: Initial<V> | Several<Initial<V>>
     readonly actions: A
+    readonly fairness?: NoInfer<FairGroups<keyof A & string, ParameterNames<A>>>
     readonly properties?: Properties
     readonly milestones?: ReadonlyArray<Milestone>
     readonly remarks?: ReadonlyArray<string>
@@ -471,20 +477,23 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
     return { kind: "refines", about: "behaviours", sought: "counterexample", abstract, mapping, liveness }
   },
   model: (definition): Model<V> => {
-    const { actions, constraint, initial, milestones = [], name, properties = {}, remarks = [] } = withKnownKeys(
-      definition?.name === undefined ? "the definition of a model" : `the definition of the model ${definition.name}`,
-      definition,
-      [
-        "name",
-        "initial",
-        "actions",
-        "properties",
-        "milestones",
-        "remarks",
-        "constraint",
-      ],
-    )
+    const { actions, constraint, fairness, initial, milestones = [], name, properties = {}, remarks = [] } =
+      withKnownKeys(
+        definition?.name === undefined ? "the definition of a model" : `the definition of the model ${definition.name}`,
+        definition,
+        [
+          "name",
+          "initial",
+          "actions",
+          "properties",
+          "milestones",
+          "remarks",
+          "constraint",
+          "fairness",
+        ],
+      )
     validate(name, actions, properties)
+    if (fairness !== undefined) validateGroups(name, actions, fairness)
     if (constraint !== undefined && typeof constraint !== "function") {
       const reason = `the constraint of the model ${name} is ${show(constraint)}; expected a function of the state`
       throw new InvalidDefinition({ reason })
@@ -505,6 +514,7 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
       milestones,
       remarks,
       ...(constraint !== undefined && { constraint }),
+      ...(fairness !== undefined && { fairness }),
       ...(symmetric.length > 0 && { symmetric }),
     }
   },
@@ -515,9 +525,10 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
  *
  * @param model - the model to start from.
  * @param change - receives the model's constructors and returns the changes. `actions` are added or replaced by name;
- *   `properties`, `initial` and `constraint` replace the originals entirely. The replacement of a fault is still a
- *   fault, but the replacement of a fair action must declare its own fairness. `assumption` describes what the changed
- *   actions assume, for reports; `null` means that they assume nothing.
+ *   `properties`, `initial`, `constraint` and `fairness` replace the originals entirely. The replacement of a fault is
+ *   still a fault, and a replacement stays in its fair groups, but that of a `fair` action must declare its own
+ *   fairness. `assumption` describes what the changed actions assume, for reports; `null` means that they assume
+ *   nothing.
  *
  * @example
  * ```ts
@@ -541,6 +552,7 @@ export const variant = <V extends Variables>(
   name: string,
   change: (language: Language<V>) => {
     readonly actions?: Actions<V>
+    readonly fairness?: FairGroups
     readonly properties?: Properties
     readonly initial?: ReadonlyArray<Initial<V>>
     readonly constraint?: (state: State<V>) => boolean
@@ -548,12 +560,18 @@ export const variant = <V extends Variables>(
   },
 ): Model<V> => {
   const language = variables(model.variables)
-  const { actions, assumption, constraint = model.constraint, initial = model.initial, properties = model.properties } =
-    withKnownKeys(
-      `the changes of the variant ${name}`,
-      change(language),
-      ["actions", "properties", "initial", "constraint", "assumption"],
-    )
+  const {
+    actions,
+    assumption,
+    constraint = model.constraint,
+    fairness = model.fairness,
+    initial = model.initial,
+    properties = model.properties,
+  } = withKnownKeys(
+    `the changes of the variant ${name}`,
+    change(language),
+    ["actions", "properties", "initial", "constraint", "assumption", "fairness"],
+  )
   // Whoever has changed the actions of a model has made another one.
   const isAsMade = model.withProperties?.(model.properties).actions === model.actions
   const base: Model<V> = isAsMade ? model.withProperties?.(properties) ?? model : model
@@ -570,6 +588,7 @@ export const variant = <V extends Variables>(
     milestones: base.milestones ?? [],
     remarks: base.remarks ?? [],
     ...(constraint !== undefined && { constraint }),
+    ...(fairness !== undefined && { fairness }),
   })
   const { assumes, boundOf, fairnessRules, goesOn, numbers, processes, symmetric, timing, alike } = base
   // A verdict on a system is about the system as defined, so any change to its actions is an assumption.

@@ -7,6 +7,7 @@
  * | `leadsTo(p, q)` | whenever `p` is true, `q` is true then or later | `p ~> q` |
  * | `infinitelyOften(p)` | `p` is true infinitely often | `[]<>p` |
  * | `eventuallyAlways(p)` | `p` is true from some point on | `<>[]p` |
+ * | `leadsToAlways(p, q)` | if `p` is ever true, `q` is true from some point on | `p ~> []q` |
  *
  * A behaviour is fair if it postpones no `fair` action forever. Without fairness a behaviour may stop at any point, so
  * no progress is guaranteed.
@@ -23,7 +24,7 @@ import type { State, Variables } from "./variable.ts"
  *
  * @category Properties
  */
-export type LivenessKind = "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways"
+export type LivenessKind = "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways" | "leadsToAlways"
 
 type Holds = (state: AnyState, args: any) => boolean
 
@@ -39,7 +40,7 @@ export interface Liveness {
   readonly parameters: DependentParameters
   /** The predicate that must become true. */
   readonly holds: Holds
-  /** The trigger of a `leadsTo` property. */
+  /** The trigger of a `leadsTo` or `leadsToAlways` property. */
   readonly after?: Holds
 }
 
@@ -51,6 +52,15 @@ type Claim<V extends Variables> = {
   (holds: (state: State<V>) => boolean): Liveness
   <const E, const P extends object>(
     parameters: P & ParametersOf<E>,
+    holds: (state: State<V>, args: Arguments<P>) => boolean,
+  ): Liveness
+}
+
+type Triggered<V extends Variables> = {
+  (after: (state: State<V>) => boolean, holds: (state: State<V>) => boolean): Liveness
+  <const E, const P extends object>(
+    parameters: P & ParametersOf<E>,
+    after: (state: State<V>, args: Arguments<P>) => boolean,
     holds: (state: State<V>, args: Arguments<P>) => boolean,
   ): Liveness
 }
@@ -113,14 +123,7 @@ export interface LivenessLanguage<V extends Variables> {
    *
    * @category Properties
    */
-  readonly leadsTo: {
-    (after: (state: State<V>) => boolean, holds: (state: State<V>) => boolean): Liveness
-    <const E, const P extends object>(
-      parameters: P & ParametersOf<E>,
-      after: (state: State<V>, args: Arguments<P>) => boolean,
-      holds: (state: State<V>, args: Arguments<P>) => boolean,
-    ): Liveness
-  }
+  readonly leadsTo: Triggered<V>
   /**
    * Defines a recurrence property: in every fair behaviour, the predicate is true infinitely often (`[]<>P` in TLA+).
    * Use it to rule out livelock.
@@ -172,6 +175,33 @@ export interface LivenessLanguage<V extends Variables> {
    * @category Properties
    */
   readonly eventuallyAlways: Claim<V>
+  /**
+   * Defines a conditional stability property: in every fair behaviour in which the first predicate is ever true, the
+   * second is true from some point on (`P ~> []Q` in TLA+). Use it to say that a request has a lasting effect.
+   *
+   * With parameters, it must hold for all arguments.
+   *
+   * @example A server may run forever, but once it drains, it eventually stays off.
+   * ```ts
+   * import { check, fair, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
+   * const { action, leadsToAlways, model } = variables({ server: ["running", "draining", "off"] })
+   * const shutdown = model({
+   *   name: "shutdown",
+   *   initial: { server: "running" },
+   *   actions: {
+   *     drain: action((s) => s.server === "running" && { server: "draining" }),
+   *     stop: fair(action((s) => s.server === "draining" && { server: "off" }), "weak"),
+   *   },
+   *   properties: { staysOff: leadsToAlways((s) => s.server === "draining", (s) => s.server === "off") },
+   * })
+   * Effect.runSync(check(shutdown)).verdict // => "holds"
+   * ```
+   *
+   * @category Properties
+   */
+  readonly leadsToAlways: Triggered<V>
 }
 
 /** Those who come and go cannot be followed for ever: what is claimed of them would have to be asked of states in which they are not. */
@@ -186,7 +216,7 @@ const refuseEach = (kind: LivenessKind, parameters: DependentParameters): void =
 
 /** Makes a property of this kind from what a constructor was given. */
 const claim = (kind: LivenessKind, given: ReadonlyArray<unknown>): Liveness => {
-  const wanted = kind === "leadsTo" ? 2 : 1
+  const wanted = kind === "leadsTo" || kind === "leadsToAlways" ? 2 : 1
   const predicates = given.flatMap((part) => typeof part === "function" ? [part as Holds] : [])
   const [parameters = {}, ...others] = given.filter((part) => typeof part !== "function")
   if (predicates.length !== wanted || others.length > 0 || isParameter(parameters)) {
@@ -203,7 +233,7 @@ const claim = (kind: LivenessKind, given: ReadonlyArray<unknown>): Liveness => {
     sought: "counterexample",
     parameters: parameters as DependentParameters,
     holds: last,
-    ...(kind === "leadsTo" && { after: first }),
+    ...(wanted === 2 && { after: first }),
   }
 }
 
@@ -213,4 +243,5 @@ export const livenessLanguage = <V extends Variables>(): LivenessLanguage<V> => 
   leadsTo: (...given: ReadonlyArray<unknown>) => claim("leadsTo", given),
   infinitelyOften: (...given: ReadonlyArray<unknown>) => claim("infinitelyOften", given),
   eventuallyAlways: (...given: ReadonlyArray<unknown>) => claim("eventuallyAlways", given),
+  leadsToAlways: (...given: ReadonlyArray<unknown>) => claim("leadsToAlways", given),
 })

@@ -6,6 +6,7 @@
  */
 import type { Action, AnyState } from "./action.ts"
 import { ModelTypeId } from "./definition.ts"
+import type { FairGroups } from "./fair-group.ts"
 import type { FairnessRules } from "./fairness-rules.ts"
 import type { Liveness } from "./liveness.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
@@ -106,6 +107,8 @@ export interface Model<V extends Variables, A = any> {
   readonly initial: ReadonlyArray<Initial<V>>
   readonly actions: { readonly [name in keyof A]: Action<V, A[name]> }
   readonly properties: Properties
+  /** Fairness assumptions for groups of actions; none by default. */
+  readonly fairness?: FairGroups
   /** Coverage goals; none by default. */
   readonly milestones?: ReadonlyArray<Milestone>
   /** Remarks for the report. One is printed if some step's update contains it, in the same way as a milestone. */

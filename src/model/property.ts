@@ -8,7 +8,7 @@
  * | `reachable` | the predicate is true in some reachable state, for some arguments |
  * | `deadlockFree` | every reachable state is final, or has a non-stuttering step that is not a fault |
  * | `refines` | the mapping takes initial states to initial states, and every step to a step or to a stutter |
- * | `eventually`, `leadsTo`, `infinitelyOften`, `eventuallyAlways` | every fair behaviour satisfies it: see {@link Liveness} |
+ * | `eventually`, `leadsTo`, `infinitelyOften`, `eventuallyAlways`, `leadsToAlways` | every fair behaviour satisfies it: see {@link Liveness} |
  *
  * A property is plain data: `about` says what it is evaluated on, and `sought` what decides it. To define a custom
  * kind, write an object of the same form: see {@link StateProperty}, {@link StepProperty} and {@link GraphProperty}.

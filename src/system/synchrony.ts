@@ -9,6 +9,7 @@
 import { InvalidDefinition } from "../model/errors.ts"
 import type { Model } from "../model/model.ts"
 
+// The identity of a liveness check contains a model's `assumes`, so rewording one would reject its checkpoints.
 const FAULTS_END = "faults eventually stop"
 
 const assuming = (model: Model<any>, assumes: string): Model<any> => {

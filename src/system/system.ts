@@ -239,6 +239,7 @@ export interface System<
     | "leadsTo"
     | "infinitelyOften"
     | "eventuallyAlways"
+    | "leadsToAlways"
   >
 {
   readonly definition: SystemDefinition<L, N, C, R, G>

@@ -31,6 +31,8 @@ export interface Escape {
   readonly isWithin: (state: number) => boolean
   readonly isEntry: (state: number) => boolean
   readonly isVisited: (state: number) => boolean
+  /** A second kind of state that it visits infinitely often. With it, only the lasso that is found is meaningful. */
+  readonly isAlsoVisited?: (state: number) => boolean
   /** Whether it takes a step only so many times; none, unless given. */
   readonly avoids?: (from: number, to: number) => boolean
 }
@@ -119,6 +121,14 @@ export class Escapes {
         const other = yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: isAsked })
         return other !== undefined && lengthOf(other) < found.length ? other : found
       }
+      case "leadsToAlways": {
+        const escape = { isWithin: always, isEntry: isAsked, isVisited: isMissing }
+        const found = yield* this.#find(escape)
+        if (found === undefined || !isLasso(found)) return found
+        // A lasso may be shorter if the trigger lies within its cycle.
+        const inCycle = yield* this.#find({ ...escape, isEntry: always, isAlsoVisited: isAsked })
+        return inCycle !== undefined && lengthOf(inCycle) < found.length ? inCycle : found
+      }
     }
   }
 
@@ -164,7 +174,8 @@ export class Escapes {
     const obligations = this.#obligations
     const components = new FairComponents(graph, obligations, memory)
     const isPossible = yield* components.find(open, isVisited, (state) => isCutOff(state) || isSpent(state))
-    const cycles = new Cycles(graph, obligations, components, isVisited)
+    const { isAlsoVisited = always } = escape
+    const cycles = new Cycles(graph, obligations, components, isVisited, (state) => isAlsoVisited(graph.number(state)))
     const lasso = isPossible ? this.#shortest(graph, tail, components, cycles) : undefined
     let end = lasso === undefined ? tail.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && tail.states.some(isSpent)) {
@@ -264,7 +275,12 @@ export class Escapes {
     return { states, ends, step, before }
   }
 
-  #shortest(graph: StepGraph, { before, ends, states, step }: Tail, components: FairComponents, cycles: Cycles): Lasso {
+  #shortest(
+    graph: StepGraph,
+    { before, ends, states, step }: Tail,
+    components: FairComponents,
+    cycles: Cycles,
+  ): Lasso | undefined {
     let best: { readonly state: number; readonly cycle: ReadonlyArray<number>; readonly length: number } | undefined
     let distance = 0
     for (let index = 0; index < states.length && (best === undefined || cycles.mayLook); index++) {
@@ -272,11 +288,12 @@ export class Escapes {
       if (best !== undefined && distance + 1 >= best.length) break
       const state = states[index] as number
       const component = components.of(state)
-      if (component === undefined) continue
+      if (component === undefined || !cycles.isPossibleIn(component)) continue
       const cycle = cycles.from(state, component, best === undefined ? Infinity : best.length - distance)
       if (cycle !== undefined) best = { state, cycle, length: distance + Math.max(1, cycle.length) }
     }
-    const { cycle, length, state } = best as NonNullable<typeof best>
+    if (best === undefined) return undefined
+    const { cycle, length, state } = best
     const way: Array<number> = []
     let entry = state
     for (; step[entry] !== ENTERED; entry = before[entry] as number) way.push((step[entry] as number) - 1)

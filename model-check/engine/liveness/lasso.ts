@@ -22,6 +22,9 @@ const KEPT = 1
 /** A strong one that was never enabled: it is owed once it is. */
 const UNSEEN = 2
 
+/** The keys of an account for the two kinds of states that a cycle must visit. */
+const [VISITED, ALSO_VISITED] = [-1, -3]
+
 type Account = ReadonlyMap<number, number>
 
 /** A state on the way around, and how it was reached. */
@@ -44,21 +47,36 @@ export class Cycles {
   readonly #obligations: Obligations
   readonly #components: FairComponents
   readonly #isVisited: (state: number) => boolean
+  readonly #isAlsoVisited: (state: number) => boolean
+  /** Per component: whether it has a state of the second kind. */
+  readonly #possible = new Map<Int32Array, boolean>()
   /** Per component: what is owed in it. */
   readonly #accounts = new Map<Int32Array, Account>()
   #looked = 0
 
-  /** @param isVisited - the cycle must come to such a state. */
+  /**
+   * @param isVisited - the cycle must visit such a state. Every fair component has one.
+   * @param isAlsoVisited - it must visit such a state too.
+   */
   constructor(
     graph: StepGraph,
     obligations: Obligations,
     components: FairComponents,
     isVisited: (state: number) => boolean,
+    isAlsoVisited: (state: number) => boolean,
   ) {
     this.#graph = graph
     this.#obligations = obligations
     this.#components = components
     this.#isVisited = isVisited
+    this.#isAlsoVisited = isAlsoVisited
+  }
+
+  /** Whether a fair component has a cycle through both kinds of states. */
+  isPossibleIn(component: Int32Array): boolean {
+    if (component.length === 1) return this.#isAlsoVisited(component[0]!)
+    if (!this.#possible.has(component)) this.#possible.set(component, component.some(this.#isAlsoVisited))
+    return this.#possible.get(component)!
   }
 
   /** Whether there is time to look for more. */
@@ -94,11 +112,11 @@ export class Cycles {
     })
   }
 
-  /** What is owed within a component, and that a visited state must be seen. The key -1 stands for the latter. */
+  /** What is owed within a component, including the states that must be visited. */
   #begin(component: Int32Array): Account {
     const known = this.#accounts.get(component)
     if (known !== undefined) return known
-    const account = new Map([[-1, OWED]])
+    const account = new Map([[VISITED, OWED], [ALSO_VISITED, OWED]])
     for (const state of component) {
       for (const obligation of this.#components.enabledIn(state)) {
         account.set(obligation, this.#obligations.all[obligation]?.strength === "strong" ? UNSEEN : OWED)
@@ -117,7 +135,8 @@ export class Cycles {
   #arrive(state: number, account: Account): Account {
     const enabled = new Set(this.#components.enabledIn(state))
     return new Map(Array.from(account, ([obligation, done]) => {
-      if (obligation === -1) return [-1, this.#isVisited(state) ? KEPT : done]
+      if (obligation === VISITED) return [VISITED, this.#isVisited(state) ? KEPT : done]
+      if (obligation === ALSO_VISITED) return [ALSO_VISITED, this.#isAlsoVisited(state) ? KEPT : done]
       const isStrong = this.#obligations.all[obligation]?.strength === "strong"
       if (isStrong) return [obligation, done === UNSEEN && enabled.has(obligation) ? OWED : done]
       return [obligation, enabled.has(obligation) ? done : KEPT]

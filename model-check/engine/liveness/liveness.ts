@@ -176,7 +176,7 @@ export class LivenessChecker implements Observer, Labeller {
   vacuity(name: string): string | undefined {
     const of = this.#promised.filter((promised) => promised.name === name)
     if (of.length === 0) return "its parameters never had a value"
-    if (of.some(({ after, kind }) => kind !== "leadsTo" || this.#isEver(after))) return undefined
+    if (of.some(({ after }) => after < 0 || this.#isEver(after))) return undefined
     return "its premise was never true"
   }
 
@@ -258,7 +258,10 @@ export class LivenessChecker implements Observer, Labeller {
   /** A shortest lasso that breaks a promise; or that what might be one is cut off. */
   *#decide({ after, holds, kind }: Promised): Generator<undefined, Lasso | Cut | undefined> {
     const isDone = (state: number) => this.#labels.is(state, holds)
-    const mayEscape = this.#mayEscape(kind === "eventuallyAlways" ? NOTHING : holds, (state) => !isDone(state))
+    const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
+    // A state that is cut off leaves `leadsToAlways` open only if it follows the trigger, which the labels do not tell.
+    const mayEscape = this.#mayEscape(mustLast ? NOTHING : holds, (state) => !isDone(state)) ||
+      (kind === "leadsToAlways" && this.#escapes.cutOff() !== undefined)
     if (mayEscape) return yield* this.#escapes.decide(kind, isDone, (state) => this.#labels.is(state, after))
     return kind === "eventually" || kind === "leadsTo" ? undefined : this.#escapes.cutOff()
   }

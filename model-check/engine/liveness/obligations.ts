@@ -1,8 +1,8 @@
 /**
  * Obligations: what fairness requires of a behaviour, and the role that each step plays for it.
  *
- * This is the only place that interprets `fair`, a model's fairness rules, `faultsEnd` and views. The search for fair
- * cycles, the refinement of liveness and the replay of lassos all work with the numbers given out here.
+ * This is the only place that interprets `fair`, fair groups, a model's fairness rules, `faultsEnd` and views. The
+ * search for fair cycles, the refinement of liveness and the replay of lassos all work with the numbers given out here.
  *
  * **Under a view** an obligation is named by the renumbered arguments of its action. A step that renumbers these
  * arguments hands the obligation over to another name, and so keeps it under the old one. Numbers only decrease, so
@@ -14,6 +14,7 @@
  */
 import { encode } from "../../../src/model/encoding.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
+import { groupsOf } from "../../../src/model/fair-group.ts"
 import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/fairness-rules.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Slot } from "../../../src/model/slot.ts"
@@ -199,11 +200,18 @@ export class Obligations {
   /** The obligations of an instance in every state. */
   #declared(instance: number): ReadonlyArray<Obligation> {
     const { name: action, parameters: given } = (this.#transitions.instances[instance] as Instance).question.asked
+    const argumentsOf = (each: ReadonlyArray<string>) => Object.fromEntries(each.map((name) => [name, given[name]]))
+    // All actions of a group name the same obligation, so any of them owes it, and any of them keeps it.
+    const shared = groupsOf(this.#model, action).map(([group, { actions, each = [], strength }]) => ({
+      action: group,
+      actions,
+      parameters: argumentsOf(each),
+      strength,
+    }))
     const fairness = this.#model.actions[action]?.fairness
-    if (fairness === undefined) return []
-    const parameters = Object.fromEntries(fairness.each.map((name) => [name, given[name]]))
-    const declared = { action, parameters, strength: fairness.strength }
-    return this.rules?.refine(declared) ?? [declared]
+    if (fairness === undefined) return shared
+    const declared = { action, parameters: argumentsOf(fairness.each), strength: fairness.strength }
+    return [...this.rules?.refine(declared) ?? [declared], ...shared]
   }
 
   #withFamily(obligation: Obligation): ReadonlyArray<number> {

@@ -9,6 +9,7 @@
  */
 import type { Action } from "../../../src/model/action.ts"
 import type { Asked } from "../../../src/model/errors.ts"
+import { isFair } from "../../../src/model/fair-group.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Viewed } from "../../../src/model/numbers.ts"
 import { requireSupportedRuntime } from "../../../src/model/runtime-support.ts"
@@ -127,7 +128,7 @@ export class Transitions implements KnownByOutcome {
         says: this.#says,
       })
     }
-    Object.entries(model.actions).forEach(([name, { fairness, fault, parameters, run }], action) => {
+    Object.entries(model.actions).forEach(([name, { fault, parameters, run }], action) => {
       const samples = new Map<string, Admit>()
       this.#samples.set(name, samples)
       bind(this.layout, `action ${name}`, parameters, (args, members) => {
@@ -152,7 +153,7 @@ export class Transitions implements KnownByOutcome {
           show: (outcome) => this.#show(outcome),
           says: this.#says,
         })
-        this.instances.push({ action, isFair: fairness !== undefined, members, writes, question })
+        this.instances.push({ action, isFair: isFair(model, name), members, writes, question })
       }, (parameter, admit) => samples.set(parameter, admit))
     })
     questions.prover?.assertClosed("action", model.actions)

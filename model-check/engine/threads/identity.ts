@@ -14,6 +14,7 @@ import type { SearchOptions } from "../explore/search-options.ts"
 import { key } from "../state/fingerprint.ts"
 import { slotEncoder } from "../state/interner.ts"
 import { builtInAmong } from "./built-in.ts"
+import { livenessFunctions, livenessTexts } from "./liveness-identity.ts"
 
 /** What a search is, by the names of what it depends on: whether any of that is different now is seen by comparing texts. A text that begins so is a digest. */
 export type Searched = { readonly [name: string]: string }
@@ -72,9 +73,10 @@ const digestOf = (part: Action<any> | Property, builtIn: ReadonlySet<unknown>): 
 }
 
 /** The functions that actions and properties call, by name: handlers, premises, refinement mappings. */
-const innerFunctions = ({ handlers = {}, properties }: Model<any>): ReadonlyArray<readonly [string, Function]> => [
-  ...Object.entries(handlers),
-  ...Object.entries(properties).flatMap(([name, property]): ReadonlyArray<readonly [string, Function]> => {
+const innerFunctions = (model: Model<any>): ReadonlyArray<readonly [string, Function]> => [
+  ...Object.entries(model.handlers ?? {}),
+  ...livenessFunctions(model),
+  ...Object.entries(model.properties).flatMap(([name, property]): ReadonlyArray<readonly [string, Function]> => {
     if (property.about === "behaviours") {
       return [
         ...Object.entries(property.mapping).map(([variable, map]) => [`${name}.mapping.${variable}`, map] as const),
@@ -135,6 +137,7 @@ const identity = (
       ]),
       ...digests("the action ", model.actions),
       ...digests(PROPERTY, model.properties),
+      ...livenessTexts(model).map(([name, text]) => [name, digest(text)]),
       ...innerFunctions(model).filter(([, inner]) => !builtIn.has(inner))
         .map(([name, inner]) => [FUNCTION + name, digest(String(inner))]),
     ]),

@@ -150,7 +150,7 @@ export class LassoFinder {
   /** Evaluates the predicates along the walk, and keeps the ends at which a goal is outstanding; earliest first. */
   #candidates({ start, taken }: Course, ends: ReadonlyMap<Goal, ReadonlyArray<number>>): ReadonlyArray<Candidate> {
     if (ends.size === 0) return []
-    const tracked = Array.from(ends, ([goal, ends]) => ({ goal, ends, from: 0, isDue: goal.kind !== "leadsTo" }))
+    const tracked = Array.from(ends, ([goal, ends]) => ({ goal, ends, from: 0, isDue: goal.after === undefined }))
     const candidates: Array<Candidate> = []
     const last = Math.max(...tracked.map(({ ends }) => ends.at(-1)!))
     this.#walker.follow({ start, taken: taken.slice(0, last) }, (junction, at) => {
@@ -158,7 +158,8 @@ export class LassoFinder {
       for (const one of tracked) {
         const { after, holds, kind, property } = one.goal
         if (at > one.ends.at(-1)! || (kind === "eventually" && !one.isDue)) continue
-        if (kind !== "eventuallyAlways" && holds(junction)) [one.from, one.isDue] = [at + 1, kind === "infinitelyOften"]
+        const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
+        if (!mustLast && holds(junction)) [one.from, one.isDue] = [at + 1, kind === "infinitelyOften"]
         else one.isDue ||= after?.(junction) === true
         if (one.isDue && one.ends.includes(at)) found.set(property, Math.min(one.from, found.get(property) ?? at))
       }
@@ -237,12 +238,12 @@ export class LassoFinder {
   #fairness(accounts: ReadonlyArray<Account>, loop: number, end: number): ReadonlyArray<KeptFairness> {
     const cycle = accounts.slice(loop, end)
     return [...new Set(cycle.flatMap(({ owes }) => [...owes]))].map((number) => {
-      const { action, parameters, strength } = this.#obligations.all[number]!
+      const { purpose: _, ...obligation } = this.#obligations.all[number]!
       const at = cycle.findIndex(({ keeps }) => keeps.has(number))
       const [kept, step] = at >= 0
         ? [cycle[at]!.keeps.get(number)!, at + 1]
         : ["disabled" as const, cycle.findIndex(({ owes }) => !owes.has(number))]
-      return { action, parameters, strength, kept, step: loop + step }
+      return { ...obligation, kept, step: loop + step }
     })
   }
 }

@@ -65,6 +65,7 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
     const owing = states.filter(({ owes }) => owes.has(number)).length
     return !kept.has(number) && owing >= (strength === "strong" ? 1 : cycle.length)
   })
+  if (unkept?.actions !== undefined) return `the group ${unkept.action} is fair and none of its actions is taken`
   if (unkept !== undefined) return `${unkept.action} is fair and is never taken`
   const [blocked] = states.find(({ onward }) => !onward.some((step) => recurring.includes(step)) && onward.length > 0)
     ?.onward ?? []
@@ -91,6 +92,8 @@ const isBroken = (
       return never(cycle)
     case "eventuallyAlways":
       return cycle.some((state) => !is(holds, state))
+    case "leadsToAlways":
+      return states.some((state) => is(after as Liveness["holds"], state)) && cycle.some((state) => !is(holds, state))
     case "leadsTo":
       return states.some((state, index) =>
         is(after as Liveness["holds"], state) && never(states.slice(Math.min(index, loop)))

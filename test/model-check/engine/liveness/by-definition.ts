@@ -26,7 +26,7 @@ export interface SmallGraph {
   readonly states: number
   readonly initial: ReadonlyArray<number>
   readonly actions: ReadonlyArray<SmallAction>
-  readonly kind: "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways"
+  readonly kind: "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways" | "leadsToAlways"
   /** The states in which what must happen is true, and for `leadsTo` those after which it must. */
   readonly holds: ReadonlyArray<number>
   readonly after: ReadonlyArray<number>
@@ -75,27 +75,34 @@ export const shortestLasso = (
       return fairness === "weak" ? !here.every(isEnabled) : !here.some(isEnabled)
     })
   /** Whether a behaviour breaks the claim that goes round in these states, if before that something was asked for, or had happened. */
-  const isBroken = (visited: number, taken: number, isAsked: boolean, hasHappened: boolean): boolean => {
+  const isBroken = (visited: number, taken: number, isAsked: boolean, hasHappened: boolean, as = kind): boolean => {
     if (promise !== undefined) {
       const { isEnabled, strength } = promise
       const here = Array.from({ length: states }, (_, state) => state).filter((state) => (visited & bit(state)) !== 0)
       return (taken & bit(actions.length)) === 0 && (strength === "weak" ? here.every(isEnabled) : here.some(isEnabled))
     }
     const some = (of: ReadonlyArray<number>) => of.some((state) => (visited & bit(state)) !== 0)
-    switch (kind) {
+    switch (as) {
       case "eventually":
         return !hasHappened && !some(holds)
       case "infinitelyOften":
         return !some(holds)
       case "eventuallyAlways":
         return (visited & ~holds.reduce<number>((all, state) => all | bit(state), 0)) !== 0
+      case "leadsToAlways":
+        return (isAsked || some(after)) && isBroken(visited, taken, isAsked, hasHappened, "eventuallyAlways")
       case "leadsTo":
         return !some(holds) && (isAsked || some(after))
     }
   }
   const come = (state: number, isAsked: boolean, hasHappened: boolean) => {
     const isHere = holds.includes(state)
-    return [state, !isHere && (isAsked || after.includes(state)), hasHappened || isHere] as const
+    // Nothing withdraws the trigger of `leadsToAlways`.
+    return [
+      state,
+      (!isHere || kind === "leadsToAlways") && (isAsked || after.includes(state)),
+      hasHappened || isHere,
+    ] as const
   }
   let shortest: number | undefined
   const ways = distances(

@@ -26,7 +26,7 @@ const graphs: fc.Arbitrary<SmallGraph & { readonly each: boolean }> = fc.integer
         }),
         { minLength: 1, maxLength: 3 },
       ).map((actions) => actions.map((action, index): SmallAction => ({ ...action, name: `a${index}` }))),
-      kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways"),
+      kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways", "leadsToAlways"),
       holds: some(states),
       after: some(states),
       faultsEnd: fc.boolean(),
@@ -62,7 +62,9 @@ type Promise = Pick<SmallGraph, "after" | "holds" | "kind">
 const propertyOf = ({ after, holds, kind }: Promise) => {
   const language = variables({ at: Schema.Int })
   const of = (labels: ReadonlyArray<number>) => (s: { readonly at: number }) => labels.includes(s.at)
-  return kind === "leadsTo" ? language.leadsTo(of(after), of(holds)) : language[kind](of(holds))
+  return kind === "leadsTo" || kind === "leadsToAlways"
+    ? language[kind](of(after), of(holds))
+    : language[kind](of(holds))
 }
 
 /** The same graph, where each way to take an action is an action of its own. */
@@ -101,7 +103,7 @@ describe("what must happen in the end", () => {
   it("is decided for many promises at once", () => {
     const promises = fc.array(
       fc.record({
-        kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways"),
+        kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways", "leadsToAlways"),
         holds: some(MOST),
         after: some(MOST),
       }),

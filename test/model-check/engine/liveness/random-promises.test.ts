@@ -5,7 +5,18 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { WalkSearch } from "../../../../model-check/engine/walk/walk-search.ts"
-import { type Action, fair, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
+import {
+  type Action,
+  type Actions,
+  fair,
+  type FairGroups,
+  fault,
+  faultsEnd,
+  type Model,
+  range,
+  variables,
+  variant,
+} from "../../../../src/index.ts"
 import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
 import { naiveInitial } from "../../../naive-twin.ts"
 import { constrained } from "../../../random-constraint.ts"
@@ -21,9 +32,29 @@ const fairness = fc.record({
   each: fc.boolean(),
 })
 
+/** Fair groups: the actions by their positions, and whether fairness applies to each argument that they share. */
+const groups = fc.array(
+  fc.record({
+    members: fc.subarray([0, 1, 2, 3, 4], { minLength: 2 }),
+    strength: fc.constantFrom("weak" as const, "weak" as const, "strong" as const),
+    each: fc.boolean(),
+  }),
+  { maxLength: 2 },
+)
+type Groups = typeof groups extends fc.Arbitrary<infer A> ? A : never
+
+const groupsAmong = (all: Actions<any>, given: Groups, prefix = "group"): FairGroups =>
+  Object.fromEntries(given.flatMap(({ each, members, strength }, index) => {
+    const actions = Object.keys(all).filter((name, at) => members.includes(at) && all[name]?.fault === undefined)
+    const [first, ...others] = actions.map((name) => Object.keys(all[name]?.parameters ?? {}))
+    const shared = first?.filter((name) => each && others.every((names) => names.includes(name)))
+    return shared === undefined ? [] : [[`${prefix} ${index}`, { actions, strength, each: shared }]]
+  }))
+
 const promising = fc.record({
   description: soundDescription,
   fairness: fc.array(fairness, { minLength: 5, maxLength: 5 }),
+  groups,
   conditions: fc.array(condition, { minLength: 6, maxLength: 6 }),
   faultsEnd: fc.boolean(),
   constraint: fc.option(fc.nat(), { freq: 3 }),
@@ -39,21 +70,28 @@ const modelOf = (
 ): Model<any> => {
   const random = randomModel(description)
   const is = (at: number) => (s: any): boolean => holds(s, conditions[at] as (typeof conditions)[number])
-  const model = variant(random, "promising", ({ eventually, eventuallyAlways, infinitelyOften, leadsTo }) => ({
-    actions: Object.fromEntries(
-      Object.entries(random.actions).map(([name, action], index) => {
-        const { each, strength } = fairness[index] as (typeof fairness)[number]
-        return [name, strength === undefined ? action : fair(action as Action<any>, strength, ...(each ? [] : [[]]))]
-      }),
-    ),
-    properties: {
-      happens: eventually(is(0)),
-      follows: leadsTo(is(1), is(2)),
-      turns: infinitelyOften({ x: [0, 1, 2] }, (s, { x }) => s.x === x || is(3)(s)),
-      returns: leadsTo({ key: [1, 2] }, (s, { key }) => s.z[key].on, (s, { key }) => !s.z[key].on || is(4)(s)),
-      settles: eventuallyAlways(is(5)),
-    },
-  }))
+  const model = variant(
+    random,
+    "promising",
+    ({ eventually, eventuallyAlways, infinitelyOften, leadsTo, leadsToAlways }) => ({
+      fairness: groupsAmong(random.actions, given.groups),
+      actions: Object.fromEntries(
+        Object.entries(random.actions).map(([name, action], index) => {
+          const { each, strength } = fairness[index] as (typeof fairness)[number]
+          return [name, strength === undefined ? action : fair(action as Action<any>, strength, ...(each ? [] : [[]]))]
+        }),
+      ),
+      properties: {
+        happens: eventually(is(0)),
+        follows: leadsTo(is(1), is(2)),
+        turns: infinitelyOften({ x: [0, 1, 2] }, (s, { x }) => s.x === x || is(3)(s)),
+        returns: leadsTo({ key: [1, 2] }, (s, { key }) => s.z[key].on, (s, { key }) => !s.z[key].on || is(4)(s)),
+        settles: eventuallyAlways(is(5)),
+        lasts: leadsToAlways(is(1), is(5)),
+        stays: leadsToAlways({ key: [1, 2] }, (s, { key }) => s.z[key].on, is(2)),
+      },
+    }),
+  )
   const isOver = (s: any): boolean => goesOn !== null && holds(s, goesOn)
   const boundOf = (s: any) =>
     isOver(s) ? "the horizon" : isSpent !== null && holds(s, isSpent) ? "the budget" : undefined
@@ -117,7 +155,7 @@ const graph = fc.integer({ min: 2, max: 7 }).chain((states) => {
     isFair: fc.boolean(),
     promises: fc.array(
       fc.record({
-        kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways"),
+        kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways", "leadsToAlways"),
         after: some,
         // Often it never happens: then every way to go round matters, and all states look the same.
         holds: fc.oneof(fc.constant<Array<number>>([]), some),
@@ -151,7 +189,10 @@ const together = (graphs: ReadonlyMap<number, Graph>): Model<any> => {
       promises.map(({ after, holds, kind }, index) => {
         const isAsked = (s: { readonly at: number }) => after.includes(s.at)
         const isDone = (s: { readonly of: number; readonly at: number }) => s.of !== g || holds.includes(s.at)
-        return [`${g}: ${index}`, kind === "leadsTo" ? language.leadsTo(isAsked, isDone) : language[kind](isDone)]
+        return [
+          `${g}: ${index}`,
+          kind === "leadsTo" || kind === "leadsToAlways" ? language[kind](isAsked, isDone) : language[kind](isDone),
+        ]
       })
     ),
   })
@@ -202,4 +243,96 @@ it("walks report only fair lassos that no bound causes, and find most violations
   )
   expect(Math.min(seen.holds, seen.incomplete)).toBeGreaterThan(inFull(0))
   expect(seen.found).toBeGreaterThan(inFull(0.9 * seen.violated))
+})
+
+const PLACES = range(0, 3)
+const PROCESSES = ["p", "q"]
+const places = fc.subarray([...PLACES])
+
+/** Two processes with three actions, and an environment that may move between any two states forever. */
+const grouped = fc.record({
+  steps: fc.array(
+    fc.uniqueArray(fc.tuple(fc.constantFrom(...PROCESSES), fc.constantFrom(...PLACES), fc.constantFrom(...PLACES)), {
+      minLength: 2,
+      maxLength: 5,
+      selector: String,
+    }),
+    { minLength: 3, maxLength: 3 },
+  ),
+  environment: fc.array(fc.tuple(fc.constantFrom(...PLACES), fc.constantFrom(...PLACES)), { maxLength: 2 }),
+  groups: groups.filter(({ length }) => length > 0),
+  after: places,
+  holds: places,
+})
+type Grouped = typeof grouped extends fc.Arbitrary<infer A> ? A : never
+
+/** The model with its groups; or, if `apart`, with the same fairness for each of their actions instead. */
+const groupedModel = ({ after, environment, groups, holds, steps }: Grouped, apart: boolean): Model<any> => {
+  const { action, eventually, eventuallyAlways, infinitelyOften, leadsTo, leadsToAlways, model } = variables({
+    at: PLACES,
+  })
+  const actions: Actions<any> = Object.fromEntries(steps.map((own, index) => [
+    `a${index}`,
+    action(
+      { process: PROCESSES, to: PLACES },
+      (s, { process, to }) => own.some((step) => String(step) === String([process, s.at, to])) && { at: to },
+    ),
+  ]))
+  const together = Object.entries(groupsAmong(actions, groups))
+    .map(([name, group]) => [name, { ...group, each: group.each?.slice(0, 1) ?? [] }] as const)
+  const single = together.flatMap(([name, group]) =>
+    group.actions.map((one) => [`${name} ${one}`, { ...group, actions: [one] }] as const)
+  )
+  const move = action(
+    { to: PLACES },
+    (s, { to }) =>
+      environment.some((pair) => String(pair) === String([s.at, to]) || String(pair) === String([to, s.at])) &&
+      { at: to },
+  )
+  const among = (some: ReadonlyArray<number>) => (s: { readonly at: number }) => some.includes(s.at)
+  return model({
+    name: "processes",
+    initial: { at: 0 },
+    actions: { ...actions, move } as Actions<any>,
+    fairness: Object.fromEntries(apart ? single : together),
+    properties: {
+      reaches: eventually({ at: [3] }, (s, { at }) => s.at === at),
+      ...Object.fromEntries(PLACES.map((at) => [`returns to ${at}`, infinitelyOften((s) => s.at === at)])),
+      follows: leadsTo(among(after), among(holds)),
+      settles: eventuallyAlways(among(holds)),
+      lasts: leadsToAlways(among(after), among(holds)),
+    },
+  })
+}
+
+it("fair groups are decided as by definition, also where fairness of each action gives another verdict", () => {
+  const seen = { onlyTogether: 0, onlyApart: 0, unlikeLeadsTo: 0, unlikeEventuallyAlways: 0, violated: 0, walked: 0 }
+  fc.assert(
+    fc.property(grouped, orders, (described, order) => {
+      const model = groupedModel(described, false)
+      const expected = naivePromises(model, { most: PLACES.length })!
+      expect(verdictsOf(model, order)).toEqual(expected)
+
+      const walks = new WalkSearch(model, { walks: 8, depth: 12, keepGoing: true })
+      while (!walks.run(1_000));
+      for (const result of walks.report().properties) {
+        if (expected[result.name] === "violated") seen.violated++
+        if (result.verdict === "incomplete") continue
+        expect([result.verdict, expected[result.name], naiveLasso(model, result)])
+          .toEqual(["violated", "violated", undefined])
+        seen.walked++
+      }
+
+      const apart = naivePromises(groupedModel(described, true), { most: PLACES.length })!
+      for (const [name, verdict] of Object.entries(expected)) {
+        if (verdict !== apart[name]) seen[verdict === "holds" ? "onlyTogether" : "onlyApart"]++
+      }
+      if (expected["lasts"] !== expected["follows"]) seen.unlikeLeadsTo++
+      if (expected["lasts"] !== expected["settles"]) seen.unlikeEventuallyAlways++
+    }),
+    { numRuns: models(120), ...replay },
+  )
+  const { violated, walked, ...differences } = seen
+  expect(Math.min(...Object.values(differences))).toBeGreaterThan(inFull(2))
+  expect(walked).toBeGreaterThan(inFull(0.8 * violated))
 })
