@@ -1,51 +1,60 @@
 /**
- * One measurement, in a process of its own: `node test/bench/measure.ts (engine|twin|nothing) (invariants|all) NAME`.
- *
- * Prints what {@link Measurement} says, as JSON. With `nothing` the modules are loaded and nothing is checked: the memory
- * that such a process takes is not the checker's.
+ * Checks one model of the corpus, and prints a {@link Measurement} as JSON: `node test/bench/measure.ts PACKAGE NAME`.
+ * `PACKAGE` is the folder of a built version of Touchstone, or `twin` for the naive twin.
  *
  * @module
  */
-import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
-import { naiveTwin } from "../naive-twin.ts"
-import { type Checked, measured, withProperties } from "./models.ts"
+import { registerHooks } from "node:module"
+import { resolve } from "node:path"
+import { pathToFileURL } from "node:url"
 
-/** What a process found out. */
+/** The result of one check. */
 export interface Measurement {
+  /** Without the states outside the constraint, as TLC counts. */
   readonly distinct: number
-  readonly generated: number
-  /** Wall-clock time of the exploration, loading not counted. */
-  readonly seconds: number
-  /** Processor time of the same, which other programs on the machine disturb less; it includes helper threads. */
-  readonly cpuSeconds: number
+  /** CPU seconds of building and checking the model, without loading modules. */
+  readonly searchSeconds: number
+  /** The peak resident memory beyond that of the loaded modules. */
+  readonly bytes: number
   readonly userCalls: number
-  /** The most memory that the process had at any time, in bytes. */
-  readonly peakBytes: number
-  /** The most memory that the engine says it held; of the twin it is not known. */
-  readonly engineBytes: number
 }
 
-const [by, checked, name] = process.argv.slice(2) as ["engine" | "twin" | "nothing", Checked, string]
+const [by, name] = process.argv.slice(2) as [string, string]
 
-const explore = (): Pick<Measurement, "distinct" | "generated" | "userCalls" | "engineBytes"> => {
-  const found = measured.find((measured) => measured.name === name)
-  if (by === "nothing" || found === undefined) return { distinct: 0, generated: 0, userCalls: 0, engineBytes: 0 }
-  const model = withProperties(found.model(), checked)
-  if (by === "twin") return { ...naiveTwin(model), userCalls: 0, engineBytes: 0 }
-  const search = new ExplicitSearch(model)
-  while (!search.run(Infinity));
-  const { distinct, generated, peakMemoryBytes: engineBytes, userCalls } = search.report()
-  return { distinct, generated, userCalls, engineBytes }
+// Every version checks the same corpus, so the corpus's imports are redirected to that version's build.
+if (by !== "twin") {
+  const [here, there] = [new URL("../../", import.meta.url).href, pathToFileURL(resolve(by) + "/").href]
+  registerHooks({
+    resolve: (specifier, context, next) => {
+      if (!context.parentURL?.startsWith(`${here}test/`)) return next(specifier, context)
+      const [, source] = /^\.\.\/\.\.\/(.*)\.ts$/.exec(specifier) ?? []
+      if (source !== undefined) return next(`${there}dist/${source}.js`, context)
+      return next(specifier, specifier === "effect" ? { ...context, parentURL: `${there}package.json` } : context)
+    },
+  })
 }
 
-const cpu = process.cpuUsage()
-const began = performance.now()
-const explored = explore()
+const [{ Effect }, { check }, { corpus }] = await Promise.all([
+  import("effect"),
+  import("../../model-check/touchstone.ts"),
+  import("./corpus.ts"),
+])
+const { load, symmetry = false } = corpus.find((entry) => entry.name === name)!
+const build = await load()
+
+const explore = async (): Promise<Pick<Measurement, "distinct" | "userCalls">> => {
+  if (by === "twin") return { distinct: (await import("../naive-twin.ts")).naiveTwin(build()).distinct, userCalls: 0 }
+  const { distinct, outside = 0, userCalls, verdict } = await Effect.runPromise(check(build(), { symmetry }))
+  if (verdict !== "holds") throw new Error(`${name} is ${verdict}`)
+  return { distinct: distinct - outside, userCalls }
+}
+
+const [cpu, loaded] = [process.cpuUsage(), process.memoryUsage.rss()]
+const explored = await explore()
 const { system, user } = process.cpuUsage(cpu)
 const measurement: Measurement = {
   ...explored,
-  seconds: (performance.now() - began) / 1000,
-  cpuSeconds: (user + system) / 1e6,
-  peakBytes: process.resourceUsage().maxRSS * 1024,
+  searchSeconds: (user + system) / 1e6,
+  bytes: process.resourceUsage().maxRSS * 1024 - loaded,
 }
 console.log(JSON.stringify(measurement))

@@ -1,0 +1,237 @@
+/**
+ * The models of `npm run bench`. They use only what version 0.3.0 has, so that it can check them too. Touchstone and TLC
+ * check the same properties; TLC leaves out `TypeOK`, which corresponds to our variables' domains.
+ *
+ * @module
+ */
+import type { Model } from "../../src/index.ts"
+import type { ByHand } from "./by-hand.ts"
+import { twoPhaseInPromela } from "./spin.ts"
+import type { TlaModel } from "./tlc.ts"
+
+/** A model to measure. */
+export interface Entry {
+  readonly name: string
+  /** Every checker must find this number of states. */
+  readonly distinct: number
+  /** Imports the model's module, so that a process loads no other model. */
+  readonly load: () => Promise<() => Model<any>>
+  readonly symmetry?: boolean
+  readonly byHand?: ByHand
+  readonly promela?: string
+  readonly tla?: TlaModel
+  /** Whether the naive twin finishes within two minutes. */
+  readonly twin?: boolean
+}
+
+/** The model with these properties alone. */
+const checking = (model: Model<any>, ...names: ReadonlyArray<string>): Model<any> => ({
+  ...model,
+  properties: Object.fromEntries(names.map((name) => [name, model.properties[name]!])),
+})
+
+const from = <M>(module: () => Promise<M>) => (build: (module: M) => Model<any>): Entry["load"] => async () => {
+  const loaded = await module()
+  return () => build(loaded)
+}
+const hard = from(() => import("./hard-models.ts"))
+const termination = from(() => import("./termination-detection.ts"))
+const tla = from(() => import("../../spec/tla/index.ts"))
+
+/** A shipped configuration, with all its properties. */
+const shipped = (suiteName: string, name: string, distinct: number): Entry => ({
+  name: `${suiteName}/${name}`,
+  distinct,
+  load: from(() => import("../../model-check/index.ts"))(({ suites }) => {
+    const { configurations } = suites.find((suite) => suite.name === suiteName)!
+    const { constants, model } = configurations.find((configuration) => configuration.name === name)!
+    return model(constants)
+  }),
+})
+
+const EXAMPLES = "Examples/specifications"
+
+/** A set of TLC's model values, such as `{r1, r2}`. */
+const values = (prefix: string, count: number): string =>
+  `{${Array.from({ length: count }, (_, index) => prefix + (index + 1)).join(", ")}}`
+
+/** Constants whose value is a model value of the same name. */
+const atoms = (names: string): string => names.split(" ").map((name) => `${name} = ${name}`).join(" ")
+
+const ACCEPTORS = "Acceptor = {a1, a2, a3} Value = {v1, v2} Quorum = {{a1, a2}, {a1, a3}, {a2, a3}} Ballot <- Ballots"
+
+const paxos = (symmetry: boolean): Omit<Entry, "name" | "distinct"> => ({
+  load: tla(({ Paxos }) => {
+    const model = Paxos({ acceptors: 3, values: 2, ballots: 3 })
+    return checking(model, ...Object.keys(model.properties).filter((name) => model.properties[name]!.kind === "always"))
+  }),
+  symmetry,
+  tla: {
+    module: `${EXAMPLES}/PaxosHowToWinATuringAward/Paxos`,
+    definitions: "Ballots == 0..2\nPermuted == Permutations(Acceptor) \\cup Permutations(Value)",
+    configuration: `CONSTANTS ${ACCEPTORS} None = None Ballot <- [Voting]Ballots SPECIFICATION Spec INVARIANT Inv
+      ${symmetry ? "SYMMETRY Permuted" : ""}`,
+  },
+})
+
+/** The models, in the order of the table. */
+export const corpus: ReadonlyArray<Entry> = [
+  {
+    name: "CoffeeCan 1,000, step properties",
+    distinct: 501_500,
+    load: hard(({ CoffeeCan }) => CoffeeCan(1_000)),
+    byHand: "coffeeCan",
+    tla: {
+      module: `${EXAMPLES}/CoffeeCan/CoffeeCan`,
+      configuration: "CONSTANT MaxBeanCount = 1000 INIT Beans NEXT Next PROPERTIES MonotonicDecrease LoopInvariant",
+      // The module's own `Init` filters a set of a million records, which is beyond TLC's default limit.
+      definitions: "Beans == \\E b \\in 0..MaxBeanCount : \\E w \\in 0..(MaxBeanCount - b) :\n" +
+        "  b + w > 0 /\\ can = [black |-> b, white |-> w]",
+    },
+  },
+  {
+    name: "ReadersWriters 4",
+    distinct: 2_192_020,
+    load: hard(({ ReadersWriters }) => ReadersWriters(4)),
+    byHand: "readersWriters",
+    tla: {
+      module: `${EXAMPLES}/ReadersWriters/ReadersWriters`,
+      configuration: "CONSTANT NumActors = 4 INIT Init NEXT Next INVARIANT Safety",
+    },
+  },
+  {
+    name: "GameOfLife 4 × 4",
+    distinct: 65_536,
+    load: hard(({ GameOfLife }) => GameOfLife(4)),
+    byHand: "gameOfLife",
+    tla: { module: `${EXAMPLES}/GameOfLife/GameOfLife`, configuration: "CONSTANT N = 4 SPECIFICATION Spec" },
+  },
+  {
+    name: "2PCwithBTM 5",
+    distinct: 25_557,
+    load: tla(({ TwoPCwithBTM }) => checking(TwoPCwithBTM({ rms: 5, rmMayFail: true, tmMayFail: true }), "consistent")),
+    tla: {
+      module: `${EXAMPLES}/transaction_commit/2PCwithBTM`,
+      configuration: `CONSTANTS RM = ${values("rm", 5)} RMMAYFAIL = TRUE TMMAYFAIL = TRUE
+        INIT Init NEXT Next INVARIANT Consistency`,
+    },
+  },
+  { name: "Paxos, 3 ballots", distinct: 185_369, ...paxos(false) },
+  { name: "Paxos, 3 ballots, symmetry", distinct: 17_153, ...paxos(true) },
+  {
+    name: "Voting, 4 ballots, refinement",
+    distinct: 66_657,
+    load: tla(({ Voting }) => Voting({ acceptors: 3, values: 2, ballots: 4 })),
+    tla: {
+      module: `${EXAMPLES}/PaxosHowToWinATuringAward/Voting`,
+      definitions: "Ballots == 0..3\nChooses == C!Spec",
+      configuration:
+        `CONSTANTS ${ACCEPTORS} SPECIFICATION Spec INVARIANTS VotesSafe OneValuePerBallot PROPERTY Chooses`,
+    },
+  },
+  {
+    name: "Barriers 8, refinement",
+    distinct: 536_319,
+    load: tla(({ Barriers }) => Barriers({ processes: 8 })),
+    tla: {
+      module: `${EXAMPLES}/barriers/Barriers`,
+      configuration: "CONSTANT N = 8 SPECIFICATION Spec INVARIANT LockInv PROPERTY BSpec",
+    },
+  },
+  {
+    name: "ChangRoberts 7",
+    distinct: 333_161,
+    load: hard(({ ChangRoberts }) => ChangRoberts(7)),
+    tla: {
+      module: `${EXAMPLES}/chang_roberts/MCChangRoberts`,
+      configuration: "CONSTANT N = 7 INIT Init NEXT Next INVARIANT Correctness",
+    },
+  },
+  {
+    name: "EWD840 6, liveness",
+    distinct: 36_990,
+    load: termination(({ EWD840 }) => EWD840(6)),
+    tla: {
+      module: `${EXAMPLES}/ewd840/EWD840`,
+      configuration: "CONSTANT N = 6 SPECIFICATION Spec INVARIANT TerminationDetection PROPERTY Liveness",
+    },
+  },
+  {
+    name: "EWD998 3, refinement",
+    distinct: 254_374,
+    load: termination(({ EWD998 }) => EWD998(3, 2)),
+    tla: {
+      module: `${EXAMPLES}/ewd998/EWD998`,
+      definitions: "Bounded == \\A i \\in Node : counter[i] <= 2 /\\ pending[i] <= 2\n" +
+        "Detects == TD!Init /\\ [][TD!Next]_(TD!vars)",
+      configuration:
+        "CONSTANT N = 3 INIT Init NEXT Next CONSTRAINT Bounded INVARIANT TerminationDetection PROPERTY Detects",
+    },
+  },
+  {
+    name: "LamportMutex, clock 6",
+    distinct: 724_274,
+    load: from(() => import("./lamport-mutex.ts"))(({ LamportMutex }) => LamportMutex(3, 6)),
+    tla: {
+      module: `${EXAMPLES}/lamport_mutex/LamportMutex`,
+      configuration:
+        "CONSTANTS N = 3 maxClock = 6 SPECIFICATION Spec CONSTRAINT ClockConstraint INVARIANTS BoundedNetwork Mutex",
+    },
+  },
+  {
+    name: "Viewstamped Replication",
+    distinct: 52_635,
+    load: tla(({ VR_INC_RESEND }) =>
+      checking(
+        VR_INC_RESEND({ replicas: 3, values: 1, startViewOnTimerLimit: 1 }),
+        "NoLogDivergence",
+        "AcknowledgedWritesExistOnMajority",
+      )
+    ),
+    tla: {
+      module: "vsr-tlaplus/vsr-revisited/paper/analysis/01-view-changes/VR_INC_RESEND",
+      configuration: `CONSTANTS ReplicaCount = 3 Values = {v1} StartViewOnTimerLimit = 1 NoProgressChangeLimit = 0
+        ${atoms("Normal ViewChange PrepareMsg PrepareOkMsg StartViewChangeMsg DoViewChangeMsg StartViewMsg Nil")}
+        INIT Init NEXT Next INVARIANTS NoLogDivergence AcknowledgedWritesExistOnMajority`,
+    },
+  },
+  {
+    name: "Raft, 3 servers, 1 restart",
+    distinct: 179_798,
+    load: tla(({ StandardRaft }) => StandardRaft({ servers: 3, values: 1, elections: 1, restarts: 1 })),
+    tla: {
+      module: "raft-tlaplus/specifications/standard-raft/Raft",
+      configuration: `CONSTANTS Server = ${values("n", 3)} Value = {v1} MaxElections = 1 MaxRestarts = 1
+        ${atoms("Follower Candidate Leader Nil EqualTerm LessOrEqualTerm")}
+        ${atoms("RequestVoteRequest RequestVoteResponse AppendEntriesRequest AppendEntriesResponse")}
+        INIT Init NEXT Next INVARIANTS NoLogDivergence LeaderHasAllAckedValues CommittedEntriesReachMajority`,
+    },
+  },
+  {
+    name: "TwoPhase 7, refinement",
+    distinct: 296_448,
+    load: tla(({ TwoPhase }) => checking(TwoPhase({ rms: 7 }), "consistent", "commits")),
+    twin: true,
+    tla: {
+      module: `${EXAMPLES}/transaction_commit/TwoPhase`,
+      definitions: "Consistent == TC!TCConsistent\nCommits == TC!TCSpec",
+      configuration: `CONSTANT RM = ${values("r", 7)} SPECIFICATION TPSpec INVARIANT Consistent PROPERTY Commits`,
+    },
+  },
+  {
+    name: "TwoPhase 9",
+    distinct: 10_340_352,
+    load: tla(({ TwoPhase }) => checking(TwoPhase({ rms: 9 }), "consistent")),
+    promela: twoPhaseInPromela(9),
+  },
+  {
+    name: "PaxosCommit 2, refinement",
+    distinct: 1_321_761,
+    load: tla(({ PaxosCommit }) => PaxosCommit({ rms: 2, acceptors: 3, ballots: 2 })),
+  },
+  shipped("stateright/paxos-register", "3-clients", 1_194_428),
+  shipped("commit/three-phase-commit", "recover-3", 465_601),
+  shipped("consensus/multi-paxos", "leader-change", 775_892),
+  shipped("replication/raft-cluster", "leads-again", 134_228),
+  shipped("replication/abd-register", "replica-crashes", 157_418),
+]
