@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import type { Model } from "../../src/index.ts"
 import type { ByHand } from "./by-hand.ts"
 import { twoPhaseInPromela } from "./spin.ts"
@@ -42,8 +43,8 @@ const tla = from(() => import("../../spec/tla/index.ts"))
 const shipped = (suiteName: string, name: string, distinct: number): Entry => ({
   name: `${suiteName}/${name}`,
   distinct,
-  load: from(() => import("../../model-check/index.ts"))(({ suites }) => {
-    const { configurations } = suites.find((suite) => suite.name === suiteName)!
+  load: from<Record<string, Suite>>(() => import(`../../model-check/suites/${suiteName}.ts`))((module) => {
+    const { configurations } = Object.values(module).find((suite) => suite.name === suiteName)!
     const { constants, model } = configurations.find((configuration) => configuration.name === name)!
     return model(constants)
   }),
