@@ -23,6 +23,7 @@ import { type CheckOptions, OPTIONS, searchOf } from "./chosen-search.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { withObligations } from "./obligations.ts"
 import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
+import { profiledSearch } from "./profiled-search.ts"
 
 export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./chosen-search.ts"
 
@@ -220,7 +221,7 @@ const exploredAgain = (options: CheckOptions) => {
   // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
   const how: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs", expectedStates: 0 } : same
   return (model: Model<any>, limits: CheckOptions): Effect.Effect<Report> =>
-    Effect.catch(explored(model, { ...how, ...limits }, false), ({ report }) => Effect.succeed(report))
+    Effect.catch(explored(model, { ...how, ...limits, profile: false }, false), ({ report }) => Effect.succeed(report))
 }
 
 /**
@@ -240,7 +241,11 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
   }
   const [search, slice] = yield* attempt(
     model,
-    () => [searchOf(model, { ...rest, memory: memory - used }), sliceOf(options)] as const,
+    () =>
+      [
+        profiledSearch(model, { ...rest, memory: memory - used }, (how) => searchOf(model, how)),
+        sliceOf(options),
+      ] as const,
     () => nothingFound(model),
   )
   const next = Effect.gen(function*() {

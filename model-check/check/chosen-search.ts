@@ -120,6 +120,11 @@ export interface CheckOptions
    * yields to other fibers. Use a lower value to keep a server responsive while it checks a model. Default: 100.
    */
   readonly slice?: number
+  /**
+   * Counts and times the calls of each model function, and samples what they read; see the report's `profile`. It works
+   * with every search strategy. The search then uses one thread, and on a cluster each runner profiles its own calls.
+   */
+  readonly profile?: boolean
 }
 
 /** All option names. Unknown options are rejected, because a misspelt limit would silently have no effect. */
@@ -140,6 +145,7 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
   "scheduler",
   "signal",
   "slice",
+  "profile",
   "onProgress",
   "onCall",
   "threads",
@@ -206,7 +212,7 @@ const refuseUnkept = (
 export const searchOf = (
   model: Model<any>,
   { checkpoint, cluster, depth, replay, scheduler, search = "bfs", threads, walks, ...options }:
-    & Omit<CheckOptions, "signal" | "onProgress" | "slice">
+    & Omit<CheckOptions, "signal" | "onProgress" | "slice" | "profile">
     & {
       readonly memory: number
     },

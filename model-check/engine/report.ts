@@ -4,6 +4,7 @@
  * @module
  */
 import type { Fairness } from "../../src/model/action.ts"
+import type { Asked } from "../../src/model/errors.ts"
 import type { Assumption, Property } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 
@@ -115,6 +116,28 @@ export interface Growing {
 }
 
 /**
+ * The cost of one function of a model, summed over all its arguments.
+ *
+ * @category Reports
+ */
+export interface FunctionProfile {
+  /** A `mapping` and an `abstract action` belong to a refinement. */
+  readonly kind: Asked["kind"] | "abstract action"
+  readonly name: string
+  /** For a system's deliveries and timeouts: the type of the message, or the name of the timer. */
+  readonly handler?: string
+  readonly calls: number
+  /** The time spent in these calls, including the validation and interning of their results. */
+  readonly seconds: number
+  /** The same as a fraction of the profiled time, from 0 to 1. */
+  readonly share: number
+  /** The variables, or parts of them, that a sample of the calls has read; the most often read first. */
+  readonly reads: ReadonlyArray<string>
+  /** The mean number of values and set elements that a sampled call has read. */
+  readonly readsPerCall: number
+}
+
+/**
  * The reason why an exploration stopped before covering the whole state space.
  *
  * @category Reports
@@ -203,6 +226,13 @@ export interface Report<S = PlainState> extends Progress {
   readonly collisionProbability: number
   /** If a limit ended the search: the variables that grow with depth, if any. */
   readonly growing?: ReadonlyArray<Growing>
+  /** With the option `profile`: the functions that the search called, the costliest first. */
+  readonly profile?: ReadonlyArray<FunctionProfile>
+  /**
+   * Without that option, in a search of over 20 seconds: a function that took at least a third of a sampled second. Its
+   * figures refer to that second.
+   */
+  readonly bottleneck?: FunctionProfile
   /** The reason for stopping early. Absent if the whole state space was explored. */
   readonly stopped?: Stopped
 }

@@ -182,6 +182,26 @@ export const CheckResult = Schema.Struct({
   ).annotate({
     description: "if a limit ended the search: the variables that grow with depth and may be unbounded",
   }),
+  profile: Schema.optionalKey(
+    Schema.Array(Schema.Struct({
+      kind: Schema.String.annotate({
+        description: "action, property, constraint or view; for a refinement, mapping or abstract action",
+      }),
+      name: Schema.String,
+      handler: Schema.optionalKey(Schema.String).annotate({
+        description: "for a system's deliveries and timeouts: the type of the message, or the name of the timer",
+      }),
+      calls: Schema.Int,
+      seconds: Schema.Finite.annotate({ description: "the time spent in these calls" }),
+      share: Schema.Finite.annotate({ description: "the same as a fraction of the search's time, from 0 to 1" }),
+      reads: Schema.Array(Schema.String).annotate({
+        description: "the variables that a sample of the calls has read, the most often read first",
+      }),
+      readsPerCall: Schema.Finite.annotate({
+        description: "the mean number of values and set elements that a sampled call has read",
+      }),
+    })),
+  ).annotate({ description: "with --profile: the functions of the model that were called, the costliest first" }),
   error: Schema.optionalKey(
     Schema.Struct({
       tag: Schema.String,

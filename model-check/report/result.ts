@@ -53,6 +53,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     collisionProbability: report.collisionProbability,
     ...(report.stopped !== undefined && { stopped: report.stopped }),
     ...(report.growing !== undefined && { growing: report.growing }),
+    ...(report.profile !== undefined && { profile: report.profile }),
     ...(error !== undefined && { error }),
   }
 }

@@ -14,6 +14,7 @@ import type { Suite } from "../suite-definition/suite.ts"
 import { showByteSize } from "./byte-size.ts"
 import { fairnessLines } from "./forever.ts"
 import { differences, isAsExpected, type Outcome } from "./judgement.ts"
+import { profileTable } from "./profile.ts"
 import type { RenderedOutcome, RenderedProperty, RenderedReport } from "./rendered.ts"
 import { showString } from "./string.ts"
 
@@ -384,6 +385,13 @@ const coverageLines = ({ coverage }: ReportInWords): ReadonlyArray<string> =>
     coverage.map(({ enabled, fresh, name }) => [`  ${name}`, count(enabled), count(fresh)]),
   ).split("\n")
 
+/** The costliest functions of the model. */
+const profileLines = ({ profile }: ReportInWords): ReadonlyArray<string> => {
+  if (profile === undefined) return []
+  const { head, rest, rows } = profileTable(profile, count)
+  return ["", ...indented([...columns(head, rows).split("\n"), rest], 2)]
+}
+
 /** Which names could be others, if states were counted up to that. */
 const upToWords = (lists: ReadonlyArray<ReadonlyArray<string>> = []): string => {
   const listed = lists.map((names) => names.length > 5 ? `${names[0]} … ${names.at(-1)}` : names.join(", "))
@@ -451,6 +459,7 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
       .map((difference) => `  ${paint("red", `NOT AS EXPECTED: ${difference}`)}`),
     ...(isAsExpected(outcome) && expected.verdict === "violated" ? [`  ${paint("green", "as expected")}`] : []),
     ...(detailed && coverage.length > 0 ? ["", ...coverageLines(report)] : []),
+    ...profileLines(report),
     "",
   ].join("\n")
 }

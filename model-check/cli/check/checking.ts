@@ -174,7 +174,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   publish({
     _tag: "Understood",
     reporter: json ? "json" : Option.getOrElse(flags.reporter, () => "text"),
-    verbose,
+    verbose: verbose || flags.profile,
     full,
     watch,
     ...(Option.isSome(flags.html) && { html: flags.html.value }),
@@ -230,6 +230,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     exact,
     seed,
     keepGoing,
+    profile: flags.profile,
     signal: stopping,
     ...(Option.isSome(flags.symmetry) && { symmetry: flags.symmetry.value }),
     ...(Option.isSome(flags.scheduler) && { scheduler: flags.scheduler.value }),

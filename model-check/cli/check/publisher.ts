@@ -12,8 +12,10 @@ import { ExitStatus } from "../../report/exit-status.ts"
 import { type Expressions, withShown } from "../../report/expression.ts"
 import { type Outcome, statusOf } from "../../report/judgement.ts"
 import { errorText } from "../../report/outcome-text.ts"
+import { bottleneckAdvice } from "../../report/profile.ts"
 import { type RenderedProperty, type Renderer, renderOutcome, renderProperty } from "../../report/rendered.ts"
 import { legible } from "../../report/string.ts"
+import { count, nameOf } from "../../report/text.ts"
 import type { Assignment, Publication } from "./publication.ts"
 
 const assignment = workerData as Assignment | null
@@ -53,18 +55,20 @@ export const console: Console.Console = Object.assign(Object.create(globalThis.c
 
 /** Notes, where the supervisor can see it, which of the model's functions is called: it may never return. */
 const caller = (): (asked: Asked) => () => void => {
-  const numbers = new Map<string, number>()
+  const numbers = new Map<string, Map<string, number>>()
+  let named = 0
   const note = (number: number) => {
     if (assignment !== null) assignment.called[0] = number
   }
   const over = () => note(0)
   return ({ kind, name }) => {
-    const called = `${kind} ${name}`
-    let number = numbers.get(called)
+    // This runs before every call, so it builds no string.
+    let ofKind = numbers.get(kind)
+    if (ofKind === undefined) numbers.set(kind, ofKind = new Map())
+    let number = ofKind.get(name)
     if (number === undefined) {
-      number = numbers.size + 1
-      numbers.set(called, number)
-      publish({ _tag: "Named", number, name: called })
+      ofKind.set(name, number = ++named)
+      publish({ _tag: "Named", number, name: `${kind} ${name}` })
     }
     note(number)
     if (assignment !== null) (assignment.called[1] as number)++
@@ -79,6 +83,7 @@ export class Publisher {
   /** Rendered properties, by the trace that decides them. */
   readonly #rendered = new WeakMap<object, RenderedProperty<unknown, unknown>>()
   readonly #published = new WeakSet<object>()
+  #hasAdvised = false
 
   /** @param expressions - what is shown along traces. */
   constructor(
@@ -111,6 +116,10 @@ export class Publisher {
 
   #found(report: () => Report): void {
     const { properties, ...rest } = report()
+    if (rest.bottleneck !== undefined && !this.#hasAdvised) {
+      this.#hasAdvised = true
+      console.error(`touchstone: ${nameOf(this.#about)}: ${bottleneckAdvice(rest.bottleneck, count)}`)
+    }
     const told = this.#renderer.texts?.(rest) ?? rest
     publish({ _tag: "Found", report: { ...told, properties: properties.map((result) => this.#new(result)) } })
   }

@@ -134,7 +134,9 @@ export interface Asker {
   /** The slice in which it asks. */
   readonly slice?: Slice
   /** Called before each call of a user's function; what it returns, if that is a function, is called behind it. */
-  readonly onCall?: ((asked: Asked) => void) | undefined
+  readonly onCall?: ((asked: Asked, caller: Questions) => void) | undefined
+  /** Whether the model is the abstract model of a refinement. */
+  readonly isAbstract?: boolean
   /** The path to what it asks about, for errors: see {@link Questions.about}. */
   readonly trace?: (state: number, instance: number) => Trace
 }
@@ -170,7 +172,12 @@ export class Questions {
 
   /** Those that are asked on behalf of these, about another model. */
   onBehalf(): Asker {
-    return { ...this.#asker, slice: this.slice, trace: () => this.trace() }
+    return { ...this.#asker, slice: this.slice, trace: () => this.trace(), isAbstract: true }
+  }
+
+  /** Whether these are asked about the abstract model of a refinement. */
+  get isAbstract(): boolean {
+    return this.#asker.isAbstract === true
   }
 
   /**
@@ -266,7 +273,7 @@ export class Questions {
   /** Calls a user's function; what it throws becomes a typed error that names it. */
   run<A>(asked: Asked, call: () => A): A {
     this.userCalls++
-    const over: unknown = this.#asker.onCall?.(asked)
+    const over: unknown = this.#asker.onCall?.(asked, this)
     try {
       return call()
     } catch (cause) {

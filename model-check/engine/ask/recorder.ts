@@ -193,6 +193,28 @@ export class Recorder {
     if (this.log.length > 0) this.log.length = 0
   }
 
+  /**
+   * Observes the reads of the rest of this run, even if it is not recorded.
+   *
+   * @returns a function that ends the observation, and gives the number of fields read and the slots read or searched.
+   */
+  observe(): () => { readonly fields: number; readonly slots: ReadonlySet<Slot> } {
+    const [from, wasRecorded] = [this.log.length, this.#isRecorded]
+    this.#isRecorded = true
+    return () => {
+      const reads = this.log.filter((_, at) => at >= from && at % 2 === 0)
+      const slots = reads.map((read) =>
+        read < 0 ? this.searches[(-1 - read) >> 1]!.slot : this.#layout.slotOf[read >> 1]!
+      )
+      this.#isRecorded = wasRecorded
+      if (!wasRecorded) this.log.length = from
+      return {
+        fields: reads.filter((read) => read >= 0).length,
+        slots: new Set(slots.map((slot) => this.#layout.slots[slot]!)),
+      }
+    }
+  }
+
   /** Reads a field, and records it. */
   read(side: Side, field: number): number {
     return this.written === NOTHING_WRITTEN ? this.#readBefore(side, field) : this.readAfter(field, this.written)

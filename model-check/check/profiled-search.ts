@@ -1,0 +1,80 @@
+/**
+ * Profiling of a search: throughout on request, and otherwise in short windows of a long run, to find a bottleneck.
+ *
+ * @module
+ */
+import { type Asked, InvalidDefinition } from "../../src/model/errors.ts"
+import type { Model } from "../../src/model/model.ts"
+import { show } from "../../src/model/show.ts"
+import { Profiler } from "../engine/ask/profiler.ts"
+import type { Questions } from "../engine/ask/question.ts"
+import type { Search } from "../engine/explore/search.ts"
+import type { FunctionProfile } from "../engine/report.ts"
+import { handlerOf } from "../report/handler-names.ts"
+import type { CheckOptions } from "./chosen-search.ts"
+
+/** The first window opens after this many seconds, and each later one after twice as many as the previous one. */
+const FIRST_WINDOW = 20
+/** The length of a window, in seconds. */
+const WINDOW = 1
+/** A bottleneck takes at least this share of a window, in at least this many calls: one slow call is none. */
+const DOMINANT_SHARE = 1 / 3
+const DOMINANT_CALLS = 20
+
+/** Creates a search with `searchOf`, and adds `profile` and `bottleneck` to its reports. */
+export const profiledSearch = <Options extends Pick<CheckOptions, "onCall" | "profile" | "threads">>(
+  model: Model<any>,
+  { profile = false, ...options }: Options,
+  searchOf: (options: Omit<Options, "profile">) => Search,
+): Search => {
+  if (typeof profile !== "boolean") {
+    throw new InvalidDefinition({ reason: `profile must be true or false, but is ${show(profile)}` })
+  }
+  const newProfiler = () => new Profiler(model.processes === undefined ? undefined : handlerOf)
+  let profiler = profile ? newProfiler() : undefined
+  const { onCall: given, threads } = options
+  const onCall = (asked: Asked, caller?: Questions): unknown => {
+    const over: unknown = given?.(asked)
+    if (profiler === undefined) return over
+    const exit = profiler.enter(asked, caller)
+    return typeof over === "function" ? () => (exit(), over() as unknown) : exit
+  }
+  // Worker threads are not profiled, so a profiled search does without them.
+  const isParallel = profile && typeof threads === "object" && threads?.count > 1
+  const began = performance.now()
+  const search = searchOf({ ...options, onCall, ...(isParallel && { threads: { ...threads, count: 1 } }) })
+  /** Some searches call functions while they are constructed, and do not count that time. */
+  const setUp = (performance.now() - began) / 1_000
+
+  let windowAt = FIRST_WINDOW
+  let bottleneck: FunctionProfile | undefined
+  /** Opens or closes a window. The search's own clock excludes the time between slices. */
+  const watch = (): void => {
+    const { seconds } = search.progress()
+    if (profiler === undefined) {
+      if (seconds >= windowAt) [profiler, windowAt] = [newProfiler(), seconds]
+    } else if (seconds >= windowAt + WINDOW) {
+      const [costliest] = profiler.profile(seconds - windowAt)
+      if (costliest !== undefined && costliest.share >= DOMINANT_SHARE && costliest.calls >= DOMINANT_CALLS) {
+        bottleneck = costliest
+      }
+      ;[profiler, windowAt] = [undefined, 2 * windowAt]
+    }
+  }
+  return {
+    run: (milliseconds) => {
+      if (!profile && bottleneck === undefined && performance.now() - began >= 1_000 * windowAt) watch()
+      return search.run(milliseconds)
+    },
+    report: () => {
+      const report = search.report()
+      if (profile) return { ...report, profile: profiler!.profile(report.seconds + setUp) }
+      return bottleneck === undefined ? report : { ...report, bottleneck }
+    },
+    stop: (why) => search.stop(why),
+    end: () => search.end(),
+    progress: () => search.progress(),
+    samples: () => search.samples(),
+    faults: (property) => search.faults(property),
+  }
+}
