@@ -10,6 +10,7 @@ import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
 import type { Runners } from "../engine/cluster/runners.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
 import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
+import { ObsoleteSearch } from "../engine/explore/obsolete-search.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { Progress, Report } from "../engine/report.ts"
@@ -82,6 +83,12 @@ export interface CheckOptions
    */
   readonly threads?: ThreadOptions
   /**
+   * Whether states count as one if they differ only in messages that their receivers declare `obsolete`. Default: true.
+   * It applies to `bfs` and `dfs` without checkpoints or a cluster, and the search then uses one thread. The report says
+   * why if it does not apply.
+   */
+  readonly obsolete?: boolean
+  /**
    * Writes checkpoints at the end of a level, and when the search hits a limit or is cancelled. If the folder already
    * has a checkpoint, the search resumes from it, and ends with the same verdicts, counts and trace lengths as an
    * uninterrupted search. A checkpoint of a different model or different options is rejected with an error that names
@@ -137,6 +144,7 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
   "expectedStates",
   "exact",
   "symmetry",
+  "obsolete",
   "seed",
   "keepGoing",
   "walks",
@@ -208,16 +216,38 @@ const refuseUnkept = (
   }
 }
 
+/** The options that select and limit a search. */
+type Chosen = Omit<CheckOptions, "signal" | "onProgress" | "slice" | "profile"> & { readonly memory: number }
+
+/** Why these options rule out the reduction of obsolete messages, if they do. */
+export const keepsObsolete = ({ checkpoint, cluster, obsolete, search = "bfs" }: CheckOptions): string | undefined => {
+  if (obsolete === false) return "the reduction was turned off"
+  if (search !== "bfs" && search !== "dfs") return `search is "${search}"`
+  if (cluster !== undefined) return "no runner of a cluster sees all steps of a receiver"
+  return checkpoint === undefined ? undefined : "a checkpoint does not store which messages were dropped"
+}
+
 /** Validates the options and creates the search that they select. */
-export const searchOf = (
-  model: Model<any>,
-  { checkpoint, cluster, depth, replay, scheduler, search = "bfs", threads, walks, ...options }:
-    & Omit<CheckOptions, "signal" | "onProgress" | "slice" | "profile">
-    & {
-      readonly memory: number
-    },
-): Search => {
-  const given: { readonly [option: string]: unknown } = { ...options, depth, replay, scheduler, walks }
+export const searchOf = (model: Model<any>, chosen: Chosen): Search => {
+  const { obsolete = true, ...options } = chosen
+  if (typeof obsolete !== "boolean") {
+    throw new InvalidDefinition({ reason: `obsolete must be true or false, but is ${show(obsolete)}` })
+  }
+  refuseMismatched(options)
+  if (model.obsolete === undefined || options.search === "walk") return unreducedSearch(model, options)
+  const { search, threads, ...others } = options
+  return new ObsoleteSearch(model, model.obsolete, {
+    options: { ...others, search: search === "dfs" ? search : "bfs" },
+    unreduced: (limits) => unreducedSearch(model, { ...options, ...limits }),
+    obstacle: keepsObsolete(chosen),
+    wantsThreads: (threads?.count ?? 1) > 1,
+  })
+}
+
+/** Rejects the options that do not belong to the chosen search, and invalid threads. */
+const refuseMismatched = (options: Omit<Chosen, "obsolete">): void => {
+  const { search, threads } = options
+  const given: { readonly [option: string]: unknown } = options
   const refused = (search === "walk" ? NOT_OF_WALKS : OF_WALKS).find((option) =>
     ![undefined, false].includes(given[option] as undefined)
   )
@@ -228,6 +258,10 @@ export const searchOf = (
     throw new InvalidDefinition({ reason })
   }
   if (threads !== undefined) refuseWrong(threads)
+}
+
+const unreducedSearch = (model: Model<any>, chosen: Omit<Chosen, "obsolete">): Search => {
+  const { checkpoint, cluster, depth, replay, scheduler, search = "bfs", threads, walks, ...options } = chosen
   if (checkpoint !== undefined) refuseUnkept(model, { ...options, search }, checkpoint)
   if (cluster !== undefined) {
     const reason = (threads?.count ?? 1) > 1

@@ -14,8 +14,19 @@ import type { Trace } from "./trace.ts"
  * @category Errors
  */
 export interface Asked {
-  /** The kind of function. A `mapping` belongs to a refinement; an `expression` is displayed along a trace. */
-  readonly kind: "action" | "property" | "initial state" | "mapping" | "constraint" | "expression" | "view"
+  /**
+   * The kind of function. A `mapping` belongs to a refinement; an `expression` is displayed along a trace; a
+   * `declaration` is the `obsolete` of a process.
+   */
+  readonly kind:
+    | "action"
+    | "property"
+    | "initial state"
+    | "mapping"
+    | "constraint"
+    | "expression"
+    | "view"
+    | "declaration"
   readonly name: string
   /** Its arguments, by name. */
   readonly parameters: { readonly [name: string]: unknown }
@@ -324,6 +335,30 @@ export class NotSymmetric extends Data.TaggedError("NotSymmetric")<{
 }
 
 /**
+ * A process declares a message `obsolete`, but reacts to it, or no longer declares it obsolete in a later state.
+ *
+ * @category Errors
+ */
+export class NotObsolete extends Data.TaggedError("NotObsolete")<{
+  readonly process: string
+  /** The local state in which the message is declared obsolete. */
+  readonly state: unknown
+  /** The message, with its sender and receiver. */
+  readonly envelope: unknown
+  /** Whether the message is handled or deferred in that state, or is not obsolete after the last step of the trace. */
+  readonly reason: "handled" | "deferred" | "revived"
+  /** A behaviour in which the process reaches that state. The message may have been in flight on another path to it. */
+  readonly trace: Trace
+}> {
+  override get message(): string {
+    const declares = `${this.process} declares ${show(this.envelope)} obsolete in the state ${show(this.state)}`
+    return this.reason === "revived"
+      ? `${declares}, but not after the last step of the trace; a message must stay obsolete, even after a crash`
+      : `${declares}, but it is ${this.reason} there; only a message that the handler ignores can be obsolete`
+  }
+}
+
+/**
  * A model has no initial state. It is rejected because every property would hold vacuously.
  *
  * @category Errors
@@ -513,6 +548,7 @@ const modelErrors = [
   ImpureFunction,
   StatesToldApart,
   NotSymmetric,
+  NotObsolete,
   NoInitialState,
   InitialStateOutside,
   DomainNotEnumerable,

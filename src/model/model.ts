@@ -11,6 +11,7 @@ import type { FairnessRules } from "./fairness-rules.ts"
 import type { Liveness } from "./liveness.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
 import type { NameEncoding } from "./name-encoding.ts"
+import type { Obsolescence } from "./obsolescence.ts"
 import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./property.ts"
 import type { Numbers } from "./renumbering.ts"
 import type { Initial, Plain, Variables } from "./variable.ts"
@@ -168,6 +169,12 @@ export interface Model<V extends Variables, A = any> {
    * @internal
    */
   readonly nameEncoding?: NameEncoding
+  /**
+   * The messages that the processes of a system declare obsolete.
+   *
+   * @internal
+   */
+  readonly obsolete?: Obsolescence
   /** The abstraction of unbounded counters, if any: see {@link view}. */
   readonly numbers?: Numbers
   /**

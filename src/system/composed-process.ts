@@ -391,6 +391,13 @@ export const composedProcess = <const R extends ProcessRoles>(
     exhausted: all.some(([, { exhausted }]) => exhausted !== undefined)
       ? (state) => all.some(([role, { exhausted }]) => exhausted?.(own(role, state)) === true)
       : undefined,
+    ...all.some(([, { obsolete }]) => obsolete !== undefined) && {
+      obsolete: (state, message, context) => {
+        const role = heardBy.get(message._tag)?.find((role) => hears(of(role), context.from))
+        const obsolete = role === undefined ? undefined : of(role).obsolete
+        return obsolete !== undefined && obsolete(own(role as string, state), message, context)
+      },
+    },
     unwatched: all.flatMap(([role, { unwatched = [] }]) => unwatched.map((timer) => `${role}.${timer}`)),
     awaits: Object.fromEntries(
       all.flatMap(([role, process]) =>

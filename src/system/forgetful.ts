@@ -129,6 +129,8 @@ export const forgetful = <S extends object, M extends Tagged, O extends keyof S,
           : ignore
       )),
     },
+    // Forgetting returns to the blank state, in which the declaration of the inner process no longer holds.
+    obsolete: undefined,
     observed: [...process.observed, "life"],
     exhausted: process.exhausted && (({ life, ...state }) => life === "open" && process.exhausted?.(state) === true),
   }

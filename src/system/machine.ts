@@ -76,6 +76,12 @@ export type Behaviour<S, M extends Tagged, T extends string, O extends keyof S, 
      * finite. Liveness is undecided for a behaviour that ends there. By default, never.
      */
     readonly exhausted?: (state: S) => boolean
+    /**
+     * Whether the process ignores a message in this state and in every later one, even after a crash: a vote of an old
+     * term, for example. On an unordered network, the checker then merges states that differ only in such messages. It
+     * verifies the declaration, and fails with {@link NotObsolete} if that is wrong. By default, no message is obsolete.
+     */
+    readonly obsolete?: ((state: S, message: M, context: { readonly from: N }) => boolean) | undefined
   }
   & ([T] extends [never] ? { readonly timers?: { readonly [timer: string]: never } } : {
     /** The timer handlers, by timer name. */
@@ -450,6 +456,7 @@ export const machine = <
       initial,
       inputs = {},
       observed = [],
+      obsolete,
       receive = {},
       restart,
       start,
@@ -457,8 +464,11 @@ export const machine = <
     } = withKnownKeys(
       "the behaviour of a process",
       behaviour,
-      ["initial", "start", "receive", "timers", "inputs", "closed", "restart", "observed", "exhausted"],
+      ["initial", "start", "receive", "timers", "inputs", "closed", "restart", "observed", "exhausted", "obsolete"],
     )
+    if (obsolete !== undefined && typeof obsolete !== "function") {
+      throw new InvalidDefinition({ reason: "obsolete must be a function (state, message) => boolean" })
+    }
     refuseUnencodable("durable", durable, initial)
     refuseUnencodable("unforced", unforced, initial)
     refuseOtherTimers(timers, handlers)
@@ -482,6 +492,7 @@ export const machine = <
       startAgain,
       observed,
       exhausted,
+      ...obsolete !== undefined && { obsolete },
       wrapped: { start, closed },
     }
   }

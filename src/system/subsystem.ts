@@ -175,7 +175,8 @@ const inWhole = (
   })
   const handlers = <H extends Handler>(by: { readonly [name: string]: H }, change: (on: H) => H) =>
     Object.fromEntries(Object.entries(by).map(([name, on]) => [name, change(on)]))
-  const { awaits: _, closed, peers = [...outside.keys()], receive, restart, start, startAgain, timers } = process
+  const { awaits: _, closed, obsolete, peers = [...outside.keys()], receive, restart, start, startAgain, timers } =
+    process
   const restarting = saying(restart)
   return {
     ...process,
@@ -188,6 +189,9 @@ const inWhole = (
     ),
     closed: closed &&
       saying((state, context) => inside.has(context.from) ? closed(state, hearing(context)) : ignore),
+    ...obsolete !== undefined && {
+      obsolete: (state, message, { from }) => obsolete(state, message, { from: inside.get(from) as string }),
+    },
     restart: restarting,
     startAgain: startAgain && (startAgain === restart ? restarting as typeof startAgain : saying(startAgain)),
     unwatched: Object.keys(timers).filter((timer) => !watched.includes(awaitedBy(process, timer) ?? "")),

@@ -75,6 +75,7 @@ import type { Ghosts } from "./ghost.ts"
 import { handlersOf } from "./handlers.ts"
 import { logged, withLoggedClocks } from "./logged-clocks.ts"
 import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./network.ts"
+import { obsolescenceOf } from "./obsolete.ts"
 import type {
   AnyProcess,
   FieldValues,
@@ -259,6 +260,7 @@ const compile = <V extends Variables>(plan: Blueprint) => {
   const steps = new SystemSteps(plan)
   const system = new SystemActions(plan, steps)
   const actions = system.all(languageOf<any>(variables))
+  const obsolete = obsolescenceOf(plan, actions)
   return {
     // Which variables there are depends on what may happen, which the types do not tell apart.
     language: languageOf(variables as V),
@@ -266,6 +268,7 @@ const compile = <V extends Variables>(plan: Blueprint) => {
     actions,
     assumed: {
       assumptions: boundsOf(plan),
+      ...(obsolete !== undefined && { obsolete }),
       fairnessRules: (model: Model<any>) => fairnessRules(plan, steps, actions, model),
       timing: {
         timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],

@@ -110,6 +110,12 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     ),
     Flag.optional,
   ),
+  obsolete: Flag.Boolean("obsolete").pipe(
+    Flag.withDescription(
+      "merges states that differ only in messages that a process declares obsolete (default); --no-obsolete keeps them apart",
+    ),
+    Flag.withDefault(true),
+  ),
   seed: Flag.Int("seed").pipe(
     Flag.withDescription("seed for fingerprints and random walks (default: 0)"),
     Flag.withDefault(0),

@@ -9,6 +9,7 @@ import { findPackageJSON } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { check, type CheckOptions, nothingFound } from "../../check/check.ts"
+import { keepsObsolete } from "../../check/chosen-search.ts"
 import { optionsFor } from "../../check/configured-search.ts"
 import type { ClusterOptions } from "../../cluster/join.ts"
 import type { Report } from "../../engine/report.ts"
@@ -18,7 +19,7 @@ import { asJson } from "../../report/json.ts"
 import type { Outcome } from "../../report/judgement.ts"
 import { inWords } from "../../report/outcome-text.ts"
 import type { Renderer } from "../../report/rendered.ts"
-import type { Expected } from "../../suite-definition/expected.ts"
+import { type Expected, withoutCounts } from "../../suite-definition/expected.ts"
 import { withoutProperties } from "../../suite-definition/witness.ts"
 import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
@@ -100,7 +101,10 @@ const outcomeOf = Effect.fnUntraced(function*(
   flags: CheckFlags,
   expressions: Expressions,
 ) {
-  const expected = anyLength(selected.expected, given.search)
+  // The pinned counts of a model with obsolete messages are those of the reduced search.
+  const countsDiffer = selected.model.obsolete !== undefined && keepsObsolete(given) !== undefined &&
+    selected.expected.verdict === "holds"
+  const expected = anyLength(countsDiffer ? withoutCounts(selected.expected) : selected.expected, given.search)
   const about = { ...selected, expected }
   const publisher = new Publisher(about, yield* rendererFor(flags), expressions)
   publisher.begun(nothingFound(selected.model))
@@ -232,6 +236,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     keepGoing,
     profile: flags.profile,
     signal: stopping,
+    obsolete: flags.obsolete,
     ...(Option.isSome(flags.symmetry) && { symmetry: flags.symmetry.value }),
     ...(Option.isSome(flags.scheduler) && { scheduler: flags.scheduler.value }),
     ...(Option.isSome(flags.walks) && { walks: flags.walks.value }),

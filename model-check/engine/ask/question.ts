@@ -150,6 +150,8 @@ export class Questions {
   readonly slice: Slice
   /** Who vouches for the answers; nobody need, unless given before anything is asked. */
   prover: Prover | undefined
+  /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
+  onReads: ((asked: Asked, log: ReadonlyArray<number>) => void) | undefined
   /** Calls of the user's functions. */
   userCalls = 0
   /** States that the questions have been asked about; set by the search. */
@@ -450,8 +452,9 @@ export class Questions {
 
   #call(question: Question): number {
     // What a direct question reads is of no use, but to look after the instances of classes that it is given.
-    this.recorder.begin(!question.direct || this.layout.holdsInstances)
+    this.recorder.begin(!question.direct || this.layout.holdsInstances || this.onReads !== undefined)
     const answer = question.answer()
+    this.onReads?.(question.asked, this.recorder.log)
     // A function may have caught these, and answered all the same.
     if (this.layout.memory.exceeded) throw new LimitReached()
     if (this.recorder.compared !== undefined) throw this.error(question.asked, this.recorder.compared)

@@ -31,7 +31,7 @@ import { Findings } from "./findings.ts"
 import { InitialStates } from "./initial-states.ts"
 import { Levels } from "./levels.ts"
 import { PartialExpansion } from "./partial-expansion.ts"
-import { inMemory, type Parts } from "./parts.ts"
+import { inMemory, type Parts, type Reduction } from "./parts.ts"
 import { Paths } from "./paths.ts"
 import { representSuccessors } from "./representatives.ts"
 import { represented } from "./represented-set.ts"
@@ -60,6 +60,8 @@ export interface Components {
   readonly facts: FactPermutation | undefined
   /** Absent unless a selection restricts the steps. */
   readonly partial: PartialExpansion | undefined
+  /** Absent unless obsolete messages are dropped. */
+  readonly reduction: Reduction | undefined
   /** Absent if every successor must reach the visited set. */
   readonly recent: Recent | undefined
   /** The WebAssembly fast path. Absent if an observer (liveness, state graph) needs every state. */
@@ -142,12 +144,15 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     remarks,
   })
 
+  const reduction = parts.reduction?.({ transitions, frontier, successors, checks, counts })
+
   const components: Components = {
     counts,
     memory,
     transitions,
     initial,
-    visited,
+    visited: reduction?.visited(visited) ?? visited,
+    reduction,
     frontier,
     store,
     paths,

@@ -86,6 +86,7 @@ export class Discovery {
     } = this.#components
     const kernel = this.#kernel?.isOn === true ? this.#kernel : undefined
     if (this.#successor < 0) {
+      this.#components.reduction?.steps()
       checks.steps(kernel && accelerator)
       if (recent !== undefined) batch.count = kernel?.drop(recent) ?? recent.drop(batch, frontier)
       representSuccessors(transitions, batch)

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Slot } from "../../../src/model/slot.ts"
+import type { Checks } from "../check/checks.ts"
 import type { Memory } from "../memory.ts"
 import { type Frontier, PagedFrontier } from "../state/frontier.ts"
 import { type Interner, LocalInterner } from "../state/interner.ts"
@@ -12,8 +13,9 @@ import type { Layout } from "../state/layout.ts"
 import { ChunkedTraceStore, type TraceStore } from "../state/trace-store.ts"
 import { ExactSet, FingerprintSet, type VisitedSet } from "../state/visited-set.ts"
 import type { Observer } from "../step/observer.ts"
-import type { Choice } from "../step/successors.ts"
+import type { Choice, Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
+import type { Counts } from "./counts.ts"
 
 /** Where a search keeps what it has found. */
 export interface Stores {
@@ -52,6 +54,23 @@ export type Representative = (words: Int32Array, base: number) => Int32Array
  */
 export type Selection = (instances: ReadonlyArray<number>, words: Int32Array, base: number) => ReadonlySet<number>
 
+/** The components of a search that a {@link Reduction} works on. */
+export interface Reducible {
+  readonly transitions: Transitions
+  readonly frontier: Frontier
+  readonly successors: Successors
+  readonly checks: Checks
+  readonly counts: Counts
+}
+
+/** An equivalence of states that must see every step to stay sound. */
+export interface Reduction {
+  /** Called for each batch, before any step is checked or dropped, and again after a pause. It may remove steps. */
+  steps(): void
+  /** Wraps the visited set, so that it stores one state per class. */
+  visited(set: VisitedSet): VisitedSet
+}
+
 /** What a search is made of. */
 export interface Parts {
   /** Has the limits of JavaScript; the limit of the options is set when the initial states are looked at. */
@@ -62,6 +81,7 @@ export interface Parts {
   /** How many states are expanded before the kernel begins. */
   readonly kernel?: number | undefined
   readonly representative?: (layout: Layout) => Representative
+  readonly reduction?: (search: Reducible) => Reduction
   readonly selection?: (transitions: Transitions) => Selection
   /** Which one step is taken out of each state. What is decided is asked again then: see `restart` of the explicit search. */
   readonly choice?: (transitions: Transitions) => Choice

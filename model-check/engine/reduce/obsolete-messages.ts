@@ -1,0 +1,135 @@
+/**
+ * The key of a state under the reduction of obsolete messages: the state without them. States keep their messages, so
+ * traces are real behaviours; only the visited set uses keys.
+ *
+ * @module
+ */
+import type { Obsolescence } from "../../../src/model/obsolescence.ts"
+import type { Questions } from "../ask/question.ts"
+import type { Layout } from "../state/layout.ts"
+import type { Batch, VisitedSet } from "../state/visited-set.ts"
+import { OBSOLETE, ObsoleteTable, type TableListener, UNKNOWN } from "./obsolete-table.ts"
+
+/** The slot of a variable, or -1. */
+export const slotAt = ({ slots }: Pick<Layout, "slots">, path: ReadonlyArray<string>): number =>
+  slots.findIndex((slot) => slot.path.length === path.length && slot.path.every((key, at) => key === path[at]))
+
+/** Finds the obsolete messages in states. */
+export class ObsoleteMessages {
+  readonly tables: ReadonlyArray<ObsoleteTable>
+
+  readonly #layout: Layout
+  /** Per field of a message whose receiver has a declaration: its table, and its column there. */
+  readonly #tableOf: Array<ObsoleteTable | undefined> = []
+  readonly #columnOf: Array<number> = []
+  /** Per word of a vector: the bits of these fields. Per bit: its field. Valid until the layout settles again. */
+  #masks = new Int32Array(0)
+  #fields = new Int32Array(0)
+  #settled = -1
+  /** The obsolete messages that `#find` found last. */
+  readonly #found: Array<number> = []
+
+  constructor(questions: Questions, { receivers, variable }: Obsolescence, listener: TableListener) {
+    const layout = this.#layout = questions.layout
+    this.tables = receivers.map((receiver) =>
+      new ObsoleteTable(questions, receiver, layout.valueField[slotAt(layout, receiver.path)]!, listener)
+    )
+    const slot = slotAt(layout, [variable])
+    const add = (field: number) => {
+      const table = this.tables.find(({ receiver }) => receiver.receives(layout.elementOf(field)))
+      while (this.#columnOf.length <= field) {
+        this.#columnOf.push(-1)
+        this.#tableOf.push(undefined)
+      }
+      this.#tableOf[field] = table
+      this.#columnOf[field] = table?.add(field) ?? -1
+    }
+    layout.elementFields[slot]!.forEach(add)
+    layout.onElement((at, field) => at === slot && add(field))
+  }
+
+  /** Whether a field is that of a message which may become obsolete. */
+  isMessage(field: number): boolean {
+    return this.#tableOf[field] !== undefined
+  }
+
+  /**
+   * Whether a field is that of a message which is obsolete in the state at `words[base]`.
+   *
+   * @param locate - sets the subject of the questions, for the trace of an error.
+   * @throws a ModelError.
+   */
+  isObsolete(field: number, words: Int32Array, base: number, locate: () => void): boolean {
+    const table = this.#tableOf[field]
+    if (table === undefined) return false
+    const local = this.#layout.get(words, base, table.field)
+    const column = this.#columnOf[field]!
+    const cell = table.cell(local, column)
+    if (cell !== UNKNOWN) return cell === OBSOLETE
+    locate()
+    return table.learn(local, column) === OBSOLETE
+  }
+
+  /**
+   * A visited set that stores one state per key.
+   *
+   * @param locate - makes a state of a batch the subject of the questions.
+   */
+  byKey(set: VisitedSet, locate: (batch: Batch, index: number) => void): VisitedSet {
+    const layout = this.#layout
+    const obsolete = this.#found
+    return {
+      get count() {
+        return set.count
+      },
+      insert: (batch, vector) => {
+        const { count, found } = batch
+        const [lo, hi] = [batch.lo.slice(0, count), batch.hi.slice(0, count)]
+        let index = 0
+        const here = () => locate(batch, index)
+        for (; index < count; index++) {
+          const words = vector(index)
+          for (let at = this.#find(words, here) - 1; at >= 0; at--) {
+            const key = layout.keyBase[obsolete[at]!]! + layout.get(words, 0, obsolete[at]!)
+            lo[index]! ^= layout.keyLo[key]!
+            hi[index]! ^= layout.keyHi[key]!
+          }
+        }
+        set.insert({ count, lo, hi, found }, (index) => {
+          const words = vector(index).slice()
+          for (let at = this.#find(words, here) - 1; at >= 0; at--) layout.set(words, 0, obsolete[at]!, 0)
+          return words
+        })
+      },
+    }
+  }
+
+  /** Lists the obsolete messages of a state in `#found`, and returns their number. */
+  #find(words: Int32Array, locate: () => void): number {
+    if (this.#settled !== this.#layout.settled) this.#index()
+    const { mask, shift, stride } = this.#layout
+    const masks = this.#masks
+    let count = 0
+    for (let word = 0; word < stride; word++) {
+      for (let bits = words[word]! & masks[word]!; bits !== 0;) {
+        const field = this.#fields[(word << 5) + 31 - Math.clz32(bits)]!
+        bits &= ~(mask[field]! << shift[field]!)
+        if (this.isObsolete(field, words, 0, locate)) this.#found[count++] = field
+      }
+    }
+    return count
+  }
+
+  #index(): void {
+    const { mask, memory, settled, shift, stride, word } = this.#layout
+    this.#masks = memory.grown(this.#masks, stride).fill(0)
+    this.#fields = memory.grown(this.#fields, 32 * stride)
+    this.#tableOf.forEach((table, field) => {
+      if (table === undefined || mask[field] === 0) return
+      const first = (word[field]! << 5) + shift[field]!
+      this.#masks[word[field]!]! |= mask[field]! << shift[field]!
+      this.#fields.fill(field, first, first + 32 - Math.clz32(mask[field]!))
+    })
+    this.#settled = settled
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Detects, from read sets, the functions of a model that can observe a dropped message.
+ *
+ * A function may have run before the message was dropped, or before it was first sent. So all reads of messages are
+ * remembered, including the patterns of searches, and compared with the dropped messages in both directions.
+ *
+ * @module
+ */
+import type { DependentParameters } from "../../../src/model/action.ts"
+import { isEach } from "../../../src/model/definition.ts"
+import type { Asked } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { Obsolescence } from "../../../src/model/obsolescence.ts"
+import type { Questions } from "../ask/question.ts"
+import { bind } from "../step/bindings.ts"
+import type { TableListener } from "./obsolete-table.ts"
+
+/** The readers of the messages in one slot. */
+export class ObsoleteReaders implements TableListener {
+  /** The first reason found why the reduction may be unsound for the model. */
+  obstacle: string | undefined
+  /** The fields of the messages that have been dropped. */
+  readonly droppedFields = new Set<number>()
+
+  readonly #questions: Questions
+  readonly #slot: number
+  /** The first reader of each message's field, and of each search. */
+  readonly #fields = new Map<number, string>()
+  readonly #searches = new Map<number, string>()
+
+  /** @param nameOf - describes a function for the report. */
+  constructor(
+    questions: Questions,
+    { actions, properties }: Model<any>,
+    { oblivious }: Obsolescence,
+    slot: number,
+    nameOf: (asked: Pick<Asked, "kind" | "name">) => string,
+  ) {
+    this.#questions = questions
+    this.#slot = slot
+    const exempt = new Set(
+      Object.keys(oblivious).filter((name) =>
+        oblivious[name]?.run === actions[name]?.run && oblivious[name]?.parameters === actions[name]?.parameters
+      ),
+    )
+    questions.onReads = (asked, log) => {
+      if (asked.kind !== "action" || !exempt.has(asked.name)) this.#note(log, () => nameOf(asked))
+    }
+    for (const [name, { parameters }] of Object.entries(actions)) {
+      if (!exempt.has(name)) this.#watch(parameters, nameOf({ kind: "action", name }))
+    }
+    for (const [name, property] of Object.entries(properties)) {
+      if ("parameters" in property) this.#watch(property.parameters, nameOf({ kind: "property", name }))
+    }
+  }
+
+  dropped(field: number): void {
+    if (this.droppedFields.has(field)) return
+    this.droppedFields.add(field)
+    const reader = this.#fields.get(field) ?? [...this.#searches].find(([search]) => this.#finds(search, field))?.[1]
+    if (reader !== undefined) this.#observes(reader)
+  }
+
+  obstruct(reason: string): void {
+    this.obstacle ??= reason
+  }
+
+  /** An instance that ranges over a message may never run, if only merged states contain that message. */
+  #watch(parameters: DependentParameters, reader: string): void {
+    if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
+    bind(this.#questions.layout, reader, parameters, (_, members) => {
+      for (const field of members) this.#read(field, () => reader)
+    })
+  }
+
+  /** @param log - as in `Recorder.log`. */
+  #note(log: ReadonlyArray<number>, reader: () => string): void {
+    for (let at = 0; at < log.length; at += 2) {
+      const read = log[at]!
+      if (read >= 0) this.#read(read >> 1, reader)
+      else this.#searched((-1 - read) >> 1, reader)
+    }
+  }
+
+  #read(field: number, reader: () => string): void {
+    if (this.#questions.layout.slotOf[field] !== this.#slot || this.#fields.has(field)) return
+    this.#fields.set(field, reader())
+    if (this.droppedFields.has(field)) this.#observes(reader())
+  }
+
+  #searched(search: number, reader: () => string): void {
+    if (this.#questions.recorder.searches[search]!.slot !== this.#slot || this.#searches.has(search)) return
+    this.#searches.set(search, reader())
+    if (this.droppedFields.values().some((field) => this.#finds(search, field))) this.#observes(reader())
+  }
+
+  #finds(search: number, field: number): boolean {
+    const { layout, recorder } = this.#questions
+    return recorder.searches[search]!.matches(layout.elementOf(field))
+  }
+
+  #observes(reader: string): void {
+    this.obstruct(`${reader} can observe an obsolete message`)
+  }
+}

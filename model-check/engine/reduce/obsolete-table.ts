@@ -1,0 +1,182 @@
+/**
+ * The table of one receiver's obsolete messages, by local state, and the check of its declaration.
+ *
+ * A merged state is not explored, so the messages that only it contains are never seen again. The check therefore
+ * cannot rely on the states at hand. It follows each dropped message through the receiver's *local state graph*, which
+ * has an edge for every step of the search that changes the local state.
+ *
+ * Invariant: the obsolete cells are closed under all known edges, and the receiver ignores the message in each of them.
+ *
+ * @module
+ */
+import { type Asked, NotBoolean, NotObsolete } from "../../../src/model/errors.ts"
+import type { Receiver } from "../../../src/model/obsolescence.ts"
+import { abandonIfPromise } from "../../../src/model/user-code.ts"
+import type { Questions } from "../ask/question.ts"
+
+/** The values of a cell. */
+export const UNKNOWN = 0
+export const LIVE = 1
+export const OBSOLETE = 2
+
+/** The bytes of a row besides its cells, and of an edge. */
+const ROW = 250
+const EDGE = 40
+
+const NO_CELLS = new Uint8Array(0)
+
+/** Is told what the table finds out. */
+export interface TableListener {
+  /** The message of this field is obsolete in some state. It may be called repeatedly. */
+  dropped(field: number): void
+  /** The declaration cannot be checked. */
+  obstruct(reason: string): void
+}
+
+/** An edge of the local state graph, with the first step that took it. */
+interface Edge {
+  readonly after: number
+  readonly state: number
+  readonly instance: number
+}
+
+/** The obsolete messages of one receiver. Rows are its local states, and columns the messages to it. */
+export class ObsoleteTable {
+  readonly receiver: Receiver
+  /** The field of its local state. */
+  readonly field: number
+
+  readonly #questions: Questions
+  readonly #listener: TableListener
+  /** Per column: the field of the message. */
+  readonly #messages: Array<number> = []
+  /** Per local state. */
+  readonly #rows: Array<Uint8Array> = []
+  readonly #edges: Array<Array<Edge>> = []
+
+  constructor(questions: Questions, receiver: Receiver, field: number, listener: TableListener) {
+    this.#questions = questions
+    this.receiver = receiver
+    this.field = field
+    this.#listener = listener
+  }
+
+  /** Adds a message, and returns its column. */
+  add(field: number): number {
+    return this.#messages.push(field) - 1
+  }
+
+  /** What is known about a message in a local state. */
+  cell(local: number, column: number): number {
+    const row = local < this.#rows.length ? this.#rows[local]! : NO_CELLS
+    return column < row.length ? row[column]! : UNKNOWN
+  }
+
+  /**
+   * Fills an unknown cell, for a message that is in flight in the subject of the questions.
+   *
+   * @throws a ModelError.
+   */
+  learn(local: number, column: number): number {
+    if (!this.#isDeclared(local, column)) return this.#set(local, column, LIVE)
+    this.#listener.dropped(this.#messages[column]!)
+    this.#accept(local, column)
+    this.#spread(local, column)
+    return OBSOLETE
+  }
+
+  /**
+   * Records that the step of an instance from a state changes the local state.
+   *
+   * @throws a ModelError.
+   */
+  step(before: number, after: number, state: number, instance: number): void {
+    this.#reserve(before)
+    const edges = this.#edges[before]!
+    for (const edge of edges) if (edge.after === after) return
+    this.#questions.layout.memory.take(EDGE)
+    const edge = { after, state, instance }
+    edges.push(edge)
+    const row = this.#rows[before]!
+    for (let column = row.indexOf(OBSOLETE); column >= 0; column = row.indexOf(OBSOLETE, column + 1)) {
+      if (this.#carry(before, edge, column)) this.#spread(after, column)
+    }
+  }
+
+  /** Follows an obsolete message into all local states that are reachable from this one. */
+  #spread(start: number, column: number): void {
+    const stack = [start]
+    for (let local = stack.pop(); local !== undefined; local = stack.pop()) {
+      for (const edge of this.#edges[local]!) if (this.#carry(local, edge, column)) stack.push(edge.after)
+    }
+  }
+
+  /** Checks that a message stays obsolete along an edge. Returns false if that was known. */
+  #carry(before: number, { after, instance, state }: Edge, column: number): boolean {
+    const cell = this.cell(after, column)
+    if (cell === OBSOLETE) return false
+    this.#questions.about(state, instance)
+    if (cell === LIVE || !this.#isDeclared(after, column)) throw this.#wrong(before, column, "revived")
+    this.#accept(after, column)
+    return true
+  }
+
+  /** Marks a message as obsolete, if its receiver ignores it. */
+  #accept(local: number, column: number): void {
+    const { name, reception } = this.receiver
+    const result = this.#call(local, column, reception)
+    if (result === "handled" || result === "deferred") throw this.#wrong(local, column, result)
+    if (result === "unknown") this.#listener.obstruct(`${name} reads the clock when it receives an obsolete message`)
+    this.#set(local, column, OBSOLETE)
+  }
+
+  #isDeclared(local: number, column: number): boolean {
+    const value = this.#call(local, column, this.receiver.isObsolete)
+    if (typeof value === "boolean") return value
+    abandonIfPromise(value)
+    throw new NotBoolean({ asked: this.#asked(column), value, trace: this.#questions.trace() })
+  }
+
+  #call<A>(local: number, column: number, of: (state: unknown, message: unknown) => A): A {
+    const asked = this.#asked(column)
+    const state = this.#questions.layout.value(this.field, local)
+    return this.#questions.run(asked, () => of(state, asked.parameters["envelope"]))
+  }
+
+  #asked(column: number): Asked {
+    const envelope = this.#questions.layout.elementOf(this.#messages[column]!)
+    return { kind: "declaration", name: `${this.receiver.name}.obsolete`, parameters: { envelope } }
+  }
+
+  #wrong(local: number, column: number, reason: NotObsolete["reason"]): NotObsolete {
+    const { layout } = this.#questions
+    return new NotObsolete({
+      process: this.receiver.name,
+      state: layout.value(this.field, local),
+      envelope: layout.elementOf(this.#messages[column]!),
+      reason,
+      trace: this.#questions.trace(),
+    })
+  }
+
+  #set(local: number, column: number, cell: number): number {
+    this.#reserve(local)
+    const row = this.#rows[local]!
+    if (column >= row.length) {
+      // New messages keep appearing, so a row gets some room for them.
+      const length = Math.ceil(1.25 * this.#messages.length)
+      this.#questions.layout.memory.take(length - row.length)
+      this.#rows[local] = new Uint8Array(length)
+      this.#rows[local].set(row)
+    }
+    return this.#rows[local]![column] = cell
+  }
+
+  #reserve(local: number): void {
+    while (this.#rows.length <= local) {
+      this.#questions.layout.memory.take(ROW)
+      this.#rows.push(NO_CELLS)
+      this.#edges.push([])
+    }
+  }
+}
