@@ -38,6 +38,10 @@ export const SMALL_BITS = 8
 export const STABLE_LEAST = 64
 export const STABLE_MOST = 4_096
 
+/** The instances of an action are asked in groups if it has at least this many, down to groups of this size. */
+export const GROUPED_INSTANCES = 256
+export const SMALLEST_GROUP = 4
+
 /** A table of outcomes depends on at most so many bits … */
 export const OUTCOME_BITS = 31
 /** … one of steps on so many, … */
@@ -52,6 +56,9 @@ export const WORTH_COMPILING = 512
 
 /** When joint trees are out of date, they are made anew after so many states for each branch that they had. */
 export const REST = 1
+
+/** The steps of a state are sorted by insertion while that takes at most this many moves per step. */
+export const SORT_MOVES = 8
 
 /** Successors are looked up when so many have been listed. */
 export const BATCH = 2_048

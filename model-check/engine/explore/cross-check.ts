@@ -27,11 +27,15 @@ export class CrossCheck {
 
   /** Cross-checks the next function on a record of the current page. */
   run(record: number): void {
-    const { checks, frontier: { current, stride }, transitions: { instances, questions } } = this.#components
+    const { checks, frontier: { current, stride }, successors, transitions: { instances, questions } } =
+      this.#components
     this.#at = Math.ceil(this.#at * FACTOR) + 1
     const at = record * stride
-    const all = [...instances, ...checks.asked]
-    const { question } = all[this.#turn++ % all.length] ?? {}
+    const { asked } = checks
+    const turn = this.#turn++ % (instances.length + asked.length)
+    const question = turn < instances.length
+      ? successors.table.groups.deciding(turn, current.words, at + HEADER)
+      : asked[turn - instances.length]?.question
     if (question === undefined) return
     questions.about(current.words[at + NUMBER] as number, -1)
     questions.crossCheck(question, current.words, at + HEADER)

@@ -33,6 +33,12 @@ export const define = (object: object, key: string | number, value: unknown): vo
   Object.defineProperty(object, key, { value, configurable: true, enumerable: true, writable: true })
 }
 
+/** The same, but faster, for a plain object. */
+export const put = (record: { [key: string]: unknown }, key: string, value: unknown): void => {
+  if (key in Object.prototype) define(record, key, value)
+  else record[key] = value
+}
+
 /** Whether a snapshot is, or has within, an instance of a class, and so can be changed. */
 export const holdsInstance = (value: unknown): boolean =>
   typeof value === "object" && value !== null && unchanged.has(value)
@@ -43,7 +49,8 @@ export const isUnchanged = (value: unknown): boolean =>
 
 /** Copies plain data; its parts are copied by `part`. */
 const copy = (value: object, part: (value: unknown) => unknown): object => {
-  if (Array.isArray(value)) return Array.from(value, part)
+  // Spreading fills holes, and is much faster than `Array.from` with a function.
+  if (Array.isArray(value)) return [...value].map(part)
   if (value instanceof Set) {
     const members = new Set(Array.from(value, part))
     forbid(members, ["add", "delete", "clear"])
@@ -60,7 +67,7 @@ const copy = (value: object, part: (value: unknown) => unknown): object => {
     return date
   }
   const record = {}
-  for (const [key, item] of Object.entries(value)) define(record, key, part(item))
+  for (const [key, item] of Object.entries(value)) put(record, key, part(item))
   return record
 }
 
@@ -106,4 +113,22 @@ export const snapshot = <A>(value: A, instances: Instances = knownInstances): A 
   if (parts.length > 0) unchanged.set(copied, () => parts.every(isUnchanged))
   else lasts(copied)
   return Object.freeze(copied) as A
+}
+
+/** The snapshot of a new plain object that nobody else has. If its values are immutable snapshots, it is not copied. */
+export const seal = <A extends { readonly [key: string]: unknown }>(record: A): A => {
+  for (const key in record) {
+    const value = record[key]
+    if (typeof value === "object" && value !== null && !isLasting(value)) return snapshot(record)
+  }
+  lasts(record)
+  return Object.freeze(record)
+}
+
+/** Whether {@link snapshot} may reuse a value, or an object within it, instead of copying it. */
+export const holdsSnapshot = (value: unknown): boolean => {
+  if (typeof value !== "object" || value === null) return false
+  if (isLasting(value) || unchanged.has(value) || !isPlain(value)) return true
+  const isListed = Array.isArray(value) || value instanceof Set || value instanceof Map
+  return (isListed ? [...value] : Object.values(value)).some(holdsSnapshot)
 }

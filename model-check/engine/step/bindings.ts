@@ -15,7 +15,7 @@ import { placeOf } from "../../../src/model/user-code.ts"
 import { BindingFailed } from "../ask/question.ts"
 import { matcher } from "../ask/recorder.ts"
 import type { Layout } from "../state/layout.ts"
-import { snapshot } from "../state/snapshot.ts"
+import { holdsSnapshot, put, seal, snapshot } from "../state/snapshot.ts"
 
 /** Takes up one more value for a parameter. One that its samples do not stand for, or that it has already, is passed over. */
 export type Admit = (value: unknown) => void
@@ -29,7 +29,17 @@ interface Argument {
   readonly field: number
 }
 
-type Row = ReadonlyMap<string, Argument>
+/** One argument per parameter, in their order. */
+type Row = ReadonlyArray<Argument>
+
+/** What is known of the arguments that {@link bind} has bound so far. */
+export interface Bindings {
+  /** Whether every object in them is a new copy, so that no other argument or constant of the user is identical to it. */
+  readonly areCopies: boolean
+}
+
+/** The members of a binding that ranges over no set. */
+const NO_MEMBERS: ReadonlyArray<number> = []
 
 /** No action or property has more bindings than this. */
 const MOST_BINDINGS = 1_000_000
@@ -39,7 +49,9 @@ const pathOf = ({ keys = [], variable }: Each<unknown>): ReadonlyArray<string> =
 /**
  * All rows of arguments for parameters that have domains of their own; more come whenever a set gains an element.
  *
+ * @param onRow - must not keep the row, which is reused.
  * @param onSampled - is told of each parameter that has samples how it gains a value.
+ * @returns whether every object in the arguments is a new copy.
  */
 const combinations = (
   layout: Layout,
@@ -47,21 +59,28 @@ const combinations = (
   parameters: Parameters,
   onRow: (row: Row) => void,
   onSampled: (parameter: string, admit: Admit) => void = () => {},
-): void => {
+): boolean => {
+  let areCopies = true
   const domains: Array<readonly [name: string, values: Array<Argument>]> = []
   /** All combinations, or those in which the parameter `latest` has the value that it gained last. */
   const combine = (latest?: string): void => {
-    let rows: ReadonlyArray<ReadonlyArray<readonly [string, Argument]>> = [[]]
-    for (const [name, values] of domains) {
-      const chosen = name === latest ? values.slice(-1) : values
-      rows = rows.flatMap((row) => chosen.map((value) => [...row, [name, value] as const]))
+    const chosen = domains.map(([name, values]) => values.slice(name === latest ? -1 : 0))
+    const row: Array<Argument> = []
+    const fill = (position: number): void => {
+      const values = chosen[position]
+      if (values === undefined) return onRow(row)
+      for (const value of values) {
+        row[position] = value
+        fill(position + 1)
+      }
     }
-    for (const row of rows) onRow(new Map(row))
+    fill(0)
   }
   for (const [name, parameter] of Object.entries(parameters)) {
     if (!isEach(parameter)) {
-      const values = enumerate(parameter as ReadonlyArray<unknown>, `parameter ${name} of ${of}`)
-        .map((value): Argument => ({ value: snapshot(value), field: -1 }))
+      const given = enumerate(parameter as ReadonlyArray<unknown>, `parameter ${name} of ${of}`)
+      const values = given.map((value): Argument => ({ value: snapshot(value), field: -1 }))
+      areCopies &&= !given.some(holdsSnapshot)
       domains.push([name, values])
       const standsFor = standsForValue(parameter)
       if (standsFor === undefined) continue
@@ -106,6 +125,7 @@ const combinations = (
   const size = domains.reduce((product, [, values]) => product * values.length, 1)
   if (size > MOST_BINDINGS) throw new DomainNotEnumerable({ of, reason: `its parameters have ${size} bindings` })
   combine()
+  return areCopies
 }
 
 /** What a dependent parameter is given: to ask it for a parameter that there is not would be a slip that nobody sees. */
@@ -184,27 +204,41 @@ export const bind = (
   parameters: DependentParameters,
   onBinding: (args: Bound, members: ReadonlyArray<number>) => void,
   onSampled?: (parameter: string, admit: Admit) => void,
-): void => {
+): Bindings => {
   const names = Object.keys(parameters)
   const isDependent = (name: string) => typeof parameters[name] === "function" && !isParameter(parameters[name])
   const dependent = names.filter(isDependent)
   const independent = names.filter((name) => !isDependent(name))
-  const argumentsOf = (row: Row): Bound =>
-    snapshot(Object.fromEntries(names.filter((name) => row.has(name)).map((name) => [name, row.get(name)?.value])))
+  const order = [...independent, ...dependent]
+  /** The parameters as they were declared, each with its position in a row. */
+  const declared = names.map((name) => ({ name, position: order.indexOf(name) }))
+  /** The arguments in a row, which may end before the dependent ones. */
+  const argumentsOf = (row: Row): Bound => {
+    const args: { [name: string]: unknown } = {}
+    for (const { name, position } of declared) {
+      if (position < row.length) put(args, name, (row[position] as Argument).value)
+    }
+    return seal(args)
+  }
+  let areCopies = true
   let bindings = 0
   const bound = (row: Row): void => {
     // What comes while sets grow is counted by the memory that it takes.
     if (++bindings > MOST_BINDINGS && isFirst) {
       throw new DomainNotEnumerable({ of, reason: `its parameters have more than ${MOST_BINDINGS} bindings` })
     }
-    const members = names.map((name) => row.get(name)?.field ?? -1).filter((field) => field >= 0)
+    let members = NO_MEMBERS
+    for (const { position } of declared) {
+      const { field } = row[position] as Argument
+      if (field >= 0) members = [...members, field]
+    }
     onBinding(argumentsOf(row), members)
   }
   let isFirst = true
   /** Those that had no value yet, whatever the others were. */
   const empty = new Set(dependent)
   let isAsked = false
-  combinations(
+  const areIndependentCopies = combinations(
     layout,
     of,
     Object.fromEntries(independent.map((name) => [name, parameters[name] as Parameter])),
@@ -217,7 +251,10 @@ export const bind = (
         if (isEach(domain) || domain.length > 0) empty.delete(name)
         return [name, domain] as const
       })
-      combinations(layout, of, Object.fromEntries(domains), (rest) => bound(new Map([...row, ...rest])))
+      const first = [...row]
+      if (!combinations(layout, of, Object.fromEntries(domains), (rest) => bound([...first, ...rest]))) {
+        areCopies = false
+      }
     },
     onSampled,
   )
@@ -227,4 +264,5 @@ export const bind = (
     const reason = `the parameter ${never} of ${of} has an empty domain for all values of the other parameters`
     throw new InvalidDefinition({ reason })
   }
+  return { areCopies: areCopies && areIndependentCopies }
 }

@@ -9,21 +9,47 @@
  * instances that are enabled there, those that must always be evaluated directly, and *branches* of instances that read
  * the same field next.
  *
+ * A group of instances (`instance-groups.ts`) is traversed like one instance, until its tree gives an outcome for all of
+ * them, or splits it. Its subgroups then take its place. So instances of a disabled group are never looked at.
+ *
  * @module
  */
 import { Children } from "../../../src/model/children.ts"
 import { DISABLED, JOINT_BRANCHES, JOINT_DIRECT, JOINT_HEADER, JOINT_STEPS, NOTHING } from "../abi.ts"
+import type { Question } from "../ask/question.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
-import { REST } from "../thresholds.ts"
+import { REST, SORT_MOVES } from "../thresholds.ts"
+import { InstanceGroups } from "./instance-groups.ts"
 import type { Instance, Transitions } from "./transitions.ts"
 
-/** Instances that go on by reading the same field. */
+/** Members (instances and groups) that go on by reading the same field. */
 interface Branch {
   readonly field: number
-  readonly instances: Array<number>
-  /** Per instance: the node of its own tree that reads the field. */
+  readonly members: Array<number>
+  /** Per member: the node of its own tree that reads the field. */
   readonly nodes: Array<number>
+  /** The branch that leads here, and the value by which it does. */
+  readonly parent: Branch | undefined
+  readonly value: number
+}
+
+/** The contents of a node while it is built. */
+interface Joined {
+  /** Instances, each followed by its outcome. */
+  readonly enabled: Array<number>
+  readonly asked: Array<number>
+  readonly branches: Map<number, Branch>
+}
+
+/** The value of a field on the path that leaves a branch by `value`, or -1 if the path has not read it. */
+const valueOnPath = (field: number, last: Branch, value: number): number => {
+  let found = value
+  for (let branch: Branch | undefined = last; branch !== undefined; branch = branch.parent) {
+    if (branch.field === field) return found
+    found = branch.value
+  }
+  return -1
 }
 
 /** What a branch takes, and an instance in it, in bytes. */
@@ -40,8 +66,10 @@ export class JointTrees {
 
   readonly #transitions: Transitions
   readonly #layout: Layout
-  /** Per tree: its instances, and its root, or 0 if it has none yet. */
+  readonly #groups: InstanceGroups
+  /** Per tree: its members, the number of instances in them, and its root, or 0 if it has none yet. */
   readonly #added: Array<Array<number>> = []
+  readonly #sizes: Array<number> = []
   readonly #roots: Array<number> = []
   /** The number of changes to decision trees as of which these were made. */
   #changes = -1
@@ -56,12 +84,19 @@ export class JointTrees {
   readonly #children: Children
   #bytes = 0
   #waiting: Int32Array<ArrayBuffer>
+  /** The groups that the last walk found and that are still to be asked, and the instances found so far. */
+  readonly #undecided: Array<number> = []
+  #found = 0
+  /** Per instance: its outcome, while the instances are sorted. */
+  #sorting: Int32Array<ArrayBuffer>
 
-  constructor(transitions: Transitions) {
+  constructor(transitions: Transitions, groups = new InstanceGroups(transitions, false)) {
     const { layout } = transitions
     const { memory } = layout
     this.#transitions = transitions
     this.#layout = layout
+    this.#groups = groups
+    this.#sorting = memory.words(0)
     this.instances = memory.words(16)
     this.outcomes = memory.words(16)
     this.#waiting = memory.words(16)
@@ -73,23 +108,25 @@ export class JointTrees {
   /** Plants a tree, and returns its number. */
   plant(): number {
     this.#roots.push(0)
+    this.#sizes.push(0)
     return this.#added.push([]) - 1
   }
 
-  /** Adds an instance to a tree. */
-  add(tree: number, instance: number): void {
-    const added = this.#added[tree] as Array<number>
-    added.push(instance)
+  /** Adds an instance or a group to a tree. */
+  add(tree: number, member: number): void {
+    ;(this.#added[tree] as Array<number>).push(member)
+    const size = (this.#sizes[tree] as number) += member < 0 ? this.#groups.group(member).instances.length : 1
     this.#roots[tree] = 0
     const { memory } = this.#layout
-    this.instances = memory.grown(this.instances, added.length)
-    this.outcomes = memory.grown(this.outcomes, added.length)
-    this.#waiting = memory.grown(this.#waiting, added.length + 1)
+    this.instances = memory.grown(this.instances, size)
+    this.outcomes = memory.grown(this.outcomes, size)
+    this.#waiting = memory.grown(this.#waiting, size + 1)
   }
 
   /** Fells all trees. */
   clear(): void {
     this.#added.length = 0
+    this.#sizes.length = 0
     this.#roots.length = 0
     this.#changes = -1
   }
@@ -97,9 +134,45 @@ export class JointTrees {
   /**
    * Looks for the instances of a tree that are, or may be, enabled in the state at `words[base]`.
    *
-   * @returns how many they are.
+   * @returns how many they are. If it {@link isUndecided}, there may be more: call {@link decide}.
    */
   walk(tree: number, words: Int32Array, base: number): number {
+    if (this.isUndecided) this.#undecided.length = 0
+    const count = this.#found = this.#walk(tree, words, base)
+    if (!this.isUndecided) this.#sort(count)
+    return count
+  }
+
+  /** Whether the last walk has found groups whose trees have no answer yet. */
+  get isUndecided(): boolean {
+    return this.#undecided.length > 0
+  }
+
+  /**
+   * Completes the last walk by asking these groups.
+   *
+   * @returns how many instances have been found in all.
+   * @throws `Paused`; the next call continues.
+   */
+  decide(words: Int32Array, base: number): number {
+    const undecided = this.#undecided
+    while (undecided.length > 0) {
+      const group = this.#groups.group(undecided.at(-1) as number)
+      const decision = this.#groups.decide(group, words, base)
+      undecided.pop()
+      if (typeof decision !== "number") this.#found = this.#ask(decision, this.#found)
+      else if (decision !== DISABLED) {
+        for (const instance of group.instances) {
+          this.instances[this.#found] = instance
+          this.outcomes[this.#found++] = decision
+        }
+      }
+    }
+    this.#sort(this.#found)
+    return this.#found
+  }
+
+  #walk(tree: number, words: Int32Array, base: number): number {
     if (this.#changes !== this.#transitions.questions.trees.changes) this.#forget()
     if (this.#rest > 0) {
       this.#rest--
@@ -124,8 +197,12 @@ export class JointTrees {
         outcomes[count++] = this.#pool[at + 1] as number
       }
       for (; at < branches; at++) {
-        instances[count] = this.#pool[at] as number
-        outcomes[count++] = -1
+        const member = this.#pool[at] as number
+        if (member < 0) this.#undecided.push(member)
+        else {
+          instances[count] = member
+          outcomes[count++] = -1
+        }
       }
       for (; at < end; at++) {
         const branch = this.#pool[at] as number
@@ -136,7 +213,7 @@ export class JointTrees {
         if (child === 0) {
           child = this.#join(this.#branches[branch] as Branch, value)
           if (child === 0) {
-            count = this.#ask((this.#branches[branch] as Branch).instances, count)
+            count = this.#ask((this.#branches[branch] as Branch).members, count)
             continue
           }
           this.#children.set(branch, value, child)
@@ -144,7 +221,6 @@ export class JointTrees {
         if (child !== NOTHING) waiting[length++] = child
       }
     }
-    this.#sort(count)
     return count
   }
 
@@ -167,7 +243,9 @@ export class JointTrees {
   /** Brings what was found into the order of the instances, so that steps are taken as they were declared. */
   #sort(count: number): void {
     const { instances, outcomes } = this
-    for (let from = 1; from < count; from++) {
+    // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
+    for (let from = 1, moves = 0; from < count; from++) {
+      if (moves > SORT_MOVES * count) return this.#sortMany(count)
       const instance = instances[from] as number
       const outcome = outcomes[from] as number
       let to = from
@@ -177,43 +255,47 @@ export class JointTrees {
       }
       instances[to] = instance
       outcomes[to] = outcome
+      moves += from - to
     }
   }
 
-  #begin(tree: number): number {
-    const instances = this.#added[tree] as Array<number>
-    return this.#roots[tree] = this.#join({ field: -1, instances, nodes: instances.map(() => 0) }, 0)
+  #sortMany(count: number): void {
+    const { instances, outcomes } = this
+    const sorting = this.#sorting = this.#layout.memory.grown(this.#sorting, this.#transitions.instances.length)
+    for (let at = 0; at < count; at++) sorting[instances[at] as number] = outcomes[at] as number
+    instances.subarray(0, count).sort()
+    for (let at = 0; at < count; at++) outcomes[at] = sorting[instances[at] as number] as number
   }
 
-  /** Finds instances whose functions must be asked. */
-  #ask(instances: ReadonlyArray<number>, found: number): number {
+  #begin(tree: number): number {
+    const members = this.#added[tree] as Array<number>
+    const start: Branch = { field: -1, members, nodes: members.map(() => 0), parent: undefined, value: 0 }
+    return this.#roots[tree] = this.#join(start, 0)
+  }
+
+  /** Finds members whose functions must be asked. */
+  #ask(members: ReadonlyArray<number>, found: number): number {
     let count = found
-    for (const instance of instances) {
-      this.instances[count] = instance
-      this.outcomes[count++] = -1
+    for (const member of members) {
+      if (member < 0) this.#undecided.push(member)
+      else {
+        this.instances[count] = member
+        this.outcomes[count++] = -1
+      }
     }
     return count
   }
 
-  /** Where the instances of a branch come to by a value; 0 if one of them has not learned that yet, or there is no room. */
-  #join({ instances, nodes }: Branch, value: number): number {
+  /** Where the members of a branch come to by a value; 0 if one of them has not learned that yet, or there is no room. */
+  #join(from: Branch, value: number): number {
     const { trees } = this.#transitions.questions
-    const enabled: Array<number> = []
-    const asked: Array<number> = []
-    const branches = new Map<number, Branch>()
-    for (let at = 0; at < instances.length; at++) {
-      const instance = instances[at] as number
-      const { question } = this.#transitions.instances[instance] as Instance
-      const next = question.direct ? 0 : trees.next(question.tree, nodes[at] as number, value)
-      if (question.direct) asked.push(instance)
-      else if (next === 0) return 0
-      else if (next > 0) {
-        const field = trees.fieldAt(next)
-        const branch = branches.get(field) ?? { field, instances: [], nodes: [] }
-        branches.set(field, branch)
-        branch.instances.push(instance)
-        branch.nodes.push(next)
-      } else if (next !== -1 - DISABLED) enabled.push(instance, -1 - next)
+    const joined: Joined = { enabled: [], asked: [], branches: new Map() }
+    const { asked, branches, enabled } = joined
+    for (let at = 0; at < from.members.length; at++) {
+      const member = from.members[at] as number
+      const { direct, tree } = this.#questionOf(member)
+      if (direct) asked.push(member)
+      else if (!this.#place(joined, member, trees.next(tree, from.nodes[at] as number, value), from, value)) return 0
     }
     if (enabled.length + asked.length + branches.size === 0) return NOTHING
     const node = this.#used
@@ -225,7 +307,7 @@ export class JointTrees {
     this.#pool.set([enabled.length / 2, asked.length, branches.size, ...enabled, ...asked], node)
     let at = node + JOINT_HEADER + enabled.length + asked.length
     for (const branch of branches.values()) {
-      const bytes = BRANCH + INSTANCE * branch.instances.length
+      const bytes = BRANCH + INSTANCE * branch.members.length
       memory.take(bytes)
       this.#bytes += bytes
       const number = this.#branches.push(branch) - 1
@@ -234,6 +316,49 @@ export class JointTrees {
       this.#pool[at++] = number
     }
     return node
+  }
+
+  #questionOf(member: number): Question {
+    return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member] as Instance).question
+  }
+
+  /** Enters a member whose own tree goes on with `next` after a branch and a value; false if it has not learned that. */
+  #place(joined: Joined, member: number, next: number, parent: Branch, value: number): boolean {
+    if (next > 0) {
+      const field = this.#transitions.questions.trees.fieldAt(next)
+      let branch = joined.branches.get(field)
+      if (branch === undefined) joined.branches.set(field, branch = { field, members: [], nodes: [], parent, value })
+      branch.members.push(member)
+      branch.nodes.push(next)
+      return true
+    }
+    if (member >= 0) {
+      if (next < -1 - DISABLED) joined.enabled.push(member, -1 - next)
+      return next !== 0
+    }
+    const group = this.#groups.group(member)
+    if (next === 0 && !group.hasFailed) return false
+    const decision = next === 0 ? group.instances : this.#groups.decision(group, -1 - next)
+    if (typeof decision !== "number") return decision.every((below) => this.#enter(joined, below, parent, value))
+    if (decision !== DISABLED) { for (const instance of group.instances) joined.enabled.push(instance, decision) }
+    return true
+  }
+
+  /** Enters a member of a split. Its tree starts with the reads that its group has made, which the path answers. */
+  #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
+    const { trees } = this.#transitions.questions
+    const { direct, tree } = this.#questionOf(member)
+    if (direct) {
+      joined.asked.push(member)
+      return true
+    }
+    let next = trees.next(tree, 0, 0)
+    while (next > 0) {
+      const known = valueOnPath(trees.fieldAt(next), parent, value)
+      if (known < 0) break
+      next = trees.next(tree, next, known)
+    }
+    return this.#place(joined, member, next, parent, value)
   }
 
   #forget(): void {

@@ -67,13 +67,22 @@ export class OutcomeTables {
   #epoch = -1
   /** The moves of the layout as of which the tables were made. */
   #moves = -1
+  /** By their trees: the instances in tables. And those of them whose trees have changed since they were checked. */
+  readonly #byTree = new Map<number, number>()
+  readonly #changed = new Set<number>()
+  /** The number of instances that {@link #alwaysOpen} accounts for. */
+  #checked = 0
 
   constructor(transitions: Transitions) {
     this.#transitions = transitions
     const { memory } = transitions.layout
     this.#cells = memory.words(1)
     this.#rows = new Children(memory)
-    this.#alwaysOpen = memory.words(64)
+    this.#alwaysOpen = memory.words(64).fill(-1)
+    transitions.questions.trees.onReshape((tree) => {
+      const instance = this.#byTree.get(tree)
+      if (instance !== undefined) this.#changed.add(instance)
+    })
   }
 
   /** Makes tables for some instances. */
@@ -121,13 +130,19 @@ export class OutcomeTables {
     this.#columnOf = new Int32Array(instances.length).fill(layout.stride)
     this.#isWhole = new Uint8Array(instances.length)
     this.#alike = []
+    this.#byTree.clear()
+    this.#changed.clear()
+    this.#checked = 0
+    this.#alwaysOpen.fill(this.#tables.length === 0 ? -1 : 0)
     this.#tables.forEach(({ instances: members }, table) => {
       const columns = new Map<number | undefined, Array<number>>()
       members.forEach((number, index) => {
         const column = layout.stride + index
         this.#tableOf[number] = table + 1
         this.#columnOf[number] = column
-        const [gate] = (instances[number] as Instance).members
+        const { members: [gate], question } = instances[number] as Instance
+        this.#byTree.set(question.tree, number)
+        this.#changed.add(number)
         const alike = columns.get(gate) ?? []
         columns.set(gate, alike)
         alike.push(column)
@@ -215,24 +230,31 @@ export class OutcomeTables {
     this.#cells[at] = (this.#cells[at] as number) & ~(1 << (shift[gate] as number))
   }
 
+  /** Looks at the instances that are new or have changed, so it costs nothing for the others. */
   #check(): void {
     const { instances, layout: { memory, stride }, questions: { trees } } = this.#transitions
     this.#epoch = this.#transitions.epoch
-    this.#tableOf.forEach((table, number) => {
-      if (table === 0) return
+    const words = this.#alwaysOpen.length
+    this.#alwaysOpen = memory.grown(this.#alwaysOpen, stride).fill(this.#tables.length === 0 ? -1 : 0, words)
+    if (this.#tables.length === 0) return
+    for (const number of this.#changed) {
       const { members: [gate], question: { direct, tree } } = instances[number] as Instance
-      const { fields } = this.#tables[table - 1] as Table
-      if (direct || !this.#refusing(number).isSubsetOf(fields)) {
+      const { fields } = this.#tables[(this.#tableOf[number] as number) - 1] as Table
+      const covers = (reads: ReadonlySet<number>): boolean => {
+        for (const read of reads) if (read >> 1 !== gate && !fields.has(read >> 1)) return false
+        return true
+      }
+      if (direct || !covers(trees.readsOfZero(tree))) {
         this.#tableOf[number] = 0
         this.#columnOf[number] = this.#stride
+        this.#byTree.delete(tree)
+        this.#openGate(number, this.#alwaysOpen)
       }
-      const isWhole = [...trees.reads(tree)].every((read) => read >> 1 === gate || fields.has(read >> 1))
-      this.#isWhole[number] = isWhole ? 1 : 0
-    })
-    this.#alwaysOpen = memory.grown(this.#alwaysOpen, stride).fill(this.#tables.length === 0 ? -1 : 0)
-    if (this.#tables.length === 0) return
-    for (let number = 0; number < instances.length; number++) {
-      if ((this.#tableOf[number] ?? 0) === 0) this.#openGate(number, this.#alwaysOpen)
+      this.#isWhole[number] = covers(trees.reads(tree)) ? 1 : 0
+    }
+    this.#changed.clear()
+    for (; this.#checked < instances.length; this.#checked++) {
+      if ((this.#tableOf[this.#checked] ?? 0) === 0) this.#openGate(this.#checked, this.#alwaysOpen)
     }
   }
 

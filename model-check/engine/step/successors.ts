@@ -60,6 +60,12 @@ export interface Listing {
 /** Visits are counted in 32 bits, so tables are made anew after so many states at the latest. */
 const MOST_VISITS = 2 ** 30
 
+/**
+ * Rebuilding the tables costs about as much per instance without a gate as expanding a state does. So beyond this many,
+ * each delays it by one state.
+ */
+const FEW_UNGATED = 1_024
+
 /** What a batch has of each successor. */
 const BATCHED = ["instances", "outcomes", "lo", "hi", "parents", "found"] as const
 
@@ -110,7 +116,7 @@ export class Successors implements Batch {
     this.#layout = transitions.layout
     this.#questions = transitions.questions
     this.#transitions = transitions
-    this.table = new TransitionTable(transitions)
+    this.table = new TransitionTable(transitions, choice === undefined)
     this.#frontier = frontier
     this.#notesStutters = stutters
     this.#choice = choice
@@ -225,6 +231,10 @@ export class Successors implements Batch {
   #listUngated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { joint, loose } = this.table
     if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
+    if (joint.isUndecided) {
+      this.#questions.about(words[at + NUMBER] as number, -1)
+      this.#walked = joint.decide(words, at + HEADER)
+    }
     for (; this.#ungated < this.#walked; this.#ungated++) {
       const instance = joint.instances[this.#ungated] as number
       const known = joint.outcomes[this.#ungated] as number
@@ -364,7 +374,8 @@ export class Successors implements Batch {
   #revalidate(): void {
     const { states } = this.#questions
     this.table.revalidate()
-    this.#rebuildAt = states + Math.min(STABLE_MOST, Math.max(STABLE_LEAST, states >> 2))
+    const stable = Math.min(STABLE_MOST, Math.max(STABLE_LEAST, states >> 2))
+    this.#rebuildAt = states + Math.max(stable, this.table.ungated - FEW_UNGATED)
     this.#makeRoom()
   }
 

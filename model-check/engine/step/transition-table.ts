@@ -5,6 +5,7 @@
  * whose entries list all the cluster's successors, each with its instance, outcome and fingerprint change. Entries are
  * filled lazily from the trees. Instances that depend on too many bits stay *loose*, and use their trees. Loose
  * instances that range over the members of a set are *gated*: they are evaluated only if their element is present.
+ * Instances that are asked in groups (`instance-groups.ts`) always stay loose.
  *
  * @module
  */
@@ -13,6 +14,7 @@ import { type Address, type Heap, NONE } from "../heap.ts"
 import { CLUSTER_BITS, SMALL_BITS } from "../thresholds.ts"
 import { Gates } from "./gates.ts"
 import { type Gather, gatherer } from "./gather.ts"
+import { InstanceGroups } from "./instance-groups.ts"
 import { JointTrees } from "./joint-trees.ts"
 import { denseBits, LookUpTable } from "./look-up-table.ts"
 import { OutcomeTables } from "./outcome-tables.ts"
@@ -52,6 +54,9 @@ export class TransitionTable {
   gather: Gather = gatherer([])
   /** The loose instances, and where to look at them. */
   readonly gates: Gates
+  readonly groups: InstanceGroups
+  /** The number of instances without a gate. */
+  ungated = 0
   /** The trees by which instances without a gate are looked up together. */
   readonly joint: JointTrees
   /** That of the loose ones among them. */
@@ -69,15 +74,29 @@ export class TransitionTable {
   #counted: Int32Array<ArrayBuffer>
   #epoch = -1
   #instances = 0
+  /** Per instance: 1 if the loose joint tree has a group in its place. */
+  #isGrouped = new Uint8Array(0)
+  /** By their trees: the instances that are in a cluster. */
+  readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
+  /** The trees of those that may have come to depend on other fields since the last revalidation. */
+  readonly #changed = new Set<number>()
+  /** The kernel's room for the steps of one state. */
+  #steps = new Int32Array(0)
 
-  constructor(transitions: Transitions) {
+  /** @param listsAll - whether all steps of a state are listed, so that it pays to ask instances in groups. */
+  constructor(transitions: Transitions, listsAll = true) {
     this.#transitions = transitions
     this.places = transitions.layout.memory.words(16)
     this.#counted = transitions.layout.memory.words(0)
     this.gates = new Gates(transitions.layout)
-    this.joint = new JointTrees(transitions)
-    this.loose = this.joint.plant()
+    // The proof of symmetry compares single instances.
+    this.groups = new InstanceGroups(transitions, listsAll && transitions.questions.prover === undefined)
+    this.joint = new JointTrees(transitions, this.groups)
+    this.loose = this.#plantLoose()
     this.outcomes = new OutcomeTables(transitions)
+    transitions.questions.trees.onReshape((tree) => {
+      if (this.#clustered.has(tree)) this.#changed.add(tree)
+    })
   }
 
   /** Whether what is said here may no longer be true: {@link revalidate} it before it is used. */
@@ -97,15 +116,22 @@ export class TransitionTable {
     this.#counted = layout.memory.grown(this.#counted, instances.length)
     while (this.#instances < instances.length) {
       this.enabled[this.#instances] = 0
+      if ((instances[this.#instances] as Instance).members.length === 0) this.ungated++
       loosen(this.#instances++)
     }
-    const current = this.clusters.filter((cluster) => {
-      if (this.#isCurrent(cluster)) return true
-      this.#dissolve(cluster)
-      cluster.instances.forEach(loosen)
-      return false
-    })
-    if (current.length < this.clusters.length) this.#use(current)
+    const outdated = new Set<Cluster>()
+    for (const tree of this.#changed) {
+      const clustered = this.#clustered.get(tree)
+      if (clustered && !this.#covers(clustered.cluster.table, clustered.instance)) outdated.add(clustered.cluster)
+    }
+    this.#changed.clear()
+    if (outdated.size > 0) {
+      for (const cluster of this.clusters.filter((cluster) => outdated.has(cluster))) {
+        this.#dissolve(cluster)
+        cluster.instances.forEach(loosen)
+      }
+      this.#use(this.clusters.filter((cluster) => !outdated.has(cluster)))
+    }
     this.outcomes.revalidate()
   }
 
@@ -123,13 +149,13 @@ export class TransitionTable {
     const gated: Array<number> = []
     this.gates.clear()
     this.joint.clear()
-    this.loose = this.joint.plant()
+    this.loose = this.#plantLoose()
     instances.forEach((instance, number) => {
-      const fields = this.#fields(instance)
       const { members: [gate], question: { direct, tree } } = instance
-      const isClustered = !direct && questions.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
-        denseBits(layout, fields) <= CLUSTER_BITS
-      if (!isClustered) {
+      const mayBeClustered = !direct && questions.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
+        this.#isGrouped[number] !== 1
+      const fields = mayBeClustered ? this.#fields(instance) : undefined
+      if (fields === undefined || denseBits(layout, fields) > CLUSTER_BITS) {
         if (gate !== undefined) gated.push(number)
         this.#loosen(number)
         return
@@ -182,7 +208,7 @@ export class TransitionTable {
       for (let at = 0; at < writes.length; at += 2) {
         const field = writes[at] as number
         // It has never written there before, and no decision tree can tell.
-        if (!cluster.table.fields.has(field)) this.#epoch = -1
+        if (!cluster.table.fields.has(field)) this.#outgrow(instance)
         const before = layout.get(words, base, field)
         const number = writes[at + 1] as number
         const written = number < 0 ? layout.count(field, after(before, number)) : number
@@ -220,6 +246,7 @@ export class TransitionTable {
   image(heap: Heap): Address {
     const { instances, questions: { trees } } = this.#transitions
     const { gates, joint, outcomes } = this
+    if (this.#steps.length < 2 * instances.length) this.#steps = new Int32Array(3 * instances.length)
     const clusters = this.clusters.map((cluster) => {
       cluster.lists = heap.house(cluster.lists)
       return heap.struct("Cluster", { ...cluster.table.addresses(heap), lists: cluster.lists.byteOffset, list: 0 })
@@ -229,16 +256,34 @@ export class TransitionTable {
       joint: gates.ungated > 0 ? joint.image(heap) : NONE,
       gates: gates.areAny ? gates.image(heap) : NONE,
       outcomes: gates.areAny ? outcomes.image(heap) : NONE,
-      roots: heap.copy(instances.map(({ question }) => trees.root(question.tree))),
+      roots: gates.areAny ? heap.copy(instances.map(({ question }) => trees.root(question.tree))) : NONE,
       enabled: (this.#counted = heap.house(this.#counted)).byteOffset,
-      steps: heap.room(2 * instances.length),
+      steps: (this.#steps = heap.house(this.#steps)).byteOffset,
     })
   }
 
   #loosen(number: number): void {
     const { members: [gate] } = this.#transitions.instances[number] as Instance
     this.gates.add(gate, number)
-    if (gate === undefined) this.joint.add(this.loose, number)
+    if (gate === undefined && this.#isGrouped[number] !== 1) this.joint.add(this.loose, number)
+  }
+
+  /** Plants the joint tree of the loose instances, with the groups in it. */
+  #plantLoose(): number {
+    const tree = this.joint.plant()
+    const useful = this.groups.useful()
+    this.#isGrouped = new Uint8Array(useful.length > 0 ? this.#transitions.instances.length : 0)
+    for (const member of useful) {
+      this.joint.add(tree, member)
+      for (const instance of this.groups.group(member).instances) this.#isGrouped[instance] = 1
+    }
+    return tree
+  }
+
+  /** Notes that a clustered instance has written a field that its table lacks. */
+  #outgrow(instance: number): void {
+    this.#changed.add((this.#transitions.instances[instance] as Instance).question.tree)
+    this.#epoch = -1
   }
 
   #fields({ question, writes }: Instance): Set<number> {
@@ -247,11 +292,7 @@ export class TransitionTable {
     return fields
   }
 
-  /** Whether the table of a cluster is still about all that its instances depend on. */
-  #isCurrent({ instances, table }: Cluster): boolean {
-    return instances.every((instance) => this.#covers(table, instance))
-  }
-
+  /** Whether the table of a cluster is still about all that an instance depends on. */
   #covers({ fields }: LookUpTable, number: number): boolean {
     const instance = this.#transitions.instances[number] as Instance
     if (instance.question.direct) return false
@@ -266,14 +307,12 @@ export class TransitionTable {
     const { layout } = this.#transitions
     const table = new LookUpTable(layout, fields, (size) => layout.memory.words(size))
     const tree = this.joint.plant()
-    for (const instance of instances) this.joint.add(tree, instance)
-    return {
-      instances,
-      tree,
-      table,
-      lists: layout.memory.words(256),
-      used: EMPTY + FIRST,
+    const cluster: Cluster = { instances, tree, table, lists: layout.memory.words(256), used: EMPTY + FIRST }
+    for (const instance of instances) {
+      this.joint.add(tree, instance)
+      this.#clustered.set((this.#transitions.instances[instance] as Instance).question.tree, { cluster, instance })
     }
+    return cluster
   }
 
   #use(clusters: ReadonlyArray<Cluster>): void {
@@ -286,6 +325,9 @@ export class TransitionTable {
     const { memory } = this.#transitions.layout
     const { lists, table } = cluster
     this.#count(cluster, this.enabled)
+    for (const instance of cluster.instances) {
+      this.#clustered.delete((this.#transitions.instances[instance] as Instance).question.tree)
+    }
     memory.free(table.cells)
     memory.free(lists)
   }

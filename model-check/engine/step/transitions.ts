@@ -35,15 +35,22 @@ export interface Instance {
   /** The fields of the elements that its parameters range over: where one of these is absent, it is not enabled. */
   readonly members: ReadonlyArray<number>
   /** The fields that its outcomes write. */
-  readonly writes: Set<number>
+  readonly writes: ReadonlySet<number>
   /** The position of its action among the model's. */
   readonly action: number
   /** Whether that is fair. */
   readonly isFair: boolean
 }
 
+interface BoundInstance extends Instance {
+  writes: Set<number>
+}
+
+/** Shared by all instances that have written nothing; never modified. */
+const NO_WRITES = new Set<number>()
+
 /** What an instance takes, in bytes. */
-const INSTANCE = 2_500
+const INSTANCE = 1_200
 
 /** How to compile a model. */
 export interface CompileOptions extends Asker {
@@ -88,17 +95,17 @@ export class Transitions implements KnownByOutcome {
   /** The milestones that steps have reached: every way to answer is run once, so none is missed. */
   readonly milestones = new Set<string>()
 
+  /** Per action: whether every object in its arguments is a copy that nothing else refers to. */
+  readonly copiesArguments: ReadonlyArray<boolean>
+
   /** Writes what the model's functions return. */
   readonly updates: Updates
   /** Per action and parameter that has samples: how it gains a value. */
   readonly #samples = new Map<string, Map<string, Admit>>()
   readonly #outcomes: Outcomes
   readonly #writes = new Writes()
-  /** Per action: how something goes wrong in all its steps, if it does. */
-  readonly #faulty: ReadonlyArray<Action<any>["fault"]>
+  readonly #definitions: ReadonlyArray<Action<any>>
 
-  /** What an outcome says: whether there is a step, whether that is a fault, and what it writes. */
-  readonly #says: Says
   /** What changes in a state so that it becomes the one that stands for it, if the model has a view. */
   readonly #view: Question | undefined
 
@@ -109,52 +116,34 @@ export class Transitions implements KnownByOutcome {
     this.#outcomes = new Outcomes(this.layout.memory)
     this.outcomes = this.#outcomes.lists
     this.faults = this.#outcomes.faults
-    this.#says = {
+    const show = (outcome: number): string => this.show(outcome)
+    const says: Says = {
       layout: this.layout,
       kind: (outcome) => outcome === DISABLED ? -1 : Number(this.faults[outcome]),
       writes: (outcome) => this.outcomes[outcome] as Written,
     }
     this.actions = Object.keys(model.actions)
-    this.#faulty = Object.values<Action<any>>(model.actions).map(({ fault }) => fault)
+    this.#definitions = Object.values<Action<any>>(model.actions)
     const { represent } = model
     if (represent !== undefined) {
       const asked: Asked = { kind: "view", name: model.name, parameters: {} }
-      const answer = () => this.#answer(asked, [], represent, false)
-      this.#view = questions.add({
-        asked,
-        steps: false,
-        answer,
-        show: (outcome) => this.#show(outcome),
-        says: this.#says,
-      })
+      const answer = () => questions.run(asked, () => this.#number(asked, represent(questions.recorder.view(0)), false))
+      this.#view = questions.add({ asked, steps: false, answer, show, says })
     }
-    Object.entries(model.actions).forEach(([name, { fault, parameters, run }], action) => {
+    this.copiesArguments = Object.entries(model.actions).map(([name, { parameters }], action) => {
       const samples = new Map<string, Admit>()
       this.#samples.set(name, samples)
-      bind(this.layout, `action ${name}`, parameters, (args, members) => {
+      const fair = isFair(model, name)
+      const onBinding = (args: Bound, members: ReadonlyArray<number>): void => {
         this.layout.memory.take(INSTANCE)
         const asked: Asked = { kind: "action", name, parameters: args }
-        const writes = new Set<number>()
-        const answer = () => {
-          const outcome = this.#answer(
-            asked,
-            members,
-            run as (state: object, args: Bound) => unknown,
-            fault !== undefined,
-          )
-          const written = this.outcomes[outcome] as Written
-          for (let at = 0; at < written.length; at += 2) writes.add(written[at] as number)
-          return outcome
-        }
-        const question = questions.add({
-          asked,
-          steps: false,
-          answer,
-          show: (outcome) => this.#show(outcome),
-          says: this.#says,
-        })
-        this.instances.push({ action, isFair: isFair(model, name), members, writes, question })
-      }, (parameter, admit) => samples.set(parameter, admit))
+        const question = questions.add({ asked, steps: false, answer: () => this.#answer(instance), show, says })
+        const instance: BoundInstance = { action, isFair: fair, members, writes: NO_WRITES, question }
+        this.instances.push(instance)
+      }
+      return bind(this.layout, `action ${name}`, parameters, onBinding, (parameter, admit) => {
+        samples.set(parameter, admit)
+      }).areCopies
     })
     questions.prover?.assertClosed("action", model.actions)
   }
@@ -252,7 +241,9 @@ export class Transitions implements KnownByOutcome {
   /** The faults of that behaviour: how each of them goes wrong. */
   wrong(start: Int32Array, taken: ReadonlyArray<number>): ReadonlyArray<Action<any>["fault"] & string> {
     return Array.from(this.#take(start.slice(), taken))
-      .flatMap(({ action, outcome }) => this.faults[outcome] === true ? [this.#faulty[action] ?? "alone"] : [])
+      .flatMap(({ action, outcome }) =>
+        this.faults[outcome] === true ? [this.#definitions[action]?.fault ?? "alone"] : []
+      )
   }
 
   /**
@@ -278,33 +269,44 @@ export class Transitions implements KnownByOutcome {
     return words
   }
 
-  /** Runs an action on the recorder's view, and numbers its outcome. */
-  #answer(
-    asked: Asked,
-    members: ReadonlyArray<number>,
-    run: (state: object, args: Bound) => unknown,
-    isAlwaysFault: boolean,
-  ): number {
-    const { recorder } = this.questions
+  /** Runs an instance on the recorder's view, and numbers its outcome. */
+  #answer(instance: BoundInstance): number {
+    const { action, members, question: { asked } } = instance
     for (const field of members) {
-      if (recorder.read(0, field) === 0) return DISABLED
+      if (this.questions.recorder.read(0, field) === 0) return DISABLED
     }
-    const writes = this.#writes.clear()
-    let isFault = isAlwaysFault
-    const update = this.questions.run(asked, () => {
-      const returned = run(recorder.view(0), asked.parameters)
-      if (returned === false || returned === undefined) return undefined
-      // A view that is returned is read here, and a function of what is there is called, so this belongs to the run.
-      this.updates.write(asked, returned, writes)
-      for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
-      if ((returned as Update)[FAULT] === true) isFault = true
-      return returned
-    })
-    if (update === undefined) return DISABLED
-    return this.#outcomes.number(writes, isFault)
+    // A view that is returned is read in the update, and a function of what is there is called, so it belongs to the run.
+    const outcome = this.questions.run(
+      asked,
+      () => this.outcomeOfUpdate(action, asked, this.call(action, asked.parameters)),
+    )
+    const written = this.outcomes[outcome] as Written
+    if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
+    for (let at = 0; at < written.length; at += 2) instance.writes.add(written[at] as number)
+    return outcome
   }
 
-  #show(outcome: number): string {
+  /** Calls an action on the recorder's view. Use it within {@link Questions.run}. */
+  call(action: number, args: Bound): unknown {
+    const { run } = this.#definitions[action] as Action<any>
+    return (run as (state: object, args: Bound) => unknown)(this.questions.recorder.view(0), args)
+  }
+
+  /** Numbers the outcome of what an action has returned. Use it within the same {@link Questions.run}. */
+  outcomeOfUpdate(action: number, asked: Asked, returned: unknown): number {
+    return this.#number(asked, returned, (this.#definitions[action] as Action<any>).fault !== undefined)
+  }
+
+  #number(asked: Asked, returned: unknown, isAlwaysFault: boolean): number {
+    if (returned === false || returned === undefined) return DISABLED
+    const writes = this.#writes.clear()
+    this.updates.write(asked, returned, writes)
+    for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
+    return this.#outcomes.number(writes, isAlwaysFault || (returned as Update)[FAULT] === true)
+  }
+
+  /** An outcome in words. */
+  show(outcome: number): string {
     if (outcome === DISABLED) return "not enabled"
     const writes = this.outcomes[outcome] as Written
     const shown: Array<string> = []

@@ -40,6 +40,10 @@ vi.mock("../../../model-check/engine/thresholds.ts", () => ({
   REFINEMENT_BYTES: 2 ** 13,
   CLUSTER_BITS: 4,
   SMALL_BITS: 2,
+  get GROUPED_INSTANCES() {
+    return drawn.bits === 8 ? 2 : 256
+  },
+  SMALLEST_GROUP: 2,
   OUTCOME_BITS: 6,
   STEP_BITS: 4,
   GROUP_BITS: 4,
@@ -52,6 +56,7 @@ vi.mock("../../../model-check/engine/thresholds.ts", () => ({
   },
   WORTH_COMPILING: 2,
   REST: 0,
+  SORT_MOVES: 0,
   BATCH: 3,
   RECENT: 4,
   FRONTIER_PAGE: 2,

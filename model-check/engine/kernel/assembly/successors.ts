@@ -41,6 +41,9 @@ import { childOf, gathered, recordOf, results, valueOf, walk, writesOf } from ".
 /** What is returned in place of a count where something is not known. */
 const UNKNOWN = -1
 
+/** Insertion sort is quadratic, so a state whose steps need more moves than this is left to JavaScript. */
+const MOST_MOVES = 1 << 14
+
 /** Notes the steps of the instances without a gate, in their order; says how many numbers that takes. */
 function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
   if (root == 0) return UNKNOWN
@@ -48,6 +51,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
   const steps = table.steps
   let count = 0
   let length = 0
+  let moves = 0
   joint.waiting[length++] = root
   while (length > 0) {
     const node = joint.pool.from(joint.waiting[--length])
@@ -62,6 +66,8 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
       }
       steps[to] = node[at]
       steps[to + 1] = node[at + 1]
+      moves += (count - to) >> 1
+      if (moves > MOST_MOVES) return UNKNOWN
     }
     for (let left = node[JOINT_BRANCHES]; left > 0; left--, at++) {
       const child = childOf(joint.children, node[at], valueOf(search.layout, vector, joint.fields[node[at]]))

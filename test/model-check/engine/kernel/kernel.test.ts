@@ -29,6 +29,7 @@ const drawn = vi.hoisted(() => ({
     REFINEMENT_BYTES: [2 ** 13, 2 ** 26],
     CLUSTER_BITS: [0, 4, 12],
     STABLE_LEAST: [0, 5, 64],
+    GROUPED_INSTANCES: [2, 256, 256],
     STEP_BITS: [4, 12],
     GROUP_BITS: [2, 12],
     REST: [0, 1],

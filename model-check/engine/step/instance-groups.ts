@@ -1,0 +1,216 @@
+/**
+ * Instance groups: one call decides all instances of an action that agree on the arguments that the call reads.
+ *
+ * The instances of an action with many bindings start as one group. A group is a question with a decision tree of its
+ * own, and runs the action on shared arguments (`shared-arguments.ts`). Its answer is either an outcome, which holds
+ * for all its instances, or a *split*: the action read an argument on which they differ, so the subgroups that agree on
+ * it are asked instead. Small subgroups are asked instance by instance.
+ *
+ * A *member* of a split or of a joint tree is the number of an instance, or `−1 − n` for group `n`.
+ *
+ * @module
+ */
+import { abandonIfPromise } from "../../../src/model/user-code.ts"
+import { BindingFailed, type Question } from "../ask/question.ts"
+import { LimitReached } from "../memory.ts"
+import { holdsInstance } from "../state/snapshot.ts"
+import { GROUPED_INSTANCES, SMALLEST_GROUP } from "../thresholds.ts"
+import type { Bound } from "./bindings.ts"
+import { ABORT, type Call, Part, SharedArguments } from "./shared-arguments.ts"
+import type { Instance, Transitions } from "./transitions.ts"
+
+/** The bytes of a group besides its tree, and of an instance in a group or a split. */
+const GROUP = 1_200
+const MEMBER = 24
+/** Different states may split a group differently. On average, an instance is in at most this many splits. */
+const MOST_SPLITS = 32
+
+/** A call with shared arguments threw. It is repeated with real arguments, which gives the exact error, if any. */
+class CallFailed extends Error {}
+
+/** What the groups of one action have in common. */
+interface Family {
+  readonly action: number
+  readonly root: Part
+  /** How many more instances its splits may hold. */
+  room: number
+}
+
+/** Instances of one action that are asked together. */
+export interface Group {
+  readonly family: Family
+  /** In ascending order. */
+  readonly instances: ReadonlyArray<number>
+  readonly shared: SharedArguments
+  /** Answers `2 · outcome`, or `2 · split + 1`. */
+  readonly question: Question
+  /** Per split: the part of the arguments, and its members once they are needed. */
+  readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
+  /** Set when a call failed: where its tree has no answer, its instances are asked. */
+  hasFailed: boolean
+}
+
+/** What a group's answer means: the outcome of all its instances, or the members to ask instead. */
+export type Decision = number | ReadonlyArray<number>
+
+const isSplit = (answer: number): boolean => answer % 2 === 1
+
+/** The groups of one model. */
+export class InstanceGroups {
+  readonly #transitions: Transitions
+  readonly #groups: Array<Group> = []
+  /** Per action that has groups: the member for all its instances. */
+  readonly #roots = new Map<number, number>()
+
+  /**
+   * Groups the instances that exist in every state. Those over the elements of a set have their gates.
+   *
+   * @param isOn - whether there are any groups.
+   */
+  constructor(transitions: Transitions, isOn: boolean) {
+    this.#transitions = transitions
+    const { instances } = transitions
+    if (!isOn) return
+    const ungated = instances.keys().filter((number) => (instances[number] as Instance).members.length === 0)
+    for (const [action, numbers] of Map.groupBy(ungated, (number) => (instances[number] as Instance).action)) {
+      // Class instances in arguments are checked for mutation after each call, which a shared call would not do.
+      if (numbers.length < GROUPED_INSTANCES || numbers.some((one) => holdsInstance(this.#argumentsOf(one)))) continue
+      this.#roots.set(action, this.#add({ action, root: new Part(), room: MOST_SPLITS * numbers.length }, numbers))
+    }
+  }
+
+  /** The group that a negative member stands for. */
+  group(member: number): Group {
+    return this.#groups[-1 - member] as Group
+  }
+
+  /** The largest groups that are worth asking. A group that splits before it reads the state is not. */
+  useful(): ReadonlyArray<number> {
+    const { trees } = this.#transitions.questions
+    const below = (member: number): ReadonlyArray<number> => {
+      if (member >= 0) return []
+      const group = this.group(member)
+      if (group.hasFailed) return []
+      const root = trees.next(group.question.tree, 0, 0)
+      const decision = root < 0 ? this.decision(group, -1 - root) : undefined
+      return typeof decision === "object" ? decision.flatMap(below) : [member]
+    }
+    return [...this.#roots.values()].flatMap(below)
+  }
+
+  /**
+   * Asks a group about the state at `words[base]`.
+   *
+   * @throws `Paused`; a ModelError if the action is impure.
+   */
+  decide(group: Group, words: Int32Array, base: number): Decision {
+    const { questions } = this.#transitions
+    if (group.hasFailed) {
+      const known = questions.trees.walk(group.question.tree, words, base)
+      return known < 0 ? group.instances : this.decision(group, known)
+    }
+    try {
+      return this.decision(group, questions.answer(group.question, words, base))
+    } catch (cause) {
+      if (!(cause instanceof CallFailed)) throw cause
+      group.hasFailed = true
+      return group.instances
+    }
+  }
+
+  /** What an answer of a group means. */
+  decision(group: Group, answer: number): Decision {
+    if (!isSplit(answer)) return answer >> 1
+    const split = group.splits[answer >> 1] as Group["splits"][number]
+    return split.members ??= this.#split(group, split.part)
+  }
+
+  /** The question whose tree has decided an instance in the state at `words[base]`: a group's, or else its own. */
+  deciding(instance: number, words: Int32Array, base: number): Question {
+    const { instances, questions: { trees } } = this.#transitions
+    const { action, question } = instances[instance] as Instance
+    const contains = (member: number) => member < 0 && this.group(member).instances.includes(instance)
+    for (let member = [this.#roots.get(action) ?? 0].find(contains); member !== undefined;) {
+      const group = this.group(member)
+      const answer = trees.walk(group.question.tree, words, base)
+      if (answer < 0) break
+      if (!isSplit(answer)) return group.question
+      member = group.splits[answer >> 1]?.members?.find(contains)
+    }
+    return question
+  }
+
+  #split({ family, instances, shared }: Group, part: Part): ReadonlyArray<number> {
+    if (family.room < instances.length) return instances
+    this.#transitions.layout.memory.take(MEMBER * instances.length)
+    family.room -= instances.length
+    return shared.partition(part).flatMap((positions) => {
+      const same = positions.map((position) => instances[position] as number)
+      return same.length < SMALLEST_GROUP ? same : this.#add(family, same)
+    })
+  }
+
+  #argumentsOf(instance: number): Bound {
+    return (this.#transitions.instances[instance] as Instance).question.asked.parameters
+  }
+
+  #add(family: Family, instances: ReadonlyArray<number>): number {
+    const transitions = this.#transitions
+    transitions.layout.memory.take(GROUP)
+    const all = instances.map((instance) => this.#argumentsOf(instance))
+    const group: Group = {
+      family,
+      instances,
+      shared: new SharedArguments(all, family.root, transitions.copiesArguments[family.action] === true),
+      question: transitions.questions.add({
+        // Whatever is wrong with a shared call is wrong with the first instance.
+        asked: (transitions.instances[instances[0] as number] as Instance).question.asked,
+        steps: false,
+        answer: () => this.#answer(group),
+        show: (answer) => isSplit(answer) ? "a result that depends on its parameters" : transitions.show(answer >> 1),
+        isPartial: isSplit,
+      }),
+      splits: [],
+      hasFailed: false,
+    }
+    return -this.#groups.push(group)
+  }
+
+  #answer({ family: { action }, question, shared, splits }: Group): number {
+    const transitions = this.#transitions
+    const call: Call = {}
+    const outcome = transitions.questions.run(question.asked, () => {
+      try {
+        const returned = transitions.call(action, shared.standIn(call))
+        if (call.differing === undefined) return transitions.outcomeOfUpdate(action, question.asked, returned)
+        abandonIfPromise(returned)
+      } catch (cause) {
+        // These would not happen again in a second call.
+        if (cause instanceof LimitReached || cause instanceof BindingFailed) throw cause
+        if (cause !== ABORT) return -1
+      }
+      return 0
+    })
+    if (outcome < 0) throw new CallFailed()
+    // An argument that was once written to the state is identical to what is read there; its stand-in is not.
+    const part = call.differing ?? (call.replaced && this.#mayHaveReadObject(question) ? call.replaced : undefined)
+    if (part === undefined) return 2 * outcome
+    const split = splits.findIndex((known) => known.part === part)
+    return 2 * (split < 0 ? splits.push({ part }) - 1 : split) + 1
+  }
+
+  /** Whether the last call may have obtained an object from the state. The reads of a direct question are not logged. */
+  #mayHaveReadObject({ direct }: Question): boolean {
+    const { layout, questions: { recorder: { log } } } = this.#transitions
+    if (direct) return true
+    for (let at = 0; at < log.length; at += 2) {
+      const field = (log[at] as number) >> 1
+      if (field < 0) continue
+      const number = log[at + 1] as number
+      const isValue = layout.valueField[layout.slotOf[field] as number] === field
+      const value = isValue ? layout.value(field, number) : number > 0 && layout.elementOf(field)
+      if (typeof value === "object" && value !== null) return true
+    }
+    return false
+  }
+}

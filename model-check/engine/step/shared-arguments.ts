@@ -1,0 +1,122 @@
+/**
+ * Shared arguments: stand-ins for the arguments of several action instances, which expose only what all of them agree on.
+ *
+ * A part of the arguments (a parameter, or an element or property within one) on which the instances agree is given as
+ * it is. Arrays or plain objects of one shape are given as an object of getters. Reading any other part aborts the call.
+ * So a call that completes has the same result for every instance.
+ *
+ * @module
+ */
+import { isPlain } from "../../../src/model/plain.ts"
+import type { Bound } from "./bindings.ts"
+
+type Container = { readonly [key: string]: unknown }
+
+/** Thrown through a user's function that reads a part on which the instances differ. */
+export const ABORT = new Error("the instances of this action differ in this argument")
+
+/** A path into the arguments. There is one object per path, so parts can be compared by identity. */
+export class Part {
+  readonly #path: ReadonlyArray<string>
+  readonly #children = new Map<string, Part>()
+
+  constructor(path: ReadonlyArray<string> = []) {
+    this.#path = path
+  }
+
+  child(key: string): Part {
+    let child = this.#children.get(key)
+    if (child === undefined) this.#children.set(key, child = new Part([...this.#path, key]))
+    return child
+  }
+
+  valueIn(args: Bound): unknown {
+    let value: unknown = args
+    for (const key of this.#path) value = (value as Container)[key]
+    return value
+  }
+}
+
+/** The length of an array or the keys of a plain object: what a stand-in reveals without being read. */
+const shapeOf = (value: unknown): number | string | undefined =>
+  Array.isArray(value) ? value.length : isPlain(value) ? JSON.stringify(Object.keys(value)) : undefined
+
+/** Whether the instances have the identical value in a part, different objects of one shape, or neither. */
+type Agreement = "value" | "shape" | "none"
+
+/** One call with shared arguments. */
+export interface Call {
+  /** The first part read on which the instances differ. The function may have caught {@link ABORT}. */
+  differing?: Part
+  /** The first parameter that was given as a stand-in object, for which `===` is always false. */
+  replaced?: Part
+}
+
+/** The arguments of a group of instances. */
+export class SharedArguments {
+  readonly #all: ReadonlyArray<Bound>
+  readonly #root: Part
+  readonly #isDeep: boolean
+  readonly #agreements = new Map<Part, Agreement>()
+
+  /** @param isDeep - whether objects within the arguments may have stand-ins; otherwise they are compared by identity. */
+  constructor(all: ReadonlyArray<Bound>, root: Part, isDeep: boolean) {
+    this.#all = all
+    this.#root = root
+    this.#isDeep = isDeep
+  }
+
+  /** The arguments for one call. They are new objects, since `Equal` caches by identity and would skip its reads. */
+  standIn(call: Call): Bound {
+    return this.#standIn(this.#root, this.#all[0] as Bound, call)
+  }
+
+  /** Partitions the instances, given by position, so that each class agrees on more of the part than all do. */
+  partition(part: Part): ReadonlyArray<ReadonlyArray<number>> {
+    const byShape = this.#isDeep && this.#agreement(part) === "none"
+    const shapes = new Map<unknown, Array<number>>()
+    const values = new Map<unknown, Array<number>>()
+    this.#all.forEach((args, position) => {
+      const value = part.valueIn(args)
+      const shape = byShape ? shapeOf(value) : undefined
+      const classes = shape === undefined ? values : shapes
+      const same = classes.get(shape ?? value)
+      if (same === undefined) classes.set(shape ?? value, [position])
+      else same.push(position)
+    })
+    return [...values.values(), ...shapes.values()]
+  }
+
+  #standIn(part: Part, first: Container, call: Call): Container {
+    const standIn = Array.isArray(first) ? [] : {}
+    for (const key of Object.keys(first)) {
+      let inner: Container | undefined
+      const get = (): unknown => {
+        const child = part.child(key)
+        const agreement = this.#agreement(child)
+        if (agreement === "value") return first[key]
+        if (agreement === "shape") {
+          call.replaced ??= child
+          return inner ??= this.#standIn(child, first[key] as Container, call)
+        }
+        call.differing ??= child
+        throw ABORT
+      }
+      Object.defineProperty(standIn, key, { enumerable: true, get })
+    }
+    return Object.freeze(standIn)
+  }
+
+  #agreement(part: Part): Agreement {
+    let agreement = this.#agreements.get(part)
+    if (agreement === undefined) this.#agreements.set(part, agreement = this.#compare(part))
+    return agreement
+  }
+
+  #compare(part: Part): Agreement {
+    const first = part.valueIn(this.#all[0] as Bound)
+    if (this.#all.every((args) => Object.is(part.valueIn(args), first))) return "value"
+    const shape = this.#isDeep ? shapeOf(first) : undefined
+    return shape !== undefined && this.#all.every((args) => shapeOf(part.valueIn(args)) === shape) ? "shape" : "none"
+  }
+}
