@@ -145,6 +145,48 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
+    name: "groups: an object in the state is never an argument",
+    file: "step/instance-groups.ts",
+    from: "call.replaced && this.#mayHaveReadObject(question)",
+    to: "false",
+  },
+  {
+    name: "groups: arguments never share objects",
+    file: "step/instance-groups.ts",
+    from: "transitions.copiesArguments[family.action] === true",
+    to: "true",
+  },
+  {
+    name: "groups: splits use up the purity checks",
+    file: "step/instance-groups.ts",
+    from: "        isPartial: isSplit,\n",
+    to: "",
+  },
+  {
+    name: "groups: a failed call is disabled",
+    file: "step/instance-groups.ts",
+    from: "if (cause !== ABORT) return -1",
+    to: "",
+  },
+  {
+    name: "groups: objects of any shape share a stand-in",
+    file: "step/shared-arguments.ts",
+    from: "shapeOf(part.valueIn(args)) === shape",
+    to: "shapeOf(part.valueIn(args)) !== undefined",
+  },
+  {
+    name: "groups: a subgroup forgets the path",
+    file: "step/joint-trees.ts",
+    from: "    found = branch.value\n",
+    to: "",
+  },
+  {
+    name: "trees: marks of a forgotten tree are spliced before the sweep",
+    file: "ask/decision-tree.ts",
+    from: "      if (!this.#isLive(mark.node)) continue\n",
+    to: "",
+  },
+  {
     name: "clusters: writes are not covered",
     file: "step/transition-table.ts",
     from: "    for (const field of instance.writes) if (!fields.has(field)) return false\n",
@@ -329,13 +371,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "outcomes: every table is about all that is read",
     file: "step/outcome-tables.ts",
-    from: "this.#isWhole[number] = isWhole ? 1 : 0",
+    from: "this.#isWhole[number] = covers(trees.reads(tree)) ? 1 : 0",
     to: "this.#isWhole[number] = 1",
   },
   {
     name: "outcomes: what refuses need not be in the table",
     file: "step/outcome-tables.ts",
-    from: "if (direct || !this.#refusing(number).isSubsetOf(fields))",
+    from: "if (direct || !covers(trees.readsOfZero(tree)))",
     to: "if (direct)",
   },
   {
@@ -426,7 +468,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "clusters: what is written for the first time is not noticed",
     file: "step/transition-table.ts",
-    from: "        if (!cluster.table.fields.has(field)) this.#epoch = -1\n",
+    from: "        if (!cluster.table.fields.has(field)) this.#outgrow(instance)\n",
     to: "",
   },
   {

@@ -156,7 +156,9 @@ describe("a bottleneck", () => {
   it("is the function that dominates a long run", () => {
     const { bottleneck, profile } = checked(timed(800, { count: 30, small: 10 }))
     expect(profile).toBeUndefined()
-    expect(bottleneckAdvice(bottleneck!, count)).toMatchInlineSnapshot(`"action count takes 75% of the time, in 25 calls per second, because it reads n, flag.a, pair, queue; make it read less, or split these variables (--profile lists all functions)"`)
+    expect(bottleneckAdvice(bottleneck!, count)).toMatchInlineSnapshot(
+      `"action count takes 75% of the time, in 25 calls per second, because it reads n, flag.a, pair, queue; make it read less, or split these variables (--profile lists all functions)"`,
+    )
   })
 
   it("is not reported in a short run, or for a few slow calls", () => {
