@@ -38,6 +38,12 @@ export interface ThreadOptions {
   readonly module: string | URL
   /** The argument of `load`. It must be plain data. */
   readonly given?: unknown
+  /**
+   * How many of the threads may run now. A large search asks repeatedly, and starts more threads as the number grows.
+   *
+   * @internal
+   */
+  readonly available?: () => number
 }
 
 /**
@@ -169,11 +175,12 @@ const NOT_OF_WALKS = ["maxDepth", "maxStates", "exact"] as const
 const parallelSearch = (
   model: Model<any>,
   options: SearchOptions,
-  { count, given, module }: ThreadOptions,
+  { available, count, given, module }: ThreadOptions,
   checkpoint: CheckpointOptions | undefined,
 ): ParallelSearch =>
   new ParallelSearch(model, options, {
     threads: new Threads(count - 1),
+    available,
     source: { module: String(module), model: model.name, given },
     ...(checkpoint && { folder: openFolder(checkpoint.folder, storedIdentityOf(model, options, checkpoint.given)) }),
   })

@@ -13,8 +13,15 @@ const YOUNG = 192 * 2 ** 20
 /** Bytes that a search takes at most where nobody knows what there is. */
 const UNKNOWN = 2 ** 30
 
+/** The largest result of {@link usedMemory} in this thread. Its reader may reset it. */
+export const observed = { peak: 0 }
+
 /** The resident set size of the process, in bytes. */
-export const usedMemory = (): number => node?.memoryUsage.rss() ?? 0
+export const usedMemory = (): number => {
+  const used = node?.memoryUsage.rss() ?? 0
+  observed.peak = Math.max(observed.peak, used)
+  return used
+}
 
 /**
  * The bytes of inactive page cache, which Linux counts as used by a container but reclaims on demand.

@@ -6,9 +6,10 @@
 import { Cause, Console, Effect, Exit } from "effect"
 // It makes schemas faster.
 import "effect/schema/SchemaJITCompiler/enable"
+import { isMainThread } from "node:worker_threads"
 import { ExitStatus } from "../report/exit-status.ts"
 import { legible } from "../report/string.ts"
-import { console, publish } from "./check/publisher.ts"
+import { console, forwardOutput, publish } from "./check/publisher.ts"
 import { run } from "./command-line.ts"
 import { reasonOf } from "./load/model-file.ts"
 import { loadedFiles } from "./load/module-loader.ts"
@@ -16,13 +17,14 @@ import { loadedFiles } from "./load/module-loader.ts"
 // What a user's file has begun (a timer, a promise) may fail while the check goes on: that is reported, and nothing is lost.
 const failures = new Set<string>()
 const report = (thrown: unknown): void => {
-  const reason = reasonOf(thrown)
-  if (!failures.has(reason)) {
-    console.error(`touchstone: uncaught error outside the check: ${legible(reason)}`)
-  }
-  failures.add(reason)
+  const text = `touchstone: uncaught error outside the check: ${legible(reasonOf(thrown))}`
+  if (failures.has(text)) return
+  failures.add(text)
+  if (isMainThread) console.error(text)
+  else publish({ _tag: "Uncaught", text: `${text}\n` })
 }
 process.on("uncaughtException", report).on("unhandledRejection", report)
+forwardOutput()
 
 const main = async (): Promise<void> => {
   // Not NodeRuntime.runMain: it would interrupt the program at the first signal, before what was found is published.

@@ -19,8 +19,22 @@ const LONGEST = 2 ** 31 - 1
 /** What an entry of a `Map` takes, and the head of the string that is its key. */
 const ENTRY = 100
 
+/** An exploration asks its {@link Neighbours} for room whenever it has grown by this many bytes. */
+const STEP = 4 * 2 ** 20
+
+/** Explorations in other threads, which draw on the same memory. */
+export interface Neighbours {
+  /** The bytes that this thread may allocate now. */
+  readonly room: () => number
+  /** Called when an exploration of this thread reaches a memory limit. */
+  readonly onExceeded: () => void
+}
+
 /** The memory of one exploration. */
 export class Memory {
+  /** The neighbours of all explorations of this thread, if it belongs to a pool. */
+  static neighbours: Neighbours | undefined
+
   /** The bytes that may be held. */
   limit = Infinity
   /** The bytes that are held. */
@@ -32,6 +46,8 @@ export class Memory {
   /** How many arrays have been freed that were in a heap; who knows their addresses compares it. */
   released = 0
 
+  /** The bytes that may be held without asking the neighbours again. */
+  #granted = 0
   readonly #mostEntries: number
   readonly #longest: number
 
@@ -56,6 +72,10 @@ export class Memory {
    */
   ensure(bytes: number): void {
     if (!this.fits(bytes)) throw this.#exceed()
+    if (this.held + bytes <= this.#granted || this.limit === Infinity) return
+    // `fits` ignores the neighbours, so that they can end a search, but never change its course.
+    if (bytes + STEP > (Memory.neighbours?.room() ?? Infinity)) throw this.#exceed()
+    this.#granted = this.held + bytes + STEP
   }
 
   /**
@@ -119,6 +139,7 @@ export class Memory {
 
   #exceed(): LimitReached {
     this.exceeded = true
+    Memory.neighbours?.onExceeded()
     return new LimitReached()
   }
 }

@@ -26,7 +26,8 @@ export interface Run {
 /** A process that runs, and its result. */
 export const start = (...args: ReadonlyArray<string>) => startWith({}, args)
 
-const startWith = (
+/** The same, with other variables of the environment. */
+export const startWith = (
   settings: { readonly [variable: string]: string },
   args: ReadonlyArray<string>,
 ): { readonly child: ChildProcess; readonly run: Promise<Run> } => {

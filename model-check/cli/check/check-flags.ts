@@ -8,6 +8,9 @@ import { Argument, type Command, Flag } from "effect/cli"
 import { MOST_THREADS } from "../../engine/threads/shared-memory.ts"
 import { parseByteSize } from "../../report/byte-size.ts"
 
+/** Each worker takes about 100 MiB, so a mistyped number could exhaust the memory. */
+const MOST_WORKERS = 256
+
 /** A flag whose value is a positive integer. */
 export const natural = (name: string): Flag.Flag<number> =>
   Flag.Int(name).pipe(
@@ -89,6 +92,13 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     seconds: "time limit per configuration, in seconds",
     memory: "memory limit of the process, such as 512M or 2G (default: 90% of free memory)",
   }),
+  workers: natural("workers").pipe(
+    Flag.filter((value) => value <= MOST_WORKERS, (value) => `at most ${MOST_WORKERS}, not ${value}`),
+    Flag.withDescription(
+      "number of configurations to check concurrently (default: in a long run, the number of cores divided by --threads, up to 8)",
+    ),
+    Flag.optional,
+  ),
   threads: natural("threads").pipe(
     Flag.filter((value) => value <= MOST_THREADS, (value) => `at most ${MOST_THREADS}, not ${value}`),
     Flag.withDescription(

@@ -24,14 +24,15 @@ import { withoutProperties } from "../../suite-definition/witness.ts"
 import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
-import { select, type Selected } from "../load/selection.ts"
+import { built, plan, type Selected } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
 import { givenFor, givenOf, witnessesAddedSince } from "../resume/kept-command.ts"
 import { write } from "../written-file.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
-import { console, publish, Publisher, skip, stopping } from "./publisher.ts"
-import { threadsFor } from "./thread-count.ts"
+import { watchMemory } from "./memory-share.ts"
+import { console, isFirst, nextPosition, publish, Publisher, shareOf, stopping } from "./publisher.ts"
+import { threadsFor, workersFor } from "./thread-count.ts"
 import type { Position } from "./thread-model.ts"
 
 /** From where other threads load what is checked. */
@@ -39,11 +40,6 @@ const THREAD_MODEL = new URL(
   import.meta.url.endsWith(".ts") ? "./thread-model.ts" : "./thread-model.js",
   import.meta.url,
 )
-
-/** Said where a memory limit was reached that nobody gave. */
-const GUESSED_MEMORY =
-  "touchstone: the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G. " +
-  "The JavaScript heap has its own limit, in MiB: NODE_OPTIONS=--max-old-space-size=8000"
 
 /** The flags that are only for walks, and those that are for none. */
 const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay", scheduler: "scheduler" } as const
@@ -111,14 +107,26 @@ const outcomeOf = Effect.fnUntraced(function*(
   const how = Option.isSome(flags.dot) || Option.isSome(flags.mermaid)
     ? yield* (yield* drawings).drawGraph(selected, flags, given)
     : given
+  const lackedMemory = watchMemory(given.memory, () => shareOf("workers"))
   const outcome = yield* withinTime(selected.model, { ...how, ...publisher.options }).pipe(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
   )
-  publisher.checked(outcome)
+  publisher.checked(outcome, lackedMemory(outcome))
   outcomes.publish(outcome)
   return outcome
 })
+
+/** The threads that a large search may use now. If these are too few, it tells the supervisor once. */
+const availableThreads = (wanted: number): () => number => {
+  let hasTold = false
+  return () => {
+    const threads = shareOf("threads")
+    if (threads < wanted && !hasTold) publish({ _tag: "Large" })
+    hasTold = true
+    return threads
+  }
+}
 
 /** The files of models in the project around the working directory. A checkout of Touchstone is no such project; nor is a folder with too many files. */
 const ownModels = Effect.try(() => {
@@ -160,7 +168,7 @@ const reproducibly = Effect.fnUntraced(function*<A, E>(load: Effect.Effect<A, E>
 })
 
 /**
- * Checks everything that the command line selects.
+ * Checks what the command line selects: under a supervisor, the configurations that it assigns to this worker.
  *
  * @param cluster - the cluster to join, if any.
  */
@@ -174,7 +182,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     return yield* new Refused("--html and --json cannot be used together; choose one")
   }
   // Whether it can be written is known now, and not when all is over.
-  if (Option.isSome(flags.html)) yield* write(flags.html.value, "")
+  if (isFirst && Option.isSome(flags.html)) yield* write(flags.html.value, "")
   publish({
     _tag: "Understood",
     reporter: json ? "json" : Option.getOrElse(flags.reporter, () => "text"),
@@ -184,6 +192,8 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     ...(Option.isSome(flags.html) && { html: flags.html.value }),
     maxSeconds: Option.getOrElse(flags.maxSeconds, () => Infinity),
     hasCheckpoints: Option.isSome(flags.checkpoint),
+    hasMemoryLimit: Option.isSome(flags.memory),
+    workers: workersFor(flags),
   })
   const other = Object.entries(search === "walk" ? NOT_OF_WALKS : OF_WALKS)
     .find(([name]) => {
@@ -199,25 +209,32 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   }
   const suites = yield* suitesFor(flags.targets)
   const { targets, unnamed } = yield* withFiles(suites, flags.targets)
-  if (flags.typecheck) {
+  if (isFirst && flags.typecheck) {
     const { typeCheck } = yield* Effect.promise(() => import("../load/type-check.ts"))
     yield* typeCheck(targets)
   }
-  if (flags.targets.length === 0 && skip === 0) yield* tellOfOwnModels
-  const { leftOut, selected, whole } = yield* reproducibly(
-    select(suites, targets, flags.set, flags.all, unnamed),
+  if (isFirst && flags.targets.length === 0) yield* tellOfOwnModels
+  const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")
+  const { leftOut, planned, selected, whole } = yield* reproducibly(
+    Effect.gen(function*() {
+      const found = yield* plan(suites, targets, flags.set, flags.all, unnamed)
+      // The first worker builds all models if that can reveal a mistake in the input, so that it is reported before
+      // anything is checked. Otherwise each model is built by the worker that checks it.
+      const hasInput = loadedFiles.size > 0 || Object.keys(flags.set).length > 0 || names.length > 0
+      const isEager = isFirst && (hasInput || found.planned.length === 1)
+      return { ...found, selected: isEager ? yield* Effect.forEach(found.planned, built) : [] }
+    }),
     (cluster?.runners.length ?? 1) > 1 ? "runners" : Option.isSome(flags.checkpoint) ? "runs" : undefined,
   )
-  if (selected.length === 0) return yield* nothingIn(flags.targets.join(", "))
-  const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")
+  if (planned.length === 0) return yield* nothingIn(flags.targets.join(", "))
   const shownOf = yield* expressionsOf(selected, names)
   if ([flags.dot, flags.mermaid, flags.sequence].some(Option.isSome)) {
-    yield* (yield* drawings).refuseUndrawable(selected, flags)
+    yield* (yield* drawings).refuseUndrawable(planned.length, selected[0], flags)
   }
-  if ((cluster !== undefined || Option.isSome(flags.checkpoint)) && selected.length > 1) {
+  if ((cluster !== undefined || Option.isSome(flags.checkpoint)) && planned.length > 1) {
     const one = cluster === undefined ? "--checkpoint" : "a cluster"
     return yield* new Refused(
-      `${one} requires a single configuration, but ${selected.length} are selected; name one as suite/configuration`,
+      `${one} requires a single configuration, but ${planned.length} are selected; name one as suite/configuration`,
     )
   }
   if (watch && Option.isSome(flags.checkpoint)) {
@@ -228,7 +245,13 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   if (watch && loadedFiles.size === 0) {
     return yield* new Refused("--watch requires a model file to watch; name one")
   }
-  publish({ _tag: "Chosen", count: selected.length, leftOut, whole, files: [...loadedFiles] })
+  publish({
+    _tag: "Chosen",
+    names: planned.map(({ configuration, suite }) => `${suite}/${configuration}`),
+    leftOut,
+    whole,
+    files: loadedTexts,
+  })
   const how: CheckOptions = {
     search,
     exact,
@@ -247,10 +270,10 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     ...(Option.isSome(flags.maxSeconds) && { maxSeconds: flags.maxSeconds.value }),
     ...(Option.isSome(flags.memory) && { memory: flags.memory.value }),
   }
-  let isFull = false
-  for (const [position, current] of selected.entries()) {
-    if (stopping.aborted) break
-    if (position < skip) continue
+  for (let position = yield* nextPosition(0); position !== undefined; position = yield* nextPosition(position + 1)) {
+    const next = planned[position]
+    if (next === undefined) break
+    const current = selected[position] ?? (yield* built(next))
     const omitted = Option.isSome(flags.checkpoint) ? witnessesAddedSince(flags.checkpoint.value, current) : []
     for (const name of omitted) {
       yield* Console.error(`touchstone: the witness "${name}" is newer than the checkpoint, and is not checked`)
@@ -272,7 +295,12 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
       {
         ...optionsFor(expected, how),
         ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
-        threads: { count, module: THREAD_MODEL, given },
+        threads: {
+          count,
+          module: THREAD_MODEL,
+          given,
+          ...(Option.isNone(flags.threads) && planned.length > 1 && { available: availableThreads(count) }),
+        },
         ...(Option.isSome(flags.checkpoint) && {
           checkpoint: { folder: flags.checkpoint.value, given: givenFor(flags.checkpoint.value, searched()) },
         }),
@@ -281,9 +309,6 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
       flags,
       shownOf(current),
     )
-    isFull ||= outcome.report.stopped === "memory"
     if (Option.isSome(flags.sequence)) yield* (yield* drawings).drawSequence(outcome, flags.sequence.value)
   }
-  if (isFull && Option.isNone(flags.memory)) yield* Console.error(GUESSED_MEMORY)
-  publish({ _tag: "Finished" })
 }, Effect.scoped)

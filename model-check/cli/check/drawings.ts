@@ -36,13 +36,13 @@ const isPicture = (file: string): boolean => file.toLowerCase().endsWith(".svg")
 
 /** Fails unless exactly one configuration is selected and it supports the requested diagrams. */
 export const refuseUndrawable = (
-  selected: ReadonlyArray<Selected>,
+  count: number,
+  only: Selected | undefined,
   { sequence }: CheckFlags,
 ): Effect.Effect<void, Refused | NotASystem> => {
-  const [only] = selected
-  if (only === undefined || selected.length > 1) {
+  if (only === undefined || count > 1) {
     return new Refused(
-      `--dot, --mermaid and --sequence require a single configuration, but ${selected.length} are selected; name one as suite/configuration`,
+      `--dot, --mermaid and --sequence require a single configuration, but ${count} are selected; name one as suite/configuration`,
     )
   }
   const { name, processes } = only.model

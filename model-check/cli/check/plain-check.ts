@@ -13,6 +13,6 @@ export const plainCheck = (targets: ReadonlyArray<string>): CheckFlags => ({
   ...{ targets, set: {}, all: false, typecheck: false, watch: false, profile: false },
   ...{ search: "bfs", exact: false, symmetry: none, seed: 0, keepGoing: false, threads: none, checkpoint: none },
   ...{ walks: none, depth: none, replay: none, maxDepth: none, maxStates: none, maxSeconds: none, memory: none },
-  ...{ verbose: false, full: false, reporter: none, json: false, show: "", scheduler: none },
+  ...{ verbose: false, full: false, reporter: none, json: false, show: "", scheduler: none, workers: none },
   ...{ html: none, dot: none, mermaid: none, sequence: none, obsolete: true },
 })

@@ -1,21 +1,26 @@
 /**
- * The messages between the supervisor and the worker thread that runs the checks.
+ * The messages between the supervisor and the worker threads that run the checks.
  *
  * @module
  */
 import type { RenderedOutcome, RenderedReport } from "../../report/rendered.ts"
 import type { WholeSuite } from "../load/selection.ts"
+import type { CallLog } from "./last-call.ts"
 
 /** The data passed to a worker. */
 export interface Assignment {
-  /** The number of configurations to skip, because a previous worker has already handled them. */
-  readonly skip: number
-  /**
-   * Shared memory: the number (see `Named` in {@link Publication}) of the model function that is running, or 0; and the
-   * total number of calls.
-   */
-  readonly called: Int32Array
+  /** Whether it is the first worker of the run, which alone validates the input and prints while it loads. */
+  readonly isFirst: boolean
+  readonly calls: CallLog
+  /** Shared memory, which the supervisor updates: see {@link Share}. */
+  readonly share: Int32Array
 }
+
+/** The words of a worker's share: the number of workers that use memory, and of threads that its search may use. */
+export const Share = { workers: 0, threads: 1 } as const
+
+/** What a worker is told: to check the configuration at a position, to end since none is left, or to stop checking. */
+export type Instruction = number | "finish" | "stop"
 
 /** The output options. */
 export interface Shown {
@@ -31,24 +36,44 @@ export interface Shown {
   readonly watch: boolean
 }
 
+/** What a worker has selected. */
+export interface Chosen {
+  /** The configurations to check, as `suite/configuration`. */
+  readonly names: ReadonlyArray<string>
+  /** The configurations that are skipped, since they take long. */
+  readonly leftOut: ReadonlyArray<string>
+  readonly whole: ReadonlyArray<WholeSuite>
+  /** The user's own files among what was loaded, each with the digest of its contents. */
+  readonly files: ReadonlyMap<string, string>
+}
+
+/** The parsed command line, as far as the supervisor needs it. */
+export interface Understood extends Shown {
+  readonly maxSeconds: number
+  readonly hasCheckpoints: boolean
+  readonly hasMemoryLimit: boolean
+  /** The maximum number of workers, and whether `--workers` has set it. */
+  readonly workers: { readonly most: number; readonly isGiven: boolean }
+}
+
+/** Text for a stream: a message of the command, or bytes that user code has written. */
+export interface Output {
+  readonly to: "stdout" | "stderr"
+  readonly text: string | Uint8Array
+}
+
 /** The messages that a worker sends, in this order. Outcomes are rendered as text, or as JSON with `--json`. */
 export type Publication =
-  /** To be written. */
-  | { readonly _tag: "Print"; readonly to: "stdout" | "stderr"; readonly text: string }
-  /** The command line is understood. */
-  | ({ readonly _tag: "Understood"; readonly maxSeconds: number; readonly hasCheckpoints: boolean } & Shown)
-  /** So many configurations are to be checked; these are left out, since they take long; and of these suites nothing else is. */
-  | {
-    readonly _tag: "Chosen"
-    readonly count: number
-    readonly leftOut: ReadonlyArray<string>
-    readonly whole: ReadonlyArray<WholeSuite>
-    /** The user's own files among what was loaded. */
-    readonly files: ReadonlyArray<string>
-  }
+  | ({ readonly _tag: "Print" } & Output)
+  /** User code has thrown outside the check, for example in a timer. */
+  | { readonly _tag: "Uncaught"; readonly text: string }
+  | ({ readonly _tag: "Understood" } & Understood)
+  | ({ readonly _tag: "Chosen" } & Chosen)
+  /** The worker waits for an {@link Instruction}. */
+  | { readonly _tag: "Idle" }
   | { readonly _tag: "Begun"; readonly outcome: RenderedOutcome<unknown, unknown> }
-  /** A function of the model that is called for the first time. */
-  | { readonly _tag: "Named"; readonly number: number; readonly name: string }
+  /** The search is large enough for more threads than its share. */
+  | { readonly _tag: "Large" }
   /** What was found until now. Of a trace that was published before nothing is said. */
   | { readonly _tag: "Found"; readonly report: RenderedReport<unknown, unknown> }
   /** A check is over; the text is that of `errorText`, unless it was carried out. */
@@ -56,8 +81,8 @@ export type Publication =
     readonly _tag: "Checked"
     readonly outcome: RenderedOutcome<unknown, unknown>
     readonly error: string | undefined
+    /** Whether more memory could have changed the outcome. */
+    readonly lackedMemory: boolean
   }
-  /** All that was chosen is checked. */
-  | { readonly _tag: "Finished" }
   /** The worker has come to its end, with this exit status. */
   | { readonly _tag: "Ended"; readonly status: number; readonly files: ReadonlyArray<string> }

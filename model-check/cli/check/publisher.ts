@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { Console } from "effect"
+import { Console, Effect } from "effect"
 import { parentPort, workerData } from "node:worker_threads"
-import type { Asked } from "../../../src/model/errors.ts"
 import type { CheckOptions } from "../../check/check.ts"
 import type { PropertyResult, Report } from "../../engine/report.ts"
 import { ExitStatus } from "../../report/exit-status.ts"
@@ -16,12 +15,17 @@ import { bottleneckAdvice } from "../../report/profile.ts"
 import { type RenderedProperty, type Renderer, renderOutcome, renderProperty } from "../../report/rendered.ts"
 import { legible } from "../../report/string.ts"
 import { count, nameOf } from "../../report/text.ts"
-import type { Assignment, Publication } from "./publication.ts"
+import { callLog, logging } from "./last-call.ts"
+import { type Assignment, type Instruction, type Publication, Share } from "./publication.ts"
 
 const assignment = workerData as Assignment | null
 
-/** The number of configurations to skip. */
-export const skip = assignment?.skip ?? 0
+/** Whether this is the first worker of the run, or the command runs without a supervisor. */
+export const isFirst = assignment?.isFirst ?? true
+
+/** The current value of a word of this worker's {@link Share}. */
+export const shareOf = (word: keyof typeof Share): number =>
+  assignment?.share === undefined ? 1 : Atomics.load(assignment.share, Share[word])
 
 /** Sends a message to the supervisor. */
 export const publish = (publication: Publication): void => parentPort?.postMessage(publication)
@@ -30,9 +34,48 @@ export const publish = (publication: Publication): void => parentPort?.postMessa
 export const stopping = ((): AbortSignal => {
   const controller = new AbortController()
   // That somebody may say so is no reason to stay.
-  parentPort?.on("message", () => controller.abort()).unref()
+  parentPort?.on("message", (instruction: Instruction) => {
+    if (instruction === "stop") controller.abort()
+  }).unref()
   return controller.signal
 })()
+
+/**
+ * The position of the next configuration to check, or `undefined` if there is none.
+ *
+ * @param following - the answer if there is no supervisor to ask.
+ */
+export const nextPosition = (following: number): Effect.Effect<number | undefined> =>
+  Effect.callback((resume) => {
+    const port = parentPort
+    if (stopping.aborted) return resume(Effect.undefined)
+    if (port === null || assignment?.share === undefined) return resume(Effect.succeed(following))
+    port.once("message", (instruction: Instruction) => {
+      port.unref()
+      resume(Effect.succeed(typeof instruction === "number" ? instruction : undefined))
+    }).ref()
+    publish({ _tag: "Idle" })
+  })
+
+/**
+ * Publishes what user code writes to standard output and standard error. Node's own forwarding would not keep it in
+ * order with the results, and would hold it back while a function does not return.
+ */
+export const forwardOutput = (): void => {
+  if (parentPort === null) return
+  for (const to of ["stdout", "stderr"] as const) {
+    // Without `_writev`, a stream passes corked chunks to `_write` one by one.
+    Object.assign(process[to], {
+      _writev: undefined,
+      _write: (chunk: string | Uint8Array, encoding: BufferEncoding, written: () => void): void => {
+        // A copy, since a small buffer is a view of a large one, all of which would be sent.
+        const text = new Uint8Array(typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk)
+        if (text.length > 0) publish({ _tag: "Print", to, text })
+        written()
+      },
+    })
+  }
+}
 
 /** What gives a terminal its colours. */
 // oxlint-disable-next-line no-control-regex -- that begins with a control character
@@ -54,27 +97,7 @@ export const console: Console.Console = Object.assign(Object.create(globalThis.c
 })
 
 /** Notes, where the supervisor can see it, which of the model's functions is called: it may never return. */
-const caller = (): (asked: Asked) => () => void => {
-  const numbers = new Map<string, Map<string, number>>()
-  let named = 0
-  const note = (number: number) => {
-    if (assignment !== null) assignment.called[0] = number
-  }
-  const over = () => note(0)
-  return ({ kind, name }) => {
-    // This runs before every call, so it builds no string.
-    let ofKind = numbers.get(kind)
-    if (ofKind === undefined) numbers.set(kind, ofKind = new Map())
-    let number = ofKind.get(name)
-    if (number === undefined) {
-      ofKind.set(name, number = ++named)
-      publish({ _tag: "Named", number, name: `${kind} ${name}` })
-    }
-    note(number)
-    if (assignment !== null) (assignment.called[1] as number)++
-    return over
-  }
-}
+const onCall = logging(assignment?.calls ?? callLog())
 
 /** Publishes the progress and outcome of one check. */
 export class Publisher {
@@ -100,7 +123,7 @@ export class Publisher {
 
   /** What a check has to call. */
   get options(): Pick<CheckOptions, "onProgress" | "onCall"> {
-    return { onCall: caller(), onProgress: (_, report) => this.#found(report) }
+    return { onCall, onProgress: (_, report) => this.#found(report) }
   }
 
   /** The check begins; this is its report if nothing is ever heard of it again. */
@@ -109,9 +132,9 @@ export class Publisher {
   }
 
   /** The check is over. */
-  checked(outcome: Outcome): void {
+  checked(outcome: Outcome, lackedMemory: boolean): void {
     const error = statusOf(outcome) === ExitStatus.notCarriedOut ? errorText(outcome) : undefined
-    publish({ _tag: "Checked", outcome: this.#render(outcome), error })
+    publish({ _tag: "Checked", outcome: this.#render(outcome), error, lackedMemory })
   }
 
   #found(report: () => Report): void {

@@ -1,5 +1,5 @@
 /**
- * The default number of search threads.
+ * The default numbers of search threads and of workers.
  *
  * @module
  */
@@ -8,6 +8,7 @@ import { availableParallelism } from "node:os"
 import { availableMemory } from "../../check/process-memory.ts"
 import type { Expected } from "../../suite-definition/expected.ts"
 import type { CheckFlags } from "./check-flags.ts"
+import type { Understood } from "./publication.ts"
 
 /** Each thread learns the model by itself, so more than these seldom pay. */
 const MOST = 8
@@ -18,15 +19,28 @@ const ROOM = 2 ** 30
 /** A configuration with fewer states is over before others could help. */
 const FEW = 2_000_000
 
+const MACHINE = { cores: availableParallelism, memory: availableMemory }
+
 /** The value of `--threads`, or else the number of threads that is likely to help. */
 export const threadsFor = (
   { maxStates, memory, threads }: Pick<CheckFlags, "maxStates" | "memory" | "threads">,
   expected: Expected,
-  machine = { cores: availableParallelism, memory: availableMemory },
+  machine = MACHINE,
 ): number => {
   if (Option.isSome(threads)) return threads.value
   // One thread gets furthest within some memory, and finds the same states each time. A counterexample it would have to find again.
   const isAlone = Option.isSome(maxStates) || Option.isSome(memory) || expected.verdict === "violated" ||
     (expected.distinct ?? Infinity) < FEW
   return isAlone ? 1 : Math.max(1, Math.min(MOST, machine.cores(), Math.floor(machine.memory() / ROOM)))
+}
+
+/** The value of `--workers`, or else the number of workers for which there are cores and memory. */
+export const workersFor = (
+  { memory, threads, workers }: Pick<CheckFlags, "memory" | "threads" | "workers">,
+  machine = MACHINE,
+): Understood["workers"] => {
+  if (Option.isSome(workers)) return { most: workers.value, isGiven: true }
+  const cores = machine.cores() / Option.getOrElse(threads, () => 1)
+  const room = Option.getOrElse(memory, machine.memory) / ROOM
+  return { most: Math.max(1, Math.floor(Math.min(MOST, cores, room))), isGiven: false }
 }

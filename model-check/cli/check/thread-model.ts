@@ -11,7 +11,7 @@ import { withoutProperties } from "../../suite-definition/witness.ts"
 import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedTexts } from "../load/module-loader.ts"
-import { select } from "../load/selection.ts"
+import { built, plan } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
 
 /** Identifies a configuration by the command-line selection and its index in that selection. */
@@ -31,9 +31,9 @@ export const load = ({ all, omitted = [], position, set, targets, texts }: Posit
   Effect.runPromise(Effect.gen(function*() {
     const suites = yield* suitesFor(targets)
     const found = yield* withFiles(suites, targets)
-    const { selected } = yield* select(suites, found.targets, set, all, found.unnamed)
+    const { planned } = yield* plan(suites, found.targets, set, all, found.unnamed)
     const [changed] = [...texts].find(([path, text]) => (loadedTexts.get(path) ?? text) !== text) ?? []
     if (changed !== undefined) return yield* new Refused(`${changed} has changed since the check started`)
-    const model = selected[position]?.model
-    return model && withoutProperties(model, omitted)
+    const one = planned[position]
+    return one && withoutProperties((yield* built(one)).model, omitted)
   }))

@@ -64,6 +64,11 @@ export interface Selected {
   readonly show: Expressions
 }
 
+/** A configuration to check, whose model has not been built. Building all shipped models takes seconds. */
+export interface Planned extends Omit<Selected, "model"> {
+  readonly build: () => Model<any>
+}
+
 /** A suite whose holding configurations are all selected, except perhaps long-running ones. */
 export interface WholeSuite extends Pick<Suite, "name" | "unreachable"> {
   /** Whether a long-running configuration is skipped. */
@@ -231,7 +236,7 @@ const constantsOf = Effect.fnUntraced(function*(
 })
 
 /**
- * Resolves targets to configurations.
+ * Resolves targets to configurations, without building their models.
  *
  * @param suites - the built-in suites.
  * @param names - suites, `suite/configuration` or paths; none means all suites.
@@ -242,7 +247,7 @@ const constantsOf = Effect.fnUntraced(function*(
  * @param unnamed - the paths that were found in a folder. Unlike named files, they may export nothing to check.
  * @returns the selection. Fails with {@link UnknownName}, `NoModels` or {@link Refused}.
  */
-export const select = Effect.fn("select")(function*(
+export const plan = Effect.fn("plan")(function*(
   suites: ReadonlyArray<Suite>,
   names: ReadonlyArray<string>,
   settings: { readonly [name: string]: string },
@@ -278,21 +283,16 @@ export const select = Effect.fn("select")(function*(
       other.configuration.model === one.configuration.model && other.encoded === one.encoded &&
       (one.changed ? !other.changed || at < index : other.configuration === one.configuration && at < index)
     )
-  const selected = yield* Effect.forEach(
-    resolved.filter((one, index) => !isRepeated(one, index)),
-    ({ changed, configuration, constants, show, suite }) =>
-      Effect.try({
-        try: (): Selected => ({
-          suite,
-          configuration: configuration.name,
-          constants,
-          expected: changed ? withoutCounts(configuration.expected) : configuration.expected,
-          model: configuration.model(constants),
-          show,
-        }),
-        catch: (cause) => new Refused(`${suite}/${configuration.name}: failed to build the model: ${reasonOf(cause)}`),
-      }),
-  )
+  const planned = resolved.filter((one, index) => !isRepeated(one, index)).map((
+    { changed, configuration, constants, show, suite },
+  ): Planned => ({
+    suite,
+    configuration: configuration.name,
+    constants,
+    expected: changed ? withoutCounts(configuration.expected) : configuration.expected,
+    build: () => configuration.model(constants),
+    show,
+  }))
   const unchanged = new Set(resolved.flatMap(({ changed, configuration }) => changed ? [] : [configuration]))
   const whole = [...new Set(chosen.flatMap(({ from }) => from ?? []))].flatMap(
     ({ configurations, name, unreachable }): ReadonlyArray<WholeSuite> => {
@@ -300,6 +300,20 @@ export const select = Effect.fn("select")(function*(
       return others.every(({ long }) => long === true) ? [{ name, unreachable, isPart: others.length > 0 }] : []
     },
   )
-  const selection: Selection = { selected, leftOut, whole }
+  return { planned, leftOut, whole }
+})
+
+/** Builds the model of a configuration. */
+export const built = ({ build, ...about }: Planned): Effect.Effect<Selected, Refused> =>
+  Effect.try({
+    try: () => ({ ...about, model: build() }),
+    catch: (cause) =>
+      new Refused(`${about.suite}/${about.configuration}: failed to build the model: ${reasonOf(cause)}`),
+  })
+
+/** As {@link plan}, but builds all models. */
+export const select = Effect.fnUntraced(function*(...targets: Parameters<typeof plan>) {
+  const { planned, ...rest } = yield* plan(...targets)
+  const selection: Selection = { selected: yield* Effect.forEach(planned, built), ...rest }
   return selection
 })

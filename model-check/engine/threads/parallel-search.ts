@@ -13,6 +13,7 @@ import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
+import { Memory } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
@@ -25,7 +26,7 @@ import { probe } from "./probe.ts"
 import { SearchThread } from "./search-thread.ts"
 import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } from "./shared-memory.ts"
 import { isSuspension } from "./suspension.ts"
-import type { ModelSource, Threads } from "./threads.ts"
+import type { ModelSource, Task, Threads } from "./threads.ts"
 
 /** What keeps a search from being done by several threads, or by one process after the other: each knows a part of the states. Nothing if it can be. */
 export const onlyAlone = (
@@ -46,6 +47,8 @@ export const onlyAlone = (
 export interface Help {
   /** None, where one thread is to search alone. */
   readonly threads: Threads
+  /** How many threads may run now, including this one. Default: all. */
+  readonly available?: (() => number) | undefined
   readonly source: ModelSource
   readonly sizes?: Sizes
   readonly folder?: OpenFolder
@@ -74,7 +77,9 @@ export class ParallelSearch implements Search {
   readonly #shared: SharedMemory
   /** The thread that begins. */
   readonly #main: SearchThread
-  #isAsked = false
+  /** The task of the other threads, once one has been asked to help, and how many have been. */
+  #task: Task | undefined
+  #asked = 0
   /** What the others have found out, when all is over. */
   readonly #partials = new Map<number, PartialReport | undefined>()
   /** Does everything again where a thread comes upon an error: alone, it comes upon the same one each time. */
@@ -130,7 +135,8 @@ export class ParallelSearch implements Search {
     const { alone, gift, page } = this.#shared.sizes
     // To start them takes about as long as to find the other half.
     const isDue = alone === 0 || (distinct >= alone / 2 && queue >= gift * page)
-    if (!this.#isAsked && threads.count > 0 && isDue) this.#ask()
+    if (this.#asked < threads.count && isDue) this.#ask()
+    this.#shared.room[0] = Memory.neighbours?.room() ?? Infinity
     if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
     try {
       if (!search.run(milliseconds)) {
@@ -162,16 +168,21 @@ export class ParallelSearch implements Search {
     return this.#isOver
   }
 
-  /** Asks others to help. */
+  /** Asks as many threads to help as are available. */
   #ask(): void {
-    this.#isAsked = true
-    const { source, threads } = this.#help
-    const { maxSeconds: _, maxStates: __, onCall: ___, ...options } = this.#options
-    const identity = {
-      ...identityOf(this.#model, options),
-      ...probe(this.#model, this.#options, this.#shared.sizes.probe),
+    const { available = () => Infinity, source, threads } = this.#help
+    const wanted = threads.numbers.slice(this.#asked, available() - 1)
+    if (wanted.length === 0) return
+    if (this.#task === undefined) {
+      const { maxSeconds: _, maxStates: __, onCall: ___, ...options } = this.#options
+      const identity = {
+        ...identityOf(this.#model, options),
+        ...probe(this.#model, this.#options, this.#shared.sizes.probe),
+      }
+      this.#task = { source, identity, options, shared: this.#shared }
     }
-    threads.help({ source, identity, options, shared: this.#shared })
+    threads.help(this.#task, wanted)
+    this.#asked += wanted.length
   }
 
   /** The threads that have joined this one. */
@@ -196,9 +207,11 @@ export class ParallelSearch implements Search {
       this.#alone = new ExplicitSearch(this.#model, this.#left)
       return false
     }
-    if (this.#isAsked && this.#helpers.length === 0) {
+    if (this.#helpers.length === 0) {
       const { threads } = this.#help
-      this.#refusal = threads.numbers.map((thread) => threads.result(thread)?.reason).find(Boolean)
+      this.#refusal = threads.numbers.slice(0, this.#asked).map((thread) => threads.result(thread)?.reason).find(
+        Boolean,
+      )
     }
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search

@@ -66,6 +66,8 @@ export const BEHIND = 2 ** 12
 export interface SharedMemory {
   readonly words: Int32Array<SharedArrayBuffer>
   readonly figures: Float64Array<SharedArrayBuffer>
+  /** One number: the bytes by which other searches in this process let the table grow. */
+  readonly room: Float64Array<SharedArrayBuffer>
   /** What is decided about symmetric names. */
   readonly decisions: Int32Array<SharedArrayBuffer>
   /** Per thread: the states that it is given. */
@@ -139,6 +141,7 @@ export const share = (
   return {
     words,
     figures: new Float64Array(new SharedArrayBuffer(8 * FIGURES * threads)),
+    room: new Float64Array(new SharedArrayBuffer(8)).fill(Infinity),
     decisions: new Int32Array(new SharedArrayBuffer(4 * DECISIONS)),
     transfers: Array.from({ length: threads }, () => new Uint8Array(new SharedArrayBuffer(transfer))),
     table: reserve(Math.max(log2, Math.min(most, Math.floor(Math.log2(memory / 8))))),

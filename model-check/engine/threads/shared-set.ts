@@ -145,9 +145,10 @@ export class SharedSet implements VisitedSet {
 
   /** Whether there is room to double the table so many times. */
   #canGrow(times: number): boolean {
-    const { memory, words } = this.#shared
+    const { memory, room, words } = this.#shared
     const places = 2 ** (words[Word.log2] as number)
     const more = places * (2 ** times - 1)
+    if (8 * more > (room[0] as number)) return false
     // It grows in its place, and what it takes now is among what was told.
     return 2 * (places + more + BEHIND) <= this.#table.length && 8 * more + told(this.#shared, "memoryBytes") <= memory
   }

@@ -64,6 +64,7 @@ export class Threads {
   readonly #threads: Array<Thread> = []
   /** The number of the search that they help. */
   #search = 0
+  #task: Task | undefined
   readonly #patience: number
 
   /** @param patience - milliseconds after which a thread that does not answer a question counts as lost. */
@@ -77,10 +78,11 @@ export class Threads {
     return Array.from({ length: this.count }, (_, index) => index + 1)
   }
 
-  /** Asks all of them to help a search. */
-  help(task: Task): void {
-    this.#search++
-    for (const thread of this.numbers) {
+  /** Asks threads to help a search. More can be asked later, with the same task. */
+  help(task: Task, numbers = this.numbers): void {
+    if (task !== this.#task) this.#search++
+    this.#task = task
+    for (const thread of numbers) {
       if (this.#threads[thread - 1]?.isLost !== false) this.#threads[thread - 1] = start()
       this.#send(thread, { ...task, search: this.#search, thread })
     }

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process"
 import { expect, it } from "vitest"
-import { stoppedBy } from "../../../../model-check/cli/check/supervisor.ts"
+import { stoppedBy } from "../../../../model-check/cli/check/check-worker.ts"
 
 it("says what was thrown in a worker, also where it has lost its prototype on the way", async () => {
   const thrown: unknown = Object.assign(Object.create(null), { reason: "odd" })

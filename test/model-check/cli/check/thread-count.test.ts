@@ -1,6 +1,6 @@
 import { Option } from "effect"
 import { expect, it } from "vitest"
-import { threadsFor } from "../../../../model-check/cli/check/thread-count.ts"
+import { threadsFor, workersFor } from "../../../../model-check/cli/check/thread-count.ts"
 
 const none = { threads: Option.none(), maxStates: Option.none(), memory: Option.none() }
 const holds = { verdict: "holds" } as const
@@ -23,4 +23,13 @@ it("takes one where others would not help", () => {
 
 it("takes as many as it is told to", () => {
   expect(threadsFor({ ...none, threads: Option.some(12), memory: Option.some(2 ** 33) }, holds, machine(2))).toBe(12)
+})
+
+it("takes a worker for each core that --threads leaves, as far as there is memory, unless it is told otherwise", () => {
+  const most = (flags: Partial<Parameters<typeof workersFor>[0]>, on = machine(6)) =>
+    workersFor({ ...none, workers: Option.none(), ...flags }, on).most
+  expect([most({}), most({}, machine(64)), most({}, machine(6, 2.5))]).toEqual([6, 8, 2])
+  expect([1, 2, 4, 12].map((threads) => most({ threads: Option.some(threads) }))).toEqual([6, 3, 1, 1])
+  expect([0.5, 3].map((gibibytes) => most({ memory: Option.some(gibibytes * 2 ** 30) }))).toEqual([1, 3])
+  expect(most({ workers: Option.some(12), memory: Option.some(2 ** 29) })).toBe(12)
 })

@@ -1,0 +1,174 @@
+/**
+ * One worker thread, as the supervisor sees it.
+ *
+ * At a time limit or an interrupt the worker is asked to stop. If it does not, it is terminated, and its last published
+ * results become the outcome of its configuration.
+ *
+ * @module
+ */
+import { inspect } from "node:util"
+import { Worker } from "node:worker_threads"
+import type { Stopped } from "../../engine/report.ts"
+import type { RenderedOutcome, RenderedReport } from "../../report/rendered.ts"
+import { legible } from "../../report/string.ts"
+import { type OutcomeInWords, renderedErrorText, showPlace } from "../../report/text.ts"
+import { callCount, callLog, runningFunction } from "./last-call.ts"
+import type { Listener, PoolWorker } from "./pool.ts"
+import { type Assignment, type Instruction, type Publication, Share } from "./publication.ts"
+
+/** Milliseconds that a worker has to end by itself, once it should. */
+const GRACE = 300
+
+/** A function that has not returned for so many milliseconds, once the worker should have ended, hangs. */
+const HANGING = 50
+
+/**
+ * With checkpoints a worker has ten minutes, to load one or to write the last one. It is ended sooner only if one call
+ * of a function takes two seconds.
+ */
+const [SUSPENDING, HANGING_WHILE_SUSPENDING] = [600_000, 2_000]
+
+/** Milliseconds that loading what is to be checked may take beyond the time limit. */
+const LOADING = 10_000
+
+/** Milliseconds to wait for a terminated thread. It lives as long as a call that JavaScript cannot break off. */
+const EXITING = 5_000
+
+/** Why a worker did not come to its end. */
+interface Failure {
+  readonly why: Stopped
+  readonly said: string
+}
+
+/** Runs the command in a worker thread. */
+export class CheckWorker implements PoolWorker {
+  current: RenderedOutcome<unknown, unknown> | undefined
+  readonly #listener: Listener
+  readonly #worker: Worker
+  readonly #calls = callLog()
+  readonly #share = new Int32Array(new SharedArrayBuffer(8)).fill(1)
+  #maxSeconds = Infinity
+  #hasCheckpoints = false
+  #isInterrupted = false
+  #timer: NodeJS.Timeout | undefined
+  #exited: Promise<unknown> | undefined
+
+  constructor(listener: Listener, isFirst: boolean) {
+    this.#listener = listener
+    const workerData: Assignment = { isFirst, calls: this.#calls, share: this.#share }
+    const main = import.meta.url.endsWith(".ts") ? "../../main.ts" : "../../main.js"
+    this.#worker = new Worker(new URL(main, import.meta.url), { workerData, argv: process.argv.slice(2) })
+    // An error is followed by an exit, which must not overtake it while it is being classified.
+    let failure: Promise<Failure> | undefined
+    const exited: Failure = { why: "error", said: "the process exited before the check finished" }
+    this.#worker
+      .on("message", (publication: Publication) => this.#receive(publication))
+      .on("error", (error) => failure ??= stoppedBy(error))
+      .on("exit", async () => this.#fail(await failure ?? exited, false))
+  }
+
+  tell(instruction: Instruction): void {
+    this.#worker.postMessage(instruction)
+    if (instruction === "stop") {
+      this.#isInterrupted = true
+      this.#expire(GRACE, { why: "interrupted", said: "interrupted before the check started" })
+    } else if (instruction === "finish") this.#limit(LOADING, "the time limit was reached after the last check")
+    else this.#limit(LOADING)
+  }
+
+  share(workers: number, threads: number): void {
+    Atomics.store(this.#share, Share.workers, workers)
+    Atomics.store(this.#share, Share.threads, threads)
+  }
+
+  terminate(): Promise<unknown> {
+    clearTimeout(this.#timer)
+    return this.#exited ??= new Promise((resolve) => {
+      const timer = setTimeout(resolve, EXITING)
+      void this.#worker.terminate().then(resolve).finally(() => clearTimeout(timer))
+    })
+  }
+
+  #receive(publication: Publication): void {
+    if (this.#exited !== undefined) return
+    switch (publication._tag) {
+      case "Understood":
+        this.#maxSeconds = publication.maxSeconds
+        this.#hasCheckpoints = publication.hasCheckpoints
+        this.#limit(LOADING)
+        break
+      case "Begun":
+        this.current = publication.outcome
+        this.#limit(GRACE)
+        break
+      case "Found":
+        return this.#found(publication.report)
+      case "Checked":
+        this.current = undefined
+        break
+      case "Idle":
+        if (!this.#isInterrupted) clearTimeout(this.#timer)
+    }
+    this.#listener(publication)
+  }
+
+  #found({ properties, ...report }: RenderedReport<unknown, unknown>): void {
+    const { current } = this
+    if (current === undefined) return
+    const known = new Map(current.report.properties.map((property) => [property.name, property]))
+    const found = properties.map((property) => ({ ...known.get(property.name), ...property }))
+    this.current = { ...current, report: { ...report, properties: found } }
+  }
+
+  /** Ends the worker if it has not ended by itself so many milliseconds after the time limit. */
+  #limit(after: number, said = "the time limit was reached before the check started"): void {
+    if (!this.#isInterrupted) this.#expire(1000 * this.#maxSeconds + after, { why: "max-seconds", said })
+  }
+
+  /** Ends the worker when so many milliseconds have passed. */
+  #expire(milliseconds: number, failure: Failure): void {
+    clearTimeout(this.#timer)
+    // A timer of more takes them for none.
+    if (milliseconds >= 2 ** 31) return
+    const latest = performance.now() + milliseconds + SUSPENDING
+    const look = (): void => {
+      const calls = callCount(this.#calls)
+      const isSuspending = this.#hasCheckpoints && this.current !== undefined && performance.now() < latest
+      this.#timer = setTimeout(() => {
+        const isHanging = callCount(this.#calls) === calls && runningFunction(this.#calls) !== undefined
+        if (isSuspending && !isHanging) look()
+        else this.#fail(failure, isHanging)
+      }, isSuspending ? HANGING_WHILE_SUSPENDING : HANGING)
+    }
+    this.#timer = setTimeout(look, milliseconds)
+  }
+
+  /** Reports what is known of a worker that did not come to its end. */
+  #fail({ said, why }: Failure, isHanging: boolean): void {
+    if (this.#exited !== undefined) return
+    const { current } = this
+    this.current = undefined
+    if (current === undefined) return this.#listener({ _tag: "Failed", why, said })
+    const outcome = { ...current, report: { ...current.report, stopped: why } }
+    const called = isHanging ? runningFunction(this.#calls) : undefined
+    const hung = called === undefined ? "" : `\n  last function called: ${legible(called, true)}`
+    const error = `${renderedErrorText(outcome as OutcomeInWords)}${hung}`
+    this.#listener({ _tag: "Failed", why, said, result: { outcome, error, lackedMemory: why === "memory" } })
+  }
+}
+
+/**
+ * Classifies the error that ended a worker: an uncaught exception, or an exhausted JavaScript heap. The error is a
+ * structured clone, and may have lost its prototype.
+ */
+export const stoppedBy = async (error: unknown): Promise<Failure> => {
+  if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
+    return { why: "memory", said: "out of memory before the check started" }
+  }
+  // It brings Effect, which takes longer to load than all the rest, and is needed only here.
+  const { placeOf } = await import("../../../src/model/user-code.ts")
+  const place = placeOf(error)
+  const thrown = place === undefined ? "" : `\n  thrown in ${showPlace(place)}`
+  const said = error instanceof Error ? error.message : inspect(error)
+  return { why: "error", said: `uncaught exception: ${said}${thrown}` }
+}

@@ -1,0 +1,359 @@
+/**
+ * The pool of workers: assigns configurations in order, and makes the run look as if one worker had checked them all.
+ *
+ * - Output is reordered by position. A crash ends the run at its position: earlier checks finish, later ones are dropped.
+ * - A check that lacked memory beside other workers is repeated in a new worker, after all others have exited.
+ * - Each worker loads the files anew. One that selects other configurations, or fails to load, is not used.
+ *
+ * @module
+ */
+import { availableParallelism } from "node:os"
+import type { Stopped } from "../../engine/report.ts"
+import { ExitStatus } from "../../report/exit-status.ts"
+import { legible } from "../../report/string.ts"
+import { OrderedOutput, type Printer, type Result } from "./ordered-output.ts"
+import type { Chosen, Instruction, Output, Publication, Understood } from "./publication.ts"
+
+/** A result, and whether more memory could have changed it. */
+type Attempt = Result & { readonly lackedMemory: boolean }
+
+/** Receives the publications of a worker, and its failure, with the partial result if it was checking something. */
+export type Listener = (
+  event: Publication | {
+    readonly _tag: "Failed"
+    readonly why: Stopped
+    readonly said: string
+    readonly result?: Attempt
+  },
+) => void
+
+/** What the pool needs of a worker. */
+export interface PoolWorker {
+  /** The partial outcome of the configuration that it is checking. */
+  readonly current: Result["outcome"] | undefined
+  readonly tell: (instruction: Instruction) => void
+  /** Sets the number of workers that share the memory, and of threads that this one may use. */
+  readonly share: (workers: number, threads: number) => void
+  /** Ends the worker and its events. The promise resolves when its memory is free. */
+  readonly terminate: () => Promise<unknown>
+}
+
+/** A worker and its state. */
+interface Member {
+  readonly worker: PoolWorker
+  readonly isFirst: boolean
+  /** It is `preparing` from the assignment of a configuration until the check begins. */
+  state: "loading" | "idle" | "preparing" | "checking" | "finishing"
+  /** The configuration that it is assigned. */
+  position: number | undefined
+  /** Whether another worker has existed since that assignment. */
+  hadNeighbours: boolean
+  /** The last message of a later worker while it was loading or preparing, which explains a failure there. */
+  said: string
+}
+
+/** The machine, which tests replace. */
+export interface Machine {
+  readonly cores: number
+  /** The CPU time of the process, in seconds. Unlike elapsed time, it does not grow on a busy machine. */
+  readonly seconds: () => number
+}
+
+const MACHINE: Machine = {
+  cores: availableParallelism(),
+  seconds: () => {
+    const { system, user } = process.cpuUsage()
+    return (system + user) / 1e6
+  },
+}
+
+/** The CPU seconds that a worker loses to JIT compilation in its first checks. */
+const WARM_UP = 1
+
+/** The part of a run's CPU time that may go into starting more workers. */
+const OVERHEAD = 0.1
+
+/** Milliseconds between two decisions on the size of the pool, while no worker reports anything. */
+const RECONSIDER = 250
+
+/** The workers of one run. */
+export class Pool {
+  /** The command line and the selection, once the first worker has published them. */
+  understood: Understood | undefined
+  chosen: Chosen | undefined
+  /** The user's own files that the run depends on. */
+  readonly files = new Set<string>()
+
+  readonly #start: (listener: Listener, isFirst: boolean) => PoolWorker
+  readonly #printer: Printer
+  readonly #machine: Machine
+  readonly #output: OrderedOutput
+  readonly #members = new Set<Member>()
+  readonly #uncaught = new Set<string>()
+  /** The number of terminated workers that still hold memory. */
+  #exiting = 0
+  /** The first position that was never assigned, and the position before which the run ends. */
+  #next = 0
+  #end = 0
+  /** The positions that wait to be repeated alone, in ascending order, and the worker that repeats one. */
+  #repeats: ReadonlyArray<number> = []
+  #loner: Member | undefined
+  /** Whether that worker has been given its configuration. Each repetition gets a heap without garbage. */
+  #hasRepeated = false
+  /** The number of workers that the pool should have while configurations wait, and the most that it may have. */
+  #size = 1
+  #most = 1
+  /** The CPU time at which the run started, and that which the first worker took to load. */
+  #began = 0
+  #loading = 0
+  #status = 0
+  #isInterrupted = false
+  #resolve: (status: number) => void = () => {}
+
+  constructor(start: (listener: Listener, isFirst: boolean) => PoolWorker, printer: Printer, machine = MACHINE) {
+    this.#start = start
+    this.#printer = printer
+    this.#machine = machine
+    this.#output = new OrderedOutput(printer)
+  }
+
+  /** The partial outcome of the first configuration that is being checked. */
+  get current(): Result["outcome"] | undefined {
+    const checking = [...this.#members].filter(({ worker }) => worker.current !== undefined)
+    return checking.toSorted((one, other) => (one.position ?? 0) - (other.position ?? 0))[0]?.worker.current
+  }
+
+  /** The outcomes that wait for an earlier configuration. */
+  get withheld(): ReadonlyArray<Result["outcome"]> {
+    return this.#output.withheld
+  }
+
+  /** @returns the exit status, apart from that of the outcomes. */
+  async run(): Promise<number> {
+    const ticks = setInterval(() => this.#schedule(), RECONSIDER)
+    const status = await new Promise<number>((resolve) => {
+      this.#resolve = resolve
+      this.#began = this.#machine.seconds()
+      this.#add(true)
+    })
+    clearInterval(ticks)
+    // After an interrupt there may be gaps.
+    for (const position of this.#repeats) this.#output.close(position)
+    return status
+  }
+
+  /** Stops all checks, and starts no more. */
+  interrupt(): void {
+    this.#isInterrupted = true
+    for (const { worker } of this.#members) worker.tell("stop")
+    this.#schedule()
+  }
+
+  #add(isFirst = false): Member {
+    const worker = this.#start((event) => {
+      this.#receive(member, event)
+      if (event._tag !== "Print") this.#schedule()
+    }, isFirst)
+    const member: Member = { worker, isFirst, state: "loading", position: undefined, hadNeighbours: false, said: "" }
+    for (const other of this.#members) other.hadNeighbours = true
+    this.#members.add(member)
+    return member
+  }
+
+  #remove(member: Member): void {
+    this.#members.delete(member)
+    this.#release(member)
+    this.#exiting++
+    void member.worker.terminate().then(() => {
+      this.#exiting--
+      this.#schedule()
+    })
+  }
+
+  /** Ends a worker's assignment. */
+  #release(member: Member): void {
+    if (member.position !== undefined) this.#output.close(member.position)
+    member.position = undefined
+  }
+
+  #receive(member: Member, event: Parameters<Listener>[0]): void {
+    switch (event._tag) {
+      case "Print":
+        // What a file prints while it is loaded, or while a model is built, the first worker has printed.
+        if (member.isFirst || member.state === "checking") this.#print(member, event)
+        else if (typeof event.text === "string") member.said = event.text
+        break
+      case "Uncaught":
+        this.#status = ExitStatus.notCarriedOut
+        if (!this.#uncaught.has(event.text)) this.#printer.print({ to: "stderr", text: event.text })
+        this.#uncaught.add(event.text)
+        break
+      case "Understood":
+        this.understood ??= event
+        break
+      case "Chosen":
+        return member.isFirst ? this.#begin(event) : this.#admit(member, event)
+      case "Idle":
+        member.state = "idle"
+        member.said = ""
+        return this.#release(member)
+      case "Begun":
+        member.state = "checking"
+        break
+      case "Large":
+        // The search would start a thread now. Another worker costs the same, and gains more.
+        this.#size = Math.min(this.#most, this.#size + 1)
+        break
+      case "Checked":
+        return this.#enter(member, event)
+      case "Ended":
+        for (const file of event.files) this.files.add(file)
+        return this.#lose(member, event.status, member.said)
+      case "Failed": {
+        const { result, said, why } = event
+        const text = `touchstone: ${legible(said)}\n`
+        const isSilent = this.#isInterrupted && this.#next > 0 && why === "interrupted"
+        if (result === undefined) return this.#lose(member, ExitStatus.notCarriedOut, isSilent ? "" : text)
+        if (why === "error") this.#abort(member, text)
+        this.#enter(member, result)
+        this.#remove(member)
+      }
+    }
+  }
+
+  #print({ position }: Member, output: Output): void {
+    if (position === undefined) this.#printer.print(output)
+    else this.#output.add(position, output)
+  }
+
+  #begin(chosen: Chosen): void {
+    const { isGiven, most } = this.understood?.workers ?? { most: 1, isGiven: false }
+    this.chosen = chosen
+    for (const file of chosen.files.keys()) this.files.add(file)
+    this.#end = chosen.names.length
+    this.#most = Math.min(most, this.#end)
+    if (isGiven) this.#size = this.#most
+    this.#loading = this.#machine.seconds() - this.#began
+  }
+
+  /** Removes a later worker unless it has loaded the same as the first. */
+  #admit(member: Member, { files, names }: Chosen): void {
+    const first = this.chosen as Chosen
+    const [changed] = [...first.files].find(([path, digest]) => (files.get(path) ?? digest) !== digest) ?? []
+    if (names.length !== first.names.length || names.some((name, at) => name !== first.names[at])) {
+      const text = "touchstone: loading the files again selected different configurations\n"
+      this.#lose(member, ExitStatus.notCarriedOut, text)
+    } else if (changed !== undefined && [...this.#members].some(({ state }) => state !== "loading")) {
+      // If no other worker is left, an edited file is no reason to abandon the run.
+      this.#lose(
+        member,
+        ExitStatus.notCarriedOut,
+        `touchstone: ${legible(changed)} has changed since the check started\n`,
+      )
+    }
+  }
+
+  /** Shows the result of a check, or arranges for the check to be repeated alone. */
+  #enter(member: Member, { error, lackedMemory, outcome }: Attempt): void {
+    const position = member.position as number
+    if (!lackedMemory || !member.hadNeighbours || this.#isInterrupted) {
+      return this.#output.add(position, { outcome, error })
+    }
+    if (this.#repeats.length === 0) this.#most = Math.ceil(Math.min(this.#most, this.#size) / 2)
+    this.#size = Math.min(this.#size, this.#most)
+    this.#repeats = [...this.#repeats, position].toSorted((one, other) => one - other)
+    this.#output.discard(position)
+    member.position = undefined
+  }
+
+  /** Removes a worker that has ended outside a check. Unless it was told to, that ends the run or shrinks the pool. */
+  #lose(member: Member, status: number, text: string): void {
+    const others = [...this.#members].filter((other) => other !== member && other.state !== "finishing").length
+    if (member.state === "loading" && others > 0 && !this.#isInterrupted) {
+      this.#size = this.#most = others
+      const reason = text.replace(/^touchstone: /, "") || "it exited\n"
+      this.#printer.print({ to: "stderr", text: `touchstone: continuing with fewer workers: ${reason}` })
+    } else {
+      this.#status = Math.max(this.#status, status)
+      if (member.state !== "finishing" && !this.#isInterrupted) this.#abort(member, text)
+      else if (text !== "") this.#print(member, { to: "stderr", text })
+    }
+    this.#remove(member)
+  }
+
+  /** Ends the run after the configuration of a worker that has crashed. */
+  #abort(member: Member, text: string): void {
+    if (text !== "") this.#print(member, { to: "stderr", text })
+    // A worker without a configuration would have taken the first one that waits.
+    const end = this.#end = member.position === undefined ? this.#repeats[0] ?? this.#next : member.position + 1
+    for (let position = end; position < this.#next; position++) this.#output.discard(position)
+    for (const other of this.#members) if ((other.position ?? -1) >= end) this.#remove(other)
+    this.#repeats = this.#repeats.filter((position) => position < end)
+    this.#next = Math.min(this.#next, end)
+  }
+
+  /** Starts, instructs and removes workers as the state of the run requires. */
+  #schedule(): void {
+    if (this.#repeats.length > 0 && !this.#isInterrupted) this.#repeat()
+    else if (this.#loner?.position === undefined) this.#distribute()
+    const { length } = [...this.#members].filter(({ position }) => position !== undefined)
+    // Cores are reserved for the workers that waiting configurations may still need.
+    const claimants = this.#next < this.#end && this.#loner?.position === undefined ? this.#most : Math.max(1, length)
+    const threads = Math.max(1, Math.floor(this.#machine.cores / claimants))
+    for (const { worker } of this.#members) worker.share(this.#members.size, threads)
+    const isOver = this.#isInterrupted || (this.#next === this.#end && this.#repeats.length === 0)
+    if (isOver && this.#members.size === 0) this.#resolve(this.#status)
+  }
+
+  /** Lets all workers finish, and then gives the first configuration that lacked memory to a new one. */
+  #repeat(): void {
+    const loner = this.#loner
+    if (loner?.state === "idle" && this.#members.has(loner) && !this.#hasRepeated) {
+      this.#hasRepeated = true
+      this.#assign(loner, this.#repeats[0] as number)
+      this.#repeats = this.#repeats.slice(1)
+    }
+    for (const member of this.#members) if (member !== loner || this.#hasRepeated) this.#dismiss(member)
+    if (this.#members.size + this.#exiting > 0) return
+    this.#loner = this.#add()
+    this.#hasRepeated = false
+  }
+
+  /** Gives the next configurations to idle workers, and adjusts the number of workers. */
+  #distribute(): void {
+    const waiting = (): number => this.#isInterrupted ? 0 : this.#end - this.#next
+    for (const member of this.#members) if (member.state === "idle" && waiting() > 0) this.#assign(member, this.#next++)
+    if (waiting() === 0) {
+      for (const member of this.#members) this.#dismiss(member)
+      return
+    }
+    this.#size = Math.max(this.#size, Math.min(this.#most, this.#affordable()))
+    const busy = [...this.#members].filter(({ position }) => position !== undefined).length
+    while (this.#members.size < Math.min(this.#size, busy + waiting())) this.#add()
+  }
+
+  /** The number of workers whose start is a small part of the CPU time that the run is projected to take. */
+  #affordable(): number {
+    const spent = this.#machine.seconds() - this.#began - this.#loading * this.#size
+    // The first checks are slow, and say little about the others.
+    if (spent < 2 * WARM_UP || this.#next === 0) return 1
+    const projected = (spent - WARM_UP * this.#size) * this.#end / this.#next
+    return 1 + Math.floor(OVERHEAD * projected / (this.#loading + WARM_UP))
+  }
+
+  #assign(member: Member, position: number): void {
+    member.state = "preparing"
+    member.position = position
+    member.hadNeighbours = this.#members.size > 1
+    member.worker.tell(position)
+  }
+
+  /** Ends a worker that has nothing to do. The first one must finish loading, since it reports invalid input. */
+  #dismiss(member: Member): void {
+    if (member.state === "loading" && !member.isFirst) this.#remove(member)
+    else if (member.state === "idle") {
+      member.state = "finishing"
+      member.worker.tell("finish")
+    }
+  }
+}
