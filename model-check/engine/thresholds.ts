@@ -75,6 +75,8 @@ export const EXACT_PAGE = 1 << 14
 export const SIGNATURE_CACHE = 1 << 16
 /** The number of cached fingerprint changes under a permutation; a power of two. */
 export const DELTA_CACHE = 1 << 17
+/** The proof of symmetry memoises runs in a trie of at most this many nodes. */
+export const MEMOISED_RUNS = 1 << 20
 
 /** The kernel begins when so many states have been expanded. */
 export const KERNEL_AFTER = 10_000

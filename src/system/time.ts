@@ -5,6 +5,7 @@
  */
 import type { Actions, AnyState } from "../model/action.ts"
 import { functions, range } from "../model/domain.ts"
+import { equivariantGiven } from "../model/equivariant.ts"
 import type { Language } from "../model/language.ts"
 import { merged, type Update } from "../model/update.ts"
 import type { Blueprint } from "./blueprint.ts"
@@ -29,13 +30,16 @@ export class TimeActions {
     const { clock, names } = this.#blueprint
     if (clock === undefined) return {}
     const { jumps, rate: { max, min }, skew } = clock
-    const tick = (s: AnyState, elapsed: Elapsed) => this.#maySome(s, clock) && this.#after(s, clock, elapsed)
     const evenly: Elapsed = Object.fromEntries(names.map((name) => [name, min]))
+    // Time treats all processes alike. Only a receiver's handler, which may defer an overdue message, can tell them apart.
+    const tick = equivariantGiven(
+      (s) => this.#isAnyMessageOverdue(s),
+      (s: AnyState, { by = evenly }: { readonly by?: Elapsed } = {}) =>
+        (this.#maySome(s, clock) && this.#after(s, clock, by)) as {},
+    )
     const moved = (s: AnyState, process: string, by: number) => ({ offset: { [process]: s.offset[process] + by } })
     return {
-      tick: min === max
-        ? action((s: AnyState) => tick(s, evenly) as {})
-        : action({ by: functions(names, range(min, max)) }, (s: AnyState, { by }) => tick(s, by) as {}),
+      tick: min === max ? action(tick) : action({ by: functions(names, range(min, max)) }, tick),
       ...(skew > 0 && {
         drift: action({ process: names, by: [-1, 1] }, (s: AnyState, { by, process }) => {
           const isWaitedFor = by > 0 && this.#isAnyWaitedFor(s.timers.where({ _tag: "Timer", process }), s)
@@ -62,10 +66,14 @@ export class TimeActions {
    */
   #maySome(s: AnyState, { horizon }: PlannedClock): boolean {
     if (horizon !== undefined && s.clock >= horizon) return false
-    if (this.#isAnyWaitedFor(s.timers, s)) return false
+    return !this.#isAnyWaitedFor(s.timers, s) && !this.#isAnyMessageOverdue(s)
+  }
+
+  /** Whether a message that can be delivered has reached the maximum delay. */
+  #isAnyMessageOverdue(s: AnyState): boolean {
     const { delay } = this.#blueprint.definition.network
-    return delay === undefined ||
-      !this.#steps.next(s).some((envelope) =>
+    return delay !== undefined &&
+      this.#steps.next(s).some((envelope) =>
         ageOf(envelope) >= delay.max && this.#steps.arrival(s, envelope) !== undefined
       )
   }

@@ -20,8 +20,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: an example is sought only in the state that was explored",
     file: PROOF,
-    from: "if (answer === question.example) return",
-    to: "if (question.example !== undefined) return",
+    from: "if (answer === question.example ||",
+    to: "if (question.example !== undefined ||",
   },
   {
     name: "symmetry: an example begins as the behaviour that was explored",
@@ -32,26 +32,44 @@ export const symmetryMutants = [
   {
     name: "symmetry: what is declared is trusted",
     file: PROOF,
-    from: "      this.#checkAll(question, answer)\n",
+    from: "      this.#checkAll(subject)\n",
     to: "",
   },
   {
     name: "symmetry: one way to name them is tried",
     file: PROOF,
-    from: "      } while (this.#backtracking.next())",
-    to: "      } while (false)",
+    from: "if (!permutation.next()) break",
+    to: "if (tried > 0) break",
   },
   {
     name: "symmetry: an answer is shown for more than was read",
     file: PROOF,
-    from: "if (!question.direct && this.#log.length === before) {",
-    to: "{",
+    from: "this.#leaves.push(items === this.#size ? node : -node)",
+    to: "this.#leaves.push(items === this.#size ? node : Math.abs(node))",
   },
   {
     name: "symmetry: what was read for other names is not learned",
     file: PROOF,
-    from: "for (const logged of this.#log) recorder.log.push(logged)",
-    to: "for (const logged of this.#log.slice(0, before)) recorder.log.push(logged)",
+    from: "if (!question.direct) this.#reads.log()",
+    to: "this.#reads.clear(); this.#run.answer(question, UNRECORDED); this.#reads.log()",
+  },
+  {
+    name: "symmetry: the premise of a tick is not proved",
+    file: PROOF,
+    from: "this.#proved(subject.premise ?? subject)",
+    to: "subject.premise === undefined ? this.#proved(subject) : 0",
+  },
+  {
+    name: "symmetry: the memo ignores how many copies a bag has",
+    file: "reduce/permuted-run.ts",
+    from: "      if (copies > 1) node = memo.next(node, -copies)\n",
+    to: "",
+  },
+  {
+    name: "symmetry: classes are not split by later reads",
+    file: PROOF,
+    from: "known === undefined ? isWide : this.#size > classifiedAt",
+    to: "known === undefined && isWide && classifiedAt === 0",
   },
   {
     name: "symmetry: a step may write anything for other names",
@@ -62,14 +80,14 @@ export const symmetryMutants = [
   {
     name: "symmetry: who was not looked at is who he is",
     file: PROOF,
-    from: "      const next = unassigned[index + 1]\n",
-    to: "      const next = unassigned[unassigned.length]\n",
+    from: "permutation.complete(this.#assertFixed)",
+    to: "permutation.complete(() => {})",
   },
   {
     name: "symmetry: an argument need not be there for all",
     file: PROOF,
     from: `throw this.#asymmetry("it is not defined for all of them")`,
-    to: "return",
+    to: "return subject",
   },
   {
     name: "symmetry: the instances over a set need not be closed under permutation",
@@ -158,7 +176,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: keys are not names",
     file: NAMES,
-    from: "        this.#substituteText(key, substitution),\n",
-    to: "        key,\n",
+    from: "assign(image, this.#substituteText(key, substitution),",
+    to: "assign(image, key,",
   },
 ]

@@ -87,11 +87,12 @@ export interface Prover {
    */
   assertClosed(kind: "action" | "property", definitions: Parameterised): void
   /**
-   * Looks at an answer that a function has just given about the states that are loaded. What had to be read for that is added to the log.
+   * Answers a question about the loaded states, and proves the answer. Unless the question is direct, the recorder's log
+   * then has everything that was read for both.
    *
    * @throws a ModelError; `PermutedWitness`, where an example is sought.
    */
-  prove(question: Question, answer: number): void
+  answer(question: Question): number
 }
 
 /** One user's function with its arguments bound. */
@@ -348,12 +349,12 @@ export class Questions {
   }
 
   #ask(question: Question): number {
-    if (question.direct) return this.#keep(question, this.#proved(question, this.#call(question)))
+    if (question.direct) return this.#keep(question, this.prover?.answer(question) ?? this.call(question))
     const name = `${question.asked.kind} ${question.asked.name}`
     const times = this.#askedTwice.get(name) ?? 0
-    const run = times < ASKED_TWICE ? this.#askTwice(question, name) : this.#run(question)
-    if (times < ASKED_TWICE && question.isPartial?.(run.answer) !== true) this.#askedTwice.set(name, times + 1)
-    const answer = this.#proved(question, run.answer)
+    const run = times < ASKED_TWICE ? this.#askTwice(question, name) : undefined
+    if (run !== undefined && question.isPartial?.(run.answer) !== true) this.#askedTwice.set(name, times + 1)
+    const answer = this.prover?.answer(question) ?? (run ?? this.#run(question)).answer
     if (this.recorder.log.length > 0) this.#blind.set(name, undefined)
     try {
       this.trees.learn(question.tree, answer, question.steps)
@@ -369,17 +370,6 @@ export class Questions {
       this.#keep(question, answer)
     }
     return answer
-  }
-
-  /** An answer for which somebody has vouched. Where an element of a set turns up meanwhile, the log must know of that too. */
-  #proved(question: Question, given: number): number {
-    if (this.prover === undefined) return given
-    for (let answer = given;;) {
-      const fields = this.layout.fieldCount
-      this.prover.prove(question, answer)
-      if (question.direct || fields === this.layout.fieldCount) return answer
-      answer = this.#run(question).answer
-    }
   }
 
   /**
@@ -442,7 +432,7 @@ export class Questions {
   #run(question: Question): Run {
     for (;;) {
       const fields = this.layout.fieldCount
-      const answer = this.#call(question)
+      const answer = this.call(question)
       const { log } = this.recorder
       if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) {
         return { answer, log: [...log] }
@@ -450,9 +440,11 @@ export class Questions {
     }
   }
 
-  #call(question: Question): number {
+  /** Calls the function of a question once, on what the recorder shows. */
+  call(question: Question): number {
     // What a direct question reads is of no use, but to look after the instances of classes that it is given.
-    this.recorder.begin(!question.direct || this.layout.holdsInstances || this.onReads !== undefined)
+    const isLogged = this.layout.holdsInstances || this.onReads !== undefined
+    this.recorder.begin(!question.direct || isLogged || this.recorder.shown !== undefined)
     const answer = question.answer()
     this.onReads?.(question.asked, this.recorder.log)
     // A function may have caught these, and answered all the same.

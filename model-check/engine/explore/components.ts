@@ -119,7 +119,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const states = stores.visited(layout, exact, reopens || hearsSteps || isLive, options.expectedStates)
   const frontier = stores.frontier(layout, search)
   const levels = new Levels(layout)
-  const facts = names && new FactPermutation(layout, names)
+  const facts = names && FactPermutation.of(layout, names)
   const visited = facts !== undefined
     ? byOrbit(states, facts)
     : representative === undefined

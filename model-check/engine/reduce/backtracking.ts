@@ -8,6 +8,8 @@
 export class Backtracking {
   readonly #path: Array<number> = []
   readonly #widths: Array<number> = []
+  /** The number of choices in the path, and of those that the current run has made. */
+  #length = 0
   #depth = 0
   /** The number of random runs left; 0 in an exhaustive enumeration. */
   #samplesLeft = 0
@@ -19,35 +21,36 @@ export class Backtracking {
    * @param samples - the number of random runs; by default, every run is enumerated once.
    */
   start(samples = 0): void {
-    this.#path.length = 0
+    this.#length = 0
     this.#depth = 0
     this.#samplesLeft = samples
   }
 
   /** Makes the next choice of the current run. */
   choose<A>(options: ReadonlyArray<A>): A {
+    return options[this.index(options.length)] as A
+  }
+
+  /** The same, as an index into this many options. */
+  index(count: number): number {
     if (this.#samplesLeft > 0) {
       this.#seed = Math.imul(this.#seed, 1_103_515_245) + 12_345 | 0
-      return options[(this.#seed >>> 8) % options.length] as A
+      return (this.#seed >>> 8) % count
     }
     const at = this.#depth++
-    if (at === this.#path.length) this.#path.push(0)
-    this.#widths[at] = options.length
-    return options[this.#path[at] as number] as A
+    if (at === this.#length) this.#path[this.#length++] = 0
+    this.#widths[at] = count
+    return this.#path[at] as number
   }
 
   /** Advances to the next run; returns false if there is none. */
   next(): boolean {
     if (this.#samplesLeft > 0) return --this.#samplesLeft > 0
-    this.#path.length = this.#depth
+    const depth = this.#depth
     this.#depth = 0
-    for (let at = this.#path.length - 1; at >= 0; at--) {
-      const next = (this.#path[at] as number) + 1
-      if (next < (this.#widths[at] as number)) {
-        this.#path[at] = next
-        return true
-      }
-      this.#path.pop()
+    for (this.#length = depth; this.#length > 0; this.#length--) {
+      const at = this.#length - 1
+      if (++(this.#path[at] as number) < (this.#widths[at] as number)) return true
     }
     return false
   }

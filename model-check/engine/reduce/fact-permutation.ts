@@ -4,49 +4,65 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Key } from "../state/fingerprint.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { BIPARTITION, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
+import { Images } from "./images.ts"
 
-/** The size of an entry, in bytes. */
-const ENTRY = 600
+/** The size of the entry for a field or value, in bytes. */
+const ENTRY = 300
 
-/** The names that occur in a field or value, and its memoised images, by the images of those names. */
-interface Entry {
-  readonly names: ReadonlyArray<number>
-  readonly images: Map<string, number>
-  readonly texts: Map<string, string>
+/** The images of a value in a field, which depend on the names in both. */
+class ValueImages extends Images<number> {
+  readonly inValue: ReadonlyArray<number>
+
+  constructor(inField: ReadonlyArray<number>, inValue: ReadonlyArray<number>) {
+    super(inField.length === 0 ? inValue : [...new Set([...inField, ...inValue])])
+    this.inValue = inValue
+  }
 }
 
-const keyOf = (names: ReadonlyArray<number>, permutation: Permutation): string =>
-  names.map((name) => permutation[name]).join()
+const NONE: ReadonlyArray<number> = []
+const shared = new WeakMap<Layout, FactPermutation>()
 
 /** Permutes the facts of one layout. */
 export class FactPermutation {
   readonly names: SymmetricNames
   readonly layout: Layout
   readonly #slots: ReadonlyMap<string, number>
-  /** Per field: the entry for its path and, in a set or bag, its element. */
-  readonly #fields: Array<Entry | undefined> = []
-  /** Per value field and number: the entry for that value. */
-  readonly #values: Array<Array<Entry | undefined>> = []
+  /** Per slot: its path as strings, and its images. */
+  readonly #paths: ReadonlyArray<ReadonlyArray<string>>
+  readonly #slotImages: Array<Images<number> | undefined> = []
+  /** Per field: its images, by the names in its path and, in a set or bag, its element. */
+  readonly #fields: Array<Images<number> | undefined> = []
+  /** Per value field and number: the images of that value. */
+  readonly #values: Array<Array<ValueImages | undefined>> = []
+
+  /** The instance that all users of a layout share, with its memoised images. */
+  static of(layout: Layout, names: SymmetricNames): FactPermutation {
+    if (shared.get(layout)?.names !== names) shared.set(layout, new FactPermutation(layout, names))
+    return shared.get(layout) as FactPermutation
+  }
 
   constructor(layout: Layout, names: SymmetricNames) {
     this.layout = layout
     this.names = names
-    this.#slots = new Map(layout.slots.map(({ path }, slot) => [encode(path.map(String)), slot]))
+    this.#paths = layout.slots.map(({ path }) => path.map(String))
+    this.#slots = new Map(this.#paths.map((path, slot) => [JSON.stringify(path), slot]))
   }
 
   /** The image of a slot. */
   slotOf(slot: number, permutation: Permutation): number {
+    const images = this.#imagesOfSlot(slot)
+    const known = images.names.length === 0 ? slot : images.get(permutation)
+    if (known !== undefined) return known
     const path = this.#path(slot).map((part) => this.names.permuted(part, permutation, ""))
-    const found = this.#slots.get(encode(path))
+    const found = this.#slots.get(JSON.stringify(path))
     if (found === undefined) {
       throw new OutsideDomain({ name: path.join("."), expected: () => "there is no such variable" }, path.at(-1))
     }
-    return found
+    return images.set(permutation, found, this.layout.memory)
   }
 
   /** The names that occur in a field's path or element. */
@@ -56,7 +72,7 @@ export class FactPermutation {
 
   /** The names that occur in the value with this number. */
   namesInValue(field: number, number: number): ReadonlyArray<number> {
-    return this.#isValue(field) ? this.#valueEntry(field, number).names : []
+    return this.#isValue(field) ? this.#valueEntry(field, number).inValue : NONE
   }
 
   /** All names that a fact is about. A bipartition lists one side only, but is about the names on both. */
@@ -70,60 +86,47 @@ export class FactPermutation {
 
   /** The image of a field. Allocates a field if the permuted element is new. */
   field(field: number, permutation: Permutation): number {
-    const { images, names } = this.#fieldEntry(field)
-    if (names.length === 0) return field
-    const key = keyOf(names, permutation)
-    const known = images.get(key)
+    const images = this.#fieldEntry(field)
+    const known = images.names.length === 0 ? field : images.get(permutation)
     if (known !== undefined) return known
     const { layout } = this
     const slot = this.slotOf(layout.slotOf[field] as number, permutation)
     const found = this.#isValue(field)
       ? layout.valueField[slot] as number
       : layout.element(slot, this.#permuted(field, layout.elementOf(field), permutation))
-    images.set(key, found)
-    return found
+    return images.set(permutation, found, layout.memory)
   }
 
   /** The number that the image of a fact has in the image of its field. */
   number(field: number, number: number, permutation: Permutation): number {
     if (!this.#isValue(field)) return this.#copies(this.field(field, permutation), number)
-    const { images, names } = this.#valueEntry(field, number)
-    const other = this.field(field, permutation)
-    if (names.length === 0 && other === field) return number
-    const key = `${other} ${keyOf(names, permutation)}`
-    const known = images.get(key)
+    const images = this.#valueEntry(field, number)
+    const known = images.names.length === 0 ? number : images.get(permutation)
     if (known !== undefined) return known
-    const found = this.layout.number(other, this.#permuted(field, this.layout.value(field, number), permutation))
-    images.set(key, found)
-    return found
+    const { layout } = this
+    const value = layout.value(field, number)
+    const image = images.inValue.length === 0 ? value : this.#permuted(field, value, permutation)
+    return images.set(permutation, layout.number(this.field(field, permutation), image), layout.memory)
   }
 
   /** The fingerprint key of a fact's image. Interns nothing. */
   key(field: number, number: number, permutation: Permutation): Key {
     const { layout } = this
-    const value = this.#isValue(field) ? layout.value(field, number) : layout.elementOf(field)
+    const isValue = this.#isValue(field)
+    // The proof of equivariance has usually interned the image, and so hashed it.
+    const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
+    const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
+    if (other !== undefined && image !== undefined && image < layout.room(other)) {
+      const at = (layout.keyBase[other] as number) + image
+      // A count in a bag that has not occurred has no key yet.
+      if (layout.keyLo[at] !== 0) return [layout.keyLo[at] as number, layout.keyHi[at] as number]
+    }
+    const value = isValue ? layout.value(field, number) : layout.elementOf(field)
     return layout.keyOf(
       this.slotOf(layout.slotOf[field] as number, permutation),
       this.#permuted(field, value, permutation),
       number,
     )
-  }
-
-  /** The canonical encoding of a fact's image. */
-  text(field: number, number: number, permutation: Permutation): string {
-    const entry = this.#isValue(field) ? this.#valueEntry(field, number) : this.#fieldEntry(field)
-    const names = [...this.namesInField(field), ...this.namesInValue(field, number)]
-    const key = `${number} ${keyOf(names, permutation)}`
-    const known = entry.texts.get(key)
-    if (known !== undefined) return known
-    const { layout } = this
-    const slot = layout.slotOf[field] as number
-    const value = this.#isValue(field) ? layout.value(field, number) : layout.elementOf(field)
-    const path = encode(this.#path(slot).map((part) => this.names.permuted(part, permutation, "")))
-    const text = path + layout.encode(slot, this.#permuted(field, value, permutation)) +
-      (this.#isValue(field) ? "" : number)
-    entry.texts.set(key, text)
-    return text
   }
 
   /** The role of a name in a fact, as a text that is invariant under permutation. */
@@ -157,7 +160,7 @@ export class FactPermutation {
   }
 
   #path(slot: number): ReadonlyArray<string> {
-    return (this.layout.slots[slot] as Slot).path.map(String)
+    return this.#paths[slot] as ReadonlyArray<string>
   }
 
   #listKey(slot: number): string {
@@ -176,26 +179,25 @@ export class FactPermutation {
     return this.names.occurringIn(value, instances)
   }
 
-  #fieldEntry(field: number): Entry {
-    const slot = this.layout.slotOf[field] as number
-    return this.#fields[field] ??= {
-      names: [
-        ...new Set([
-          ...this.names.occurringIn(this.#path(slot)),
-          ...this.#isValue(field) ? [] : this.#scan(slot, this.layout.elementOf(field)),
-        ]),
-      ],
-      images: new Map(),
-      texts: new Map(),
-    }
+  #imagesOfSlot(slot: number): Images<number> {
+    return this.#slotImages[slot] ??= new Images(this.names.occurringIn(this.#path(slot)))
   }
 
-  #valueEntry(field: number, number: number): Entry {
+  #fieldEntry(field: number): Images<number> {
+    return this.#fields[field] ?? this.#addField(field)
+  }
+
+  #addField(field: number): Images<number> {
+    const slot = this.layout.slotOf[field] as number
+    const inElement = this.#isValue(field) ? NONE : this.#scan(slot, this.layout.elementOf(field))
+    return this.#fields[field] = new Images([...new Set([...this.#imagesOfSlot(slot).names, ...inElement])])
+  }
+
+  #valueEntry(field: number, number: number): ValueImages {
     const values = this.#values[field] ??= []
-    return values[number] ??= {
-      names: this.#scan(this.layout.slotOf[field] as number, this.layout.value(field, number)),
-      images: new Map(),
-      texts: new Map(),
-    }
+    return values[number] ??= new ValueImages(
+      this.namesInField(field),
+      this.#scan(this.layout.slotOf[field] as number, this.layout.value(field, number)),
+    )
   }
 }

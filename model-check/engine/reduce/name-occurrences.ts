@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { key } from "../state/fingerprint.ts"
+import { type Key, key } from "../state/fingerprint.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Permutation } from "../state/symmetric-names.ts"
 import { DELTA_CACHE, SIGNATURE_CACHE } from "../thresholds.ts"
@@ -63,6 +63,7 @@ export class NameOccurrences {
   /** By the index of a fact's key: the index of its occurrence, {@link NEUTRAL} or {@link UNKNOWN}. */
   #numberOf = new Int32Array(1_024)
   readonly #occurrences: Array<Occurrence | undefined> = [undefined]
+  readonly #hashes = new Map<string, Key>()
 
   /** Per word: its value fields, and the mask of its element bits. Per bit: its field. */
   #values: ReadonlyArray<ReadonlyArray<number>> = []
@@ -262,7 +263,7 @@ export class NameOccurrences {
       this.#numberOf[at] = NEUTRAL
       return undefined
     }
-    const keys = names.map((name) => key(0, [], this.#facts.signature(name, field, number)))
+    const keys = names.map((name) => this.#hash(this.#facts.signature(name, field, number)))
     const codes = this.#count ** names.length
     this.#layout.memory.take(OCCURRENCE + (codes > DENSE_IMAGES ? 0 : 12 * codes))
     const occurrence: Occurrence = {
@@ -276,6 +277,16 @@ export class NameOccurrences {
     }
     this.#numberOf[at] = this.#occurrences.push(occurrence) - 1
     return occurrence
+  }
+
+  /** The key of a signature. All images of a fact have the same signatures, so they are hashed once. */
+  #hash(signature: string): Key {
+    const known = this.#hashes.get(signature)
+    if (known !== undefined) return known
+    this.#layout.memory.entry(this.#hashes, 2 * signature.length)
+    const hash = key(0, [], signature)
+    this.#hashes.set(signature, hash)
+    return hash
   }
 
   /** Rebuilds the index of fields after the layout has grown or moved. */

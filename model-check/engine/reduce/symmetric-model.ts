@@ -38,7 +38,7 @@ export class SymmetricModel {
   ) {
     this.names = new SymmetricNames(lists, budget)
     this.compiled = new CompiledModel(model, memory, this.names)
-    this.facts = new FactPermutation(this.compiled.layout, this.names)
+    this.facts = FactPermutation.of(this.compiled.layout, this.names)
   }
 
   /**

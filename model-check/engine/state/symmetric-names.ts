@@ -11,6 +11,7 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Asked } from "../../../src/model/errors.ts"
 import { type Instances, knownInstances } from "../../../src/model/instance.ts"
 import type { Bipartition, NameEncoding } from "../../../src/model/name-encoding.ts"
+import { define } from "./snapshot.ts"
 
 /** Per name, the index of its image; {@link UNASSIGNED} where a partial permutation has none yet. */
 export type Permutation = Int32Array<ArrayBuffer>
@@ -35,6 +36,16 @@ export class OrderMatters extends Error {
 }
 
 const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value))
+
+/** Adds a field. Assigning to `__proto__` would set the prototype instead. */
+const assign = (object: { [key: string]: unknown }, key: string, value: unknown): void => {
+  if (key === "__proto__") define(object, key, value)
+  else object[key] = value
+}
+
+/** The most strings whose words are cached, and the longest. */
+const SPLIT_TEXTS = 2 ** 14
+const SPLIT_LENGTH = 200
 
 /** Maps the index of a name to the string that replaces it. */
 type Substitution = (name: number) => string
@@ -80,6 +91,8 @@ export class SymmetricNames {
   readonly generators: ReadonlyArray<{ readonly pair: ReadonlyArray<string>; readonly transposition: Permutation }>
   readonly #word: RegExp
   readonly #labels: ReadonlySet<string>
+  /** Caches {@link SymmetricNames.#split}. */
+  readonly #splits = new Map<string, ReadonlyArray<string | number>>()
   /** Absent if permuting a side as an ordinary set already gives the representation of its image. */
   readonly #bipartition: Bipartition | undefined
   /** Per key: whether its lists of names represent sets. Undecided until it makes a difference. */
@@ -88,7 +101,7 @@ export class SymmetricNames {
   /** @param declared - lists of names, which may overlap. */
   constructor(
     declared: ReadonlyArray<ReadonlyArray<string>>,
-    budget: PermutationBudget = { most: 50_000, isExhaustive: true },
+    budget: PermutationBudget = { most: 1_000_000, isExhaustive: true },
     { bipartition, labels = [] }: NameEncoding = {},
   ) {
     const lists = this.lists = disjoint(declared)
@@ -115,7 +128,7 @@ export class SymmetricNames {
     // Longest first, so that a name does not match a prefix of another.
     const words = this.names.toSorted((one, other) => other.length - one.length)
       .map((name) => name.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`))
-    this.#word = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${words.join("|")})(?![\\p{L}\\p{N}_])`, "gu")
+    this.#word = new RegExp(`(?<![\\p{L}\\p{N}_])(${words.join("|")})(?![\\p{L}\\p{N}_])`, "gu")
   }
 
   /** The list key of a variable: the last part of its path that is not a name. */
@@ -131,12 +144,25 @@ export class SymmetricNames {
 
   /** The names that occur in a value, in order of first occurrence. */
   occurringIn(value: unknown, instances: Instances = knownInstances): ReadonlyArray<number> {
-    const found = new Set<number>()
-    this.#substitute(value, undefined, instances, (name) => {
-      found.add(name)
-      return this.names[name] as string
-    })
-    return [...found]
+    const found: Array<number> = []
+    const visit = (part: unknown): void => {
+      if (typeof part === "string") {
+        for (const word of this.#split(part)) if (typeof word === "number" && !found.includes(word)) found.push(word)
+      } else if (typeof part !== "object" || part === null || part instanceof Date) return
+      else if (Array.isArray(part) || part instanceof Set || part instanceof Map) {
+        for (const item of part) {
+          visit(item)
+        }
+      } else if (!isPlain(part)) visit(instances(part).plain)
+      else {
+        for (const key of Object.keys(part)) {
+          visit(key)
+          visit((part as { readonly [key: string]: unknown })[key])
+        }
+      }
+    }
+    visit(value)
+    return found
   }
 
   /** Replaces the names in a value. Lists keep their order. */
@@ -261,12 +287,13 @@ export class SymmetricNames {
       const { plain, revive } = instances(value)
       return revive(part(plain))
     }
-    return Object.fromEntries(
-      Object.entries(value).map(([key, item]) => [
-        this.#substituteText(key, substitution),
-        this.#substitute(item, listKey && this.#listKeyBelow(listKey, key), instances, substitution),
-      ]),
-    )
+    const image = {}
+    for (const key of Object.keys(value)) {
+      const item = (value as { readonly [key: string]: unknown })[key]
+      const below = listKey && this.#listKeyBelow(listKey, key)
+      assign(image, this.#substituteText(key, substitution), this.#substitute(item, below, instances, substitution))
+    }
+    return image
   }
 
   /** Both sides of the bipartition of which one side is given; first the side that has the first name. */
@@ -277,11 +304,20 @@ export class SymmetricNames {
   }
 
   #substituteText(text: string, substitution: Substitution): string {
-    if (this.#labels.has(text)) return text
-    const index = this.indices.get(text)
-    return index !== undefined
-      ? substitution(index)
-      : text.replaceAll(this.#word, (name) => substitution(this.indices.get(name) as number))
+    let result = ""
+    for (const word of this.#split(text)) result += typeof word === "number" ? substitution(word) : word
+    return result
+  }
+
+  /** Splits a string into the indices of its names and the non-empty strings between them. */
+  #split(text: string): ReadonlyArray<string | number> {
+    const known = this.#splits.get(text)
+    if (known !== undefined) return known
+    const parts = this.#labels.has(text) ? [text] : this.indices.has(text) ? ["", text] : text.split(this.#word)
+    const words = parts.map((part, at) => at % 2 === 0 ? part : this.indices.get(part) as number)
+      .filter((word) => word !== "")
+    if (this.#splits.size < SPLIT_TEXTS && text.length <= SPLIT_LENGTH) this.#splits.set(text, words)
+    return words
   }
 
   /** Whether a list holds only strings, at least two of which contain names. */

@@ -76,7 +76,7 @@ export const compile = (
   requireSupportedRuntime()
   const all = slots(model.variables)
   const questions = new Questions(new Layout(all, seed, memory, interner?.(all, memory)), asker)
-  if (symmetric !== undefined) questions.prover = new Equivariance(questions, symmetric)
+  if (symmetric !== undefined) questions.prover = new Equivariance(questions, symmetric, model.actions)
   return new Transitions(questions, model)
 }
 

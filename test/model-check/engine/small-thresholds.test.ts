@@ -66,6 +66,9 @@ vi.mock("../../../model-check/engine/thresholds.ts", () => ({
     return drawn.contents
   },
   DELTA_CACHE: 4,
+  get MEMOISED_RUNS() {
+    return 25 * drawn.contents
+  },
   KERNEL_AFTER: 0,
   SMALLEST_HEAP: 2 ** 14,
   LARGEST_HEAP: 2 ** 20,

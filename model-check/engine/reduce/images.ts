@@ -1,0 +1,43 @@
+/**
+ * Memoises the images of one object, such as a value or a search, under permutations. An image depends only on the images
+ * of the names that occur in the object.
+ *
+ * @module
+ */
+import type { Memory } from "../memory.ts"
+import type { Permutation } from "../state/symmetric-names.ts"
+
+/** The size of an entry, in bytes. */
+const ENTRY = 40
+
+/** The images of one object, by the images of its names. */
+export class Images<A> {
+  /** The names that occur in the object. A permutation must assign all of them. */
+  readonly names: ReadonlyArray<number>
+  #known: Map<number | string, A> | undefined
+
+  constructor(names: ReadonlyArray<number>) {
+    this.names = names
+  }
+
+  get(permutation: Permutation): A | undefined {
+    return this.#known?.get(this.#key(permutation))
+  }
+
+  set(permutation: Permutation, image: A, memory: Memory): A {
+    memory.take(ENTRY)
+    this.#known ??= new Map()
+    this.#known.set(this.#key(permutation), image)
+    return image
+  }
+
+  /** The images of the names as the digits of one integer, or as a text if that integer would be inexact. */
+  #key(permutation: Permutation): number | string {
+    const { names } = this
+    let code = 0
+    for (let at = 0; at < names.length; at++) {
+      code = code * (permutation.length + 1) + (permutation[names[at] as number] as number) + 1
+    }
+    return code <= Number.MAX_SAFE_INTEGER ? code : names.map((name) => permutation[name]).join()
+  }
+}

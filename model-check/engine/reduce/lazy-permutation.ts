@@ -1,0 +1,139 @@
+/**
+ * Lazy permutations: enumerates the permutations that a function can distinguish, by choosing the image of a name only
+ * when the function meets that name.
+ *
+ * @module
+ */
+import { type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symmetric-names.ts"
+import { Backtracking } from "./backtracking.ts"
+
+/** With at most this many unassigned names, looking for automorphisms costs more than it saves. */
+const FEW = 3
+
+/** A partial permutation that grows during a run, and backtracks between runs. */
+export class LazyPermutation {
+  /** The partial permutation, and its inverse. */
+  readonly images: Permutation
+  readonly preimages: Permutation
+  /**
+   * Per name, the first name of its class. Of the permutations that differ only within classes, one is enumerated.
+   * Absent until it is worth computing.
+   */
+  classes: Int32Array | undefined
+  /** Whether a choice had so many options that classes are worth computing. */
+  isWide = false
+
+  readonly #group: SymmetricNames["group"]
+  readonly #backtracking = new Backtracking()
+  readonly #options: Int32Array
+
+  constructor({ group }: SymmetricNames) {
+    this.#group = group
+    this.images = new Int32Array(group.length)
+    this.preimages = new Int32Array(group.length)
+    this.#options = new Int32Array(group.length)
+  }
+
+  /** Starts an enumeration with the empty permutation. The classes must not change during it: they decide the options. */
+  start(classes?: Int32Array): void {
+    this.classes = classes
+    this.isWide = false
+    this.#backtracking.start()
+    this.#clear()
+  }
+
+  /** Backtracks, and empties the permutation for the next run. Returns false if there is none. */
+  next(): boolean {
+    this.#clear()
+    return this.#backtracking.next()
+  }
+
+  /** Chooses the preimages of some names, trying one candidate per class. */
+  choosePreimages(names: ReadonlyArray<number>): void {
+    const { classes, images, preimages } = this
+    const options = this.#options
+    for (let index = 0; index < names.length; index++) {
+      const name = names[index] as number
+      if (preimages[name] !== UNASSIGNED) continue
+      let count = 0
+      const group = this.#group[name] as ReadonlyArray<number>
+      for (let other = group[0] as number, end = other + group.length; other < end; other++) {
+        if (images[other] !== UNASSIGNED) continue
+        let at = classes === undefined ? count : 0
+        while (at < count && classes?.[options[at] as number] !== classes?.[other]) at++
+        if (at === count) options[count++] = other
+      }
+      if (count > FEW) this.isWide = true
+      this.#assign(options[this.#backtracking.index(count)] as number, name)
+    }
+  }
+
+  /** Chooses the images of the names in a question: all candidates are tried. */
+  chooseImages(names: ReadonlyArray<number>): void {
+    for (let at = 0; at < names.length; at++) {
+      const name = names[at] as number
+      if (this.images[name] === UNASSIGNED) this.#chooseImage(name, UNASSIGNED, 0)
+    }
+  }
+
+  /** Chooses the images of the names in a value that was read. The names of one class get increasing images only. */
+  chooseImagesOfRead(names: ReadonlyArray<number>): void {
+    const { classes, images } = this
+    let count = 0
+    for (let at = 0; at < names.length; at++) if (images[names[at] as number] === UNASSIGNED) count++
+    if (count > FEW) this.isWide = true
+    if (count === 0) return
+    if (classes === undefined || count === 1) return this.chooseImages(names)
+    for (let at = 0; at < names.length; at++) {
+      const first = classes[names[at] as number]
+      let left = 0
+      for (let later = at; later < names.length; later++) if (this.#isOpen(names[later] as number, first)) left++
+      // A class is assigned as a whole, so that no other class takes the images that it has left for itself.
+      for (let later = at, last = UNASSIGNED; left > 0; later++) {
+        if (this.#isOpen(names[later] as number, first)) last = this.#chooseImage(names[later] as number, last, --left)
+      }
+    }
+  }
+
+  /** Completes the permutation arbitrarily, and calls `onPair` with consecutive unassigned names of each group. */
+  complete(onPair: (one: number, other: number) => void): void {
+    const { images, preimages } = this
+    let before = UNASSIGNED
+    let image = 0
+    // Groups are ranges of names, and each has as many free images as unassigned names.
+    for (let name = 0; name < images.length; name++) {
+      if (images[name] !== UNASSIGNED) continue
+      while (preimages[image] !== UNASSIGNED) image++
+      this.#assign(name, image)
+      if (before !== UNASSIGNED && this.#group[before] === this.#group[name]) onPair(before, name)
+      before = name
+    }
+  }
+
+  #isOpen(name: number, first: number | undefined): boolean {
+    return this.images[name] === UNASSIGNED && this.classes?.[name] === first
+  }
+
+  /** Chooses a free image above `last`, such that at least `left` free images lie above it. */
+  #chooseImage(name: number, last: number, left: number): number {
+    const options = this.#options
+    let count = 0
+    const group = this.#group[name] as ReadonlyArray<number>
+    const end = (group[0] as number) + group.length
+    for (let other = Math.max(last + 1, group[0] as number); other < end; other++) {
+      if (this.preimages[other] === UNASSIGNED) options[count++] = other
+    }
+    const image = options[this.#backtracking.index(count - left)] as number
+    this.#assign(name, image)
+    return image
+  }
+
+  #assign(name: number, image: number): void {
+    this.images[name] = image
+    this.preimages[image] = name
+  }
+
+  #clear(): void {
+    for (let name = 0; name < this.images.length; name++) this.images[name] = this.preimages[name] = UNASSIGNED
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * Runs a function on a permuted state, which is never built: each read is translated to the loaded state and back.
+ *
+ * @module
+ */
+import type { Question, Questions } from "../ask/question.ts"
+import type { Recorder, Shown, Side } from "../ask/recorder.ts"
+import type { Layout } from "../state/layout.ts"
+import type { Permutation } from "../state/symmetric-names.ts"
+import type { FactPermutation } from "./fact-permutation.ts"
+import { Images } from "./images.ts"
+import type { LazyPermutation } from "./lazy-permutation.ts"
+import { isCovered, markOf, type ReadSet, searchOf, sideOf } from "./read-set.ts"
+import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
+
+type Search = Recorder["searches"][number]
+
+/** The edge that ends the members of a search. Fields are not negative, and `n` copies are the edge `-n`. */
+const END = -1
+
+const ascending = (one: number, other: number): number => one - other
+
+/** Answers questions about permuted states, from the memo where it can. */
+export class PermutedRun implements Shown {
+  /** The node of the memo that the last run reached. */
+  node = 0
+  /** How many items of the read set it read; -1 if it read a field that the read set has only as part of a search. */
+  items = 0
+
+  readonly #questions: Questions
+  readonly #recorder: Recorder
+  readonly #layout: Layout
+  readonly #facts: FactPermutation
+  readonly #reads: ReadSet
+  readonly #memo: RunMemo
+  readonly #searches: Array<Images<number> | undefined> = []
+  /** Absent for the identity. */
+  #permutation: LazyPermutation | undefined
+  /** Per read of a field: the run that it was last shown in, and the number shown. */
+  #shown: Int32Array<ArrayBuffer>
+  #run = 0
+  /** The searches of this run, as marks. */
+  readonly #marks: Array<number> = []
+  /** An error thrown by a permuted read. It is stored because the function may catch it. */
+  #failure: unknown
+  /** The reads in the recorder's log, if one is needed: for a profile, or to find class instances that were modified. */
+  #logged: Set<number> | undefined
+
+  constructor(questions: Questions, facts: FactPermutation, reads: ReadSet, memo: RunMemo) {
+    this.#questions = questions
+    this.#recorder = questions.recorder
+    this.#layout = questions.layout
+    this.#facts = facts
+    this.#reads = reads
+    this.#memo = memo
+    this.#shown = this.#layout.memory.words(256)
+  }
+
+  /**
+   * The answer to a question in the image of the loaded states.
+   *
+   * @param root - the question's node in the memo.
+   * @param permutation - is extended to the names that the function meets; the identity if absent.
+   */
+  answer(question: Question, root: number, permutation?: LazyPermutation): number {
+    const memo = this.#memo
+    if (++this.#run === 2 ** 30) {
+      this.#shown.fill(0)
+      this.#run = 1
+    }
+    this.#permutation = permutation
+    if (this.#marks.length > 0) this.#marks.length = 0
+    this.items = 0
+    for (this.node = root; memo.kind(this.node) === READS;) {
+      const read = memo.datum(this.node)
+      if (read >= 0) this.#read(read)
+      else this.#search(read)
+    }
+    if (memo.kind(this.node) !== UNKNOWN) return memo.datum(this.node)
+    // The function repeats the reads so far, which are cached, and its further reads extend the memo.
+    let answer = 0
+    this.#failure = undefined
+    this.#logged = this.#layout.holdsInstances || this.#questions.onReads !== undefined ? new Set() : undefined
+    this.#recorder.shown = this
+    try {
+      answer = this.#questions.call(question)
+    } catch (cause) {
+      this.#failure ??= cause
+    }
+    this.#recorder.shown = undefined
+    if (this.#failure !== undefined) throw this.#failure
+    memo.set(this.node, RETURNS, answer)
+    return answer
+  }
+
+  /** Reads a field of the permuted state. */
+  read(side: Side, field: number): number {
+    const read = 2 * field + side
+    let number = 0
+    if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
+      number = this.#shown[2 * read + 1] as number
+    } else if (!isCovered(this.#recorder, this.#layout, this.#marks, read)) {
+      try {
+        number = this.#read(read)
+      } catch (cause) {
+        throw this.#failure ??= cause
+      }
+    }
+    if (this.#logged?.has(read) === false) {
+      this.#logged.add(read)
+      this.#recorder.log.push(read, number)
+    }
+    return number
+  }
+
+  /** Reads the preimages of all elements that match a search. */
+  search(side: Side, search: number): void {
+    try {
+      if (!this.#marks.includes(markOf(side, search))) this.#search(markOf(side, search))
+      for (const field of (this.#recorder.searches[search] as Search).fields) {
+        if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
+      }
+    } catch (cause) {
+      throw this.#failure ??= cause
+    }
+  }
+
+  /** The names that occur in a search. */
+  namesIn(search: number): ReadonlyArray<number> {
+    return this.#imagesOf(search).names
+  }
+
+  /** The image of a search. */
+  searchUnder(search: number, permutation: Permutation): number {
+    const images = this.#imagesOf(search)
+    const known = images.names.length === 0 ? search : images.get(permutation)
+    if (known !== undefined) return known
+    const facts = this.#facts
+    const slot = facts.slotOf((this.#recorder.searches[search] as Search).slot, permutation)
+    const image = this.#recorder.searchLike(search, slot, (pattern) => facts.names.permuted(pattern, permutation, ""))
+    return images.set(permutation, image, this.#layout.memory)
+  }
+
+  #imagesOf(search: number): Images<number> {
+    const { pattern, slot } = this.#recorder.searches[search] as Search
+    return this.#searches[search] ??= new Images(
+      this.#facts.names.occurringIn([this.#layout.slots[slot]?.path, pattern]),
+    )
+  }
+
+  #read(read: number): number {
+    const facts = this.#facts
+    const permutation = this.#permutation
+    const side = sideOf(read)
+    let field = read >> 1
+    if (permutation !== undefined) {
+      permutation.choosePreimages(facts.namesInField(field))
+      field = facts.field(field, permutation.preimages)
+    }
+    let number = this.#reads.read(side, field)
+    if (this.items >= 0) this.items = this.#reads.lists(side, field) ? this.items + 1 : -1
+    if (permutation !== undefined) {
+      permutation.chooseImagesOfRead(facts.namesInValue(field, number))
+      number = facts.number(field, number, permutation.images)
+    }
+    this.#show(read, number)
+    this.#memo.set(this.node, READS, read)
+    this.node = this.#memo.next(this.node, number)
+    return number
+  }
+
+  #search(mark: number): void {
+    const [facts, memo, permutation, side] = [this.#facts, this.#memo, this.#permutation, sideOf(mark)]
+    let search = searchOf(mark)
+    if (permutation !== undefined) {
+      permutation.choosePreimages(this.namesIn(search))
+      search = this.searchUnder(search, permutation.preimages)
+    }
+    const found = this.#reads.members(side, search)
+    // All names at once, so that members of one class are not tried in every order.
+    if (found.length > 0) permutation?.chooseImagesOfRead(this.#namesInAll(found))
+    const members = found.map((field) => {
+      const image = permutation === undefined ? field : facts.field(field, permutation.images)
+      this.#show(2 * image + side, this.#recorder.loaded(side, field))
+      return image
+    })
+    if (this.items >= 0) this.items++
+    this.#marks.push(mark)
+    memo.set(this.node, READS, mark)
+    let { node } = this
+    for (const field of members.length > 1 ? members.sort(ascending) : members) {
+      const copies = this.#shown[2 * (2 * field + side) + 1] as number
+      node = memo.next(node, field)
+      if (copies > 1) node = memo.next(node, -copies)
+    }
+    this.node = memo.next(node, END)
+  }
+
+  #namesInAll(fields: ReadonlyArray<number>): ReadonlyArray<number> {
+    const names: Array<number> = []
+    for (const field of fields) {
+      for (const name of this.#facts.namesInField(field)) if (!names.includes(name)) names.push(name)
+    }
+    return names
+  }
+
+  #show(read: number, number: number): void {
+    if (2 * read >= this.#shown.length) this.#shown = this.#layout.memory.grown(this.#shown, 2 * read + 2)
+    this.#shown[2 * read] = this.#run
+    this.#shown[2 * read + 1] = number
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * The read set of one equivariance proof: the fields and searches of the loaded, unpermuted states that it depends on.
+ *
+ * A search is one item, however many elements match it. It is expanded only for the decision tree, at the end, so
+ * elements that the proof itself discovers need no second proof.
+ *
+ * @module
+ */
+import type { Recorder, Side } from "../ask/recorder.ts"
+import type { Layout } from "../state/layout.ts"
+
+type Search = Recorder["searches"][number]
+
+/** A search as a read in the recorder's format, which is negative. */
+export const markOf = (side: Side, search: number): number => -1 - (2 * search + side)
+/** The search of such a read, and its side. */
+export const searchOf = (mark: number): number => (-1 - mark) >> 1
+export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1) as Side
+
+/** Whether one of these marks is of a search that examines a field. */
+export const isCovered = (recorder: Recorder, layout: Layout, marks: ReadonlyArray<number>, read: number): boolean => {
+  const field = read >> 1
+  for (const mark of marks) {
+    const { fields, slot } = recorder.searches[searchOf(mark)] as Search
+    if (slot === layout.slotOf[field] && sideOf(mark) === sideOf(read) && fields.includes(field)) return true
+  }
+  return false
+}
+
+/** Reads the loaded states, and lists what was read. */
+export class ReadSet {
+  /** The reads in order, in the recorder's format. A field that an earlier search examines is not listed. */
+  readonly items: Array<number> = []
+
+  readonly #recorder: Recorder
+  readonly #layout: Layout
+  readonly #marks: Array<number> = []
+  /** Per read of a field: the proof that listed it, negated if a search had examined it. */
+  #listedIn: Int32Array<ArrayBuffer>
+  /** Per read of a field: the proof whose log has it. */
+  #loggedIn: Int32Array<ArrayBuffer>
+  /** Per search and side: the fields of its members. */
+  readonly #members = new Map<number, ReadonlyArray<number>>()
+  #proof = 0
+
+  constructor(recorder: Recorder, layout: Layout) {
+    this.#recorder = recorder
+    this.#layout = layout
+    this.#listedIn = layout.memory.words(64)
+    this.#loggedIn = layout.memory.words(64)
+  }
+
+  /** Starts another proof. */
+  clear(): void {
+    if (++this.#proof === 2 ** 30) {
+      this.#listedIn.fill(0)
+      this.#loggedIn.fill(0)
+      this.#proof = 1
+    }
+    this.items.length = this.#marks.length = 0
+    if (this.#members.size > 0) this.#members.clear()
+  }
+
+  /** The number in a field. */
+  read(side: Side, field: number): number {
+    const read = 2 * field + side
+    if (read >= this.#listedIn.length) this.#listedIn = this.#layout.memory.grown(this.#listedIn, read + 1)
+    if (Math.abs(this.#listedIn[read] as number) !== this.#proof) {
+      const isNew = !isCovered(this.#recorder, this.#layout, this.#marks, read)
+      this.#listedIn[read] = isNew ? this.#proof : -this.#proof
+      if (isNew) this.items.push(read)
+    }
+    return this.#recorder.loaded(side, field)
+  }
+
+  /** Whether a field that was read is an item of its own. */
+  lists(side: Side, field: number): boolean {
+    return this.#listedIn[2 * field + side] === this.#proof
+  }
+
+  /** The fields of the members that a search finds. */
+  members(side: Side, search: number): ReadonlyArray<number> {
+    const mark = markOf(side, search)
+    const known = this.#members.get(mark)
+    if (known !== undefined) return known
+    const recorder = this.#recorder
+    const members = (recorder.searches[search] as Search).fields.filter((field) => recorder.loaded(side, field) !== 0)
+    this.#members.set(mark, members)
+    this.#marks.push(mark)
+    this.items.push(mark)
+    return members
+  }
+
+  /** Replaces the recorder's log with these reads. */
+  log(): void {
+    const recorder = this.#recorder
+    const { log } = recorder
+    const loggedIn = this.#loggedIn = this.#layout.memory.grown(this.#loggedIn, 2 * this.#layout.fieldCount)
+    const add = (side: Side, field: number): void => {
+      if (loggedIn[2 * field + side] === this.#proof) return
+      loggedIn[2 * field + side] = this.#proof
+      log.push(2 * field + side, recorder.loaded(side, field))
+    }
+    log.length = 0
+    for (const read of this.items) {
+      if (read >= 0) add(sideOf(read), read >> 1)
+      else {
+        for (const field of (recorder.searches[searchOf(read)] as Search).fields) add(sideOf(read), field)
+        log.push(read, 0)
+      }
+    }
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * The memo of the equivariance proof: a trie of the runs of each function, proved or not.
+ *
+ * A decision tree holds only proved answers, under everything that their proofs read. This trie holds each run under
+ * its own reads, so a function is called once per distinct run, as in a search without symmetry reduction. An edge is
+ * the number in a field. The result of a search is a chain of edges, one per member, so that the trie does not depend on
+ * which elements have been discovered.
+ *
+ * @module
+ */
+import { Children } from "../../../src/model/children.ts"
+import type { Memory } from "../memory.ts"
+import { MEMOISED_RUNS } from "../thresholds.ts"
+
+/** The node of all runs that the memo has no room for. It stays {@link UNKNOWN}. */
+export const UNRECORDED = 0
+
+/** No run has gone beyond this node. */
+export const UNKNOWN = 0
+/** The function reads here. The datum is the read, in the recorder's format. */
+export const READS = 1
+/** The function returns here. The datum is its answer, as in the next two kinds. */
+export const RETURNS = 2
+/** The answer is equivariant in every state that leads here. */
+export const PROVED = 3
+/** The proof of the answer depends on more than the reads that lead here. */
+export const DEPENDENT = 4
+
+/** The words of a node: its kind and datum, the edge that leads to it, its first child, and its next sibling. */
+const [KIND, DATUM, EDGE, CHILD, SIBLING, NODE] = [0, 1, 2, 3, 4, 5]
+/** A node lists this many children, which were mostly allocated together and so share cache lines. Others are hashed. */
+const LISTED = 8
+/** The share of the memory limit that the nodes may take. */
+const SHARE = 1 / 16
+
+/** The tries of all questions of one model. */
+export class RunMemo {
+  readonly #memory: Memory
+  readonly #children: Children
+  #nodes: Int32Array<ArrayBuffer>
+  #count = 1
+  /** Never reset: a run that was left out once must not gain a node, which would lack its {@link DEPENDENT} mark. */
+  #isFull = false
+
+  constructor(memory: Memory) {
+    this.#memory = memory
+    this.#children = new Children(memory)
+    this.#nodes = memory.words(256)
+  }
+
+  /** A new node without a parent. */
+  add(): number {
+    this.#isFull ||= this.#count > MEMOISED_RUNS || 4 * NODE * this.#count > SHARE * this.#memory.limit
+    if (this.#isFull) return UNRECORDED
+    this.#nodes = this.#memory.grown(this.#nodes, NODE * (this.#count + 1))
+    return this.#count++
+  }
+
+  /** The child of a node, which is added if it is missing. */
+  next(node: number, edge: number): number {
+    if (node === UNRECORDED) return UNRECORDED
+    const nodes = this.#nodes
+    let link = NODE * node + CHILD
+    let listed = 0
+    for (let child; (child = nodes[link] as number) !== 0; link = NODE * child + SIBLING, listed++) {
+      if (nodes[NODE * child + EDGE] === edge) return child
+    }
+    const known = listed < LISTED ? 0 : this.#children.get(node, edge)
+    if (known !== 0) return known
+    const child = this.add()
+    if (child === UNRECORDED) return child
+    this.#nodes[NODE * child + EDGE] = edge
+    if (listed < LISTED) this.#nodes[link] = child
+    else this.#children.set(node, edge, child)
+    return child
+  }
+
+  kind(node: number): number {
+    return this.#nodes[NODE * node + KIND] as number
+  }
+
+  datum(node: number): number {
+    return this.#nodes[NODE * node + DATUM] as number
+  }
+
+  set(node: number, kind: number, datum: number): void {
+    if (node === UNRECORDED) return
+    this.#nodes[NODE * node + KIND] = kind
+    this.#nodes[NODE * node + DATUM] = datum
+  }
+
+  /** Marks the end of a run, unless it has a mark. */
+  mark(node: number, kind: typeof PROVED | typeof DEPENDENT): void {
+    if (this.kind(node) === RETURNS) this.#nodes[NODE * node + KIND] = kind
+  }
+}
