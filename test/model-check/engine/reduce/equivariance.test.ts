@@ -1,0 +1,205 @@
+import { Schema } from "effect"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import {
+  bag,
+  defer,
+  list,
+  machine,
+  type Model,
+  named,
+  names,
+  NotSymmetric,
+  record,
+  set,
+  symmetric,
+  system,
+  unordered,
+  variables,
+} from "../../../../src/index.ts"
+import { jobQueue } from "../../../bench/symmetric-models.ts"
+import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from "../../../naive-twin.ts"
+import { all, inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
+
+const explored = (model: Model<any>, options: SearchOptions = {}) => {
+  const search = new ExplicitSearch(model, options)
+  while (!search.run(60_000));
+  return search.report()
+}
+
+type Names = ReadonlyArray<string>
+
+/** Independent parts of a state: how each changes, and what a function may observe of it and one name. */
+const PARTS = {
+  line: {
+    step: (s: State, p: string) => s.line.length < 2 && !s.line.includes(p) && { line: [...s.line, p] },
+    probes: [(s, p) => s.line.includes(p), (s, p) => s.line[1] === p, (s) => s.line.length, (s) => s.line.join()],
+  },
+  queue: {
+    step: (s: State, p: string) => s.queue.length < 2 && { queue: [...s.queue, p] },
+    probes: [(s, p) => s.queue[0] === p, (s) => s.queue[0] === s.queue[1], (s) => s.queue[1]],
+  },
+  seen: {
+    step: (_: State, p: string) => ({ seen: { add: [p] } }),
+    probes: [(s, p) => s.seen.has(p), (s) => s.seen.size, (s) => [...s.seen][1], (s) => [...s.seen].join()],
+  },
+  mail: {
+    step: (s: State, to: string) => s.mail.size < 2 && { mail: { add: [{ to }] } },
+    probes: [(s, to) => s.mail.some({ to }), (s, to) => s.mail.where({ to }).length, (s) => [...s.mail][1]?.to],
+  },
+  up: {
+    step: (_: State, p: string) => ({ up: { [p]: true } }),
+    probes: [
+      (s, p) => s.up[p],
+      (s, _, P) => P.some((p) => s.up[p]),
+      (s, p, P) => P.some((q) => q !== p && s.up[q] && s.seen.has(q)),
+      (s, _, P) => P.findLast((p) => s.up[p]),
+    ],
+  },
+} satisfies {
+  readonly [part: string]: {
+    readonly step: unknown
+    readonly probes: ReadonlyArray<(s: State, p: string, P: Names) => unknown>
+  }
+}
+
+const description = fc.record({
+  size: fc.constantFrom(3, 4, 4, 5),
+  parts: fc.shuffledSubarray(Object.keys(PARTS) as Array<keyof typeof PARTS>, { minLength: 1, maxLength: 2 }),
+  /** Each is about the argument of the action, or else about a fixed name. */
+  probes: fc.array(fc.record({ part: fc.nat(1), probe: fc.nat(11), about: fc.option(fc.nat(4), { freq: 2 }) }), {
+    minLength: 1,
+    maxLength: 4,
+  }),
+  target: fc.nat(),
+  hasArgument: fc.boolean(),
+})
+
+it("rejects an action if and only if it is asymmetric in some reachable state, however few those are", () => {
+  const seen = { rejected: 0, accepted: 0 }
+  fc.assert(
+    fc.property(description, ({ hasArgument, parts, probes, size, target }) => {
+      const P: Names = symmetric(names("p", parts.length > 1 ? Math.min(size, 4) : size))
+      const { action, model } = variables({
+        line: Schema.Array(Schema.String),
+        queue: list(P, 2),
+        seen: set(P),
+        mail: bag(Schema.Struct({ to: Schema.String })),
+        up: record(P, [false, true]),
+      })
+      const base: Model<any> = model({
+        name: "needle",
+        initial: { line: [], queue: [], seen: [], mail: [], up: () => false },
+        actions: Object.fromEntries(
+          parts.map((part) => [part, action({ p: P }, (s, { p }) => PARTS[part].step(s, p) as {})]),
+        ),
+      })
+      const states = new Map(naiveInitial(base).map((state) => [text(state), state]))
+      for (const state of states.values()) {
+        for (const { state: after } of naiveSteps(base, state)) states.set(text(after), after)
+      }
+      const wanted = [...states.values()][target % states.size] as State
+      const matches = (s: State, p = P[0] as string) =>
+        probes.every(({ about, part, probe }) => {
+          const some = PARTS[parts[part % parts.length] as keyof typeof PARTS].probes
+          const observe = some[probe % some.length] as (s: State, p: string, P: Names) => unknown
+          const fixed = about === null ? undefined : P[about % P.length]
+          return observe(s, fixed ?? p, P) === observe(wanted, fixed ?? P[0] as string, P)
+        })
+      const isSymmetric = P.slice(1).every((other) => {
+        const swap = (name: string) => name === other ? P[0] as string : name === P[0] ? other : name
+        return states.values().every((s) => {
+          const image = naiveState(base, JSON.parse(JSON.stringify(plain(s)).replaceAll(/p\d/g, swap)))
+          return hasArgument ? P.every((p) => matches(s, p) === matches(image, swap(p))) : matches(s) === matches(image)
+        })
+      })
+      const needle = hasArgument
+        ? action({ p: P }, (s, { p }) => matches(s, p) && {})
+        : action((s) => matches(s) && {})
+      let isRejected = false
+      try {
+        explored({ ...base, actions: { ...base.actions, needle } })
+      } catch (error) {
+        if (!(error instanceof NotSymmetric)) throw error
+        isRejected = true
+      }
+      expect(isRejected).toBe(!isSymmetric)
+      seen[isRejected ? "rejected" : "accepted"]++
+    }),
+    { numRuns: models(30), ...replay },
+  )
+  expect(Math.min(seen.accepted, seen.rejected)).toBeGreaterThan(inFull(4))
+}, 7_200_000)
+
+describe.each(["array", "list"] as const)("a queue of symmetric jobs, as one %s", (kind) => {
+  slow("needs no more calls than a search without the reduction, apart from the purity checks", () => {
+    const model = jobQueue({ workers: 2, jobs: 4, kind })
+    const [reduced, whole] = [explored(model), explored(model, { symmetry: false })]
+    expect([reduced.distinct, whole.distinct]).toEqual([12, 253])
+    expect(reduced.userCalls).toBeLessThan(1.1 * whole.userCalls + 40)
+  })
+
+  if (all) {
+    it("holds with 7 jobs and 4 workers", () => {
+      expect(explored(jobQueue({ workers: 4, jobs: 7, kind }))).toMatchObject({ verdict: "holds", distinct: 30 })
+    }, 600_000)
+  }
+})
+
+slow("tries each subset of a set once, not each order of its members", () => {
+  const P = symmetric(names("v", 9))
+  const { action, always, model } = variables({ counted: set(P) })
+  const votes = model({
+    name: "votes",
+    initial: { counted: [] },
+    actions: { count: action({ v: P }, (_, { v }) => ({ counted: { add: [v] } })) },
+    properties: { bounded: always((s) => s.counted.size <= 9) },
+  })
+  const { distinct, userCalls } = explored(votes)
+  expect(distinct).toBe(10)
+  expect(userCalls).toBeLessThan(2 ** 9 + 100)
+})
+
+describe("the tick of a system", () => {
+  const { input, next, process, send, setTimer } = machine({
+    messages: Schema.TaggedStruct("Hello", {}),
+    timers: ["wait"],
+  })
+  /** Without `deliver`, only the tick calls the handler. */
+  const ticking = (deferring: Names): Model<any> => {
+    const one = (self: string) =>
+      process({
+        initial: {},
+        inputs: { go: input({}, (state) => next(state, send(self, { _tag: "Hello" }), setTimer("wait", 3))) },
+        receive: { Hello: (state) => deferring.includes(self) ? defer : next(state) },
+        timers: { wait: (state) => next(state) },
+      })
+    const whole: Model<any> = system({
+      name: "ticking",
+      processes: ["p1", "p2"].map((name) => named(name, one(name))),
+      network: unordered({ delay: { min: 0, max: 1 } }),
+      clock: {},
+      alike: [["p1", "p2"]],
+    }).model({}, (s) => s.network.size < 2)
+    const { deliver: _, ...actions } = whole.actions
+    return { ...whole, actions }
+  }
+
+  it("is rejected if a handler makes it asymmetric", () => {
+    expect(explored(ticking(["p1", "p2"]), { symmetry: true }).symmetric).toEqual([["p1", "p2"]])
+    expect(() => explored(ticking(["p2"]), { symmetry: true })).toThrow("action tick is not symmetric in p1, p2")
+  })
+
+  it("is proved in full once it is wrapped", () => {
+    const model = ticking([])
+    const { tick } = model.actions
+    const run = (s: State, args: {}) => !s.timers.some({ process: "p2" }) && tick?.run(s, args)
+    expect(() =>
+      explored({ ...model, actions: { ...model.actions, tick: { parameters: {}, run } } }, { symmetry: true })
+    )
+      .toThrow("action tick is not symmetric")
+  })
+})
