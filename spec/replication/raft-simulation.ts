@@ -109,9 +109,11 @@ export const simulatingRaft = (model: Model<any>): Model<any> =>
         run: (s: any, args: any) => {
           const update: any = action.run(s, args)
           const [[server, after] = []] = Object.entries<Server>(update?.state ?? {})
+          // A disabled action must not read the ghost, or it would be called again for each of the ghost's values.
+          if (server === undefined || after === undefined) return update
           const [first] = Object.keys(s.simulated)
           const known: Simulated = s.simulated[first!]
-          if (server === undefined || after === undefined || !Object.hasOwn(known.terms, server)) return update
+          if (!Object.hasOwn(known.terms, server)) return update
           const next = simulate(known, s.state, server, after)
           return next === known ? update : { ...update, simulated: { [first!]: next } }
         },

@@ -16,6 +16,7 @@ import { Schema } from "effect"
 import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { show } from "../model/show.ts"
+import { isView } from "../model/view.ts"
 import { type Budget, budget } from "./budget.ts"
 import type { Tagged } from "./process.ts"
 import { type Ticks, ticks } from "./ticks.ts"
@@ -266,12 +267,25 @@ export interface Traffic {
   readonly broken?: Iterable<unknown>
 }
 
-const isEmpty = (all: Iterable<unknown> = []): boolean => all[Symbol.iterator]().next().done === true
+/** Iterating over a set or a bag of a state reads all its members, while `some` stops at the first. */
+const isEmpty = (all: Iterable<unknown> = []): boolean =>
+  isView(all) ? !(all as Iterable<unknown> & Searchable).some({}) : all[Symbol.iterator]().next().done === true
+
+interface Searchable {
+  readonly some: (pattern: object) => boolean
+}
+
+/** `Object.values` would read every channel first. */
+const areEmpty = (channels: Traffic["channels"] = {}): boolean =>
+  Object.keys(channels).every((name) => channels[name]!.length === 0)
 
 /**
  * Tests whether the network is quiescent: no message is in flight, and every broken connection has been noticed. It
  * works with every kind of network. In an `unordered` network with unbounded duplication, a sent message stays in
  * flight forever.
+ *
+ * It reads the state only up to the first message that it finds. So in a guard it is much faster than
+ * `s.network.size === 0`, which the checker must evaluate for every combination of messages.
  *
  * @param state - the state of a system, in a property or a trace.
  *
@@ -294,7 +308,7 @@ const isEmpty = (all: Iterable<unknown> = []): boolean => all[Symbol.iterator]()
  */
 export const isQuiet = (state: Traffic): boolean =>
   (!("network" in state) || isEmpty(state.network)) &&
-  (!("channels" in state) || Object.values(state.channels ?? {}).every((messages) => messages.length === 0)) &&
+  (!("channels" in state) || areEmpty(state.channels)) &&
   (!("broken" in state) || isEmpty(state.broken))
 
 /**

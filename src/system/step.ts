@@ -20,7 +20,7 @@ import { groupCounter } from "./fault-group.ts"
 import { type PlannedFault, type Status, STATUS_AFTER } from "./fault.ts"
 import type { OwnGhost } from "./ghost.ts"
 import { posted, queued, type Travelling, unqueued } from "./in-flight.ts"
-import { channelName, type Envelope } from "./network.ts"
+import { type Channel, channelName, type Envelope } from "./network.ts"
 import {
   type AnyProcess,
   awaitedBy,
@@ -43,6 +43,7 @@ export class SystemSteps {
   readonly #blueprint: Blueprint
   readonly #mayBeDown: ReadonlySet<string>
   readonly #isConnected: boolean
+  readonly #channels: ReadonlyArray<Channel>
   /** Those of whose writes a crash may lose some. */
   readonly #mayLoseWrites: ReadonlySet<string>
   readonly #mayStop: ReadonlySet<string>
@@ -54,6 +55,7 @@ export class SystemSteps {
     this.#mayBeDown = new Set(blueprint.faults.flatMap(({ kind, of }) => kind === "pause" ? [] : of))
     this.arrivals = blueprint.remembersArrivals ? new Arrivals(this, blueprint.remembersIgnored) : undefined
     this.#isConnected = blueprint.definition.network.order === "connections"
+    this.#channels = channelsOf(blueprint.names)
     this.#mayLoseWrites = new Set(
       blueprint.faults.flatMap(({ kind, of }) => kind === "crashRecovery" ? of : [])
         .filter((name) => writesUnforced(blueprint.processes.get(name) as AnyProcess)),
@@ -112,10 +114,19 @@ export class SystemSteps {
   next(s: AnyState): ReadonlyArray<Travelling> {
     const { network } = this.#blueprint.definition
     if (this.arrivals !== undefined) return [...s[YET_TO_ARRIVE]]
-    return network.order === "unordered" ? [...s.network] : channelsOf(this.#blueprint.names).flatMap((channel) => {
-      const [first] = s.channels[channelName(channel)]
-      return first === undefined ? [] : [unqueued(network, channel, first)]
-    })
+    return network.order === "unordered"
+      ? [...s.network]
+      : this.#channels.flatMap((channel) => this.#nextIn(s, channel))
+  }
+
+  /** The same, from one process to another. */
+  #nextIn(s: AnyState, channel: Channel): ReadonlyArray<Travelling> {
+    const { network } = this.#blueprint.definition
+    if (network.order === "unordered") {
+      return (this.arrivals === undefined ? s.network : s[YET_TO_ARRIVE]).where({ from: channel.from, to: channel.to })
+    }
+    const [first] = s.channels[channelName(channel)]
+    return first === undefined ? [] : [unqueued(network, channel, first)]
   }
 
   /** Whether a partition or a cut link blocks messages from one process to another. */
@@ -137,13 +148,18 @@ export class SystemSteps {
    */
   fires(s: AnyState, timer: Timer): Update | false {
     const suspected = this.#suspects(s, timer)
-    const isEarly = this.#blueprint.isPatient && this.canDeliver(s)
+    const isEarly = suspected !== false && this.#blueprint.isPatient && this.canDeliver(s)
     return suspected && isEarly ? { ...suspected, [FAULT]: true } : suspected
   }
 
-  /** Whether some message can be delivered now. */
+  /**
+   * Whether some message can be delivered now. Timers wait for this in every state, so it reads the network channel by
+   * channel and stops at the first such message: one memoised answer then covers all contents of the later channels.
+   */
   canDeliver(s: AnyState): boolean {
-    return this.next(s).some((envelope) => this.arrival(s, envelope) !== undefined)
+    return this.#channels.some((channel) =>
+      this.#nextIn(s, channel).some((envelope) => this.arrival(s, envelope) !== undefined)
+    )
   }
 
   /** The process that a timer waits for, if the failure detector watches that process. */
