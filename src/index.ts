@@ -35,6 +35,7 @@ export * from "./model/trace.ts"
 export * from "./model/variable.ts"
 export { backOff } from "./system/back-off.ts"
 export { type Named, named, type Processes, type SystemDefinition } from "./system/blueprint.ts"
+export type { LinkBudget } from "./system/breakable.ts"
 export { type Budget, budget } from "./system/budget.ts"
 export * from "./system/clock.ts"
 export {

@@ -28,6 +28,8 @@ export interface LoggedClocks {
   readonly delay: Bounds | undefined
   /** Whether an unlogged partition, or an unlogged pause of the receiver, can delay a message further. */
   readonly mayHoldUp: boolean
+  /** Whether messages from one process to another are never delayed further, although others may be. */
+  readonly isTimely?: (from: string, to: string) => boolean
   /** The variable that holds each process's clock reading. */
   readonly variable: string
   /** The process that takes a step, if these arguments determine it. */

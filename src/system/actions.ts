@@ -18,6 +18,7 @@ import type { Language } from "../model/language.ts"
 import { merged, type Update } from "../model/update.ts"
 import { keepsArrived } from "./arrival.ts"
 import type { Blueprint } from "./blueprint.ts"
+import { mayBreak } from "./breakable.ts"
 import type { Timer } from "./clock.ts"
 import { disconnected } from "./connection.ts"
 import type { Fault } from "./fault.ts"
@@ -344,9 +345,9 @@ export class SystemActions {
   }
 
   #linkActions({ action }: Language<any>): Actions<any> {
-    if (this.#blueprint.definition.network.links === 0) return {}
-    // Nothing stops a message to oneself.
-    const link = channelsOf(this.#blueprint.names).filter(({ from, to }) => from !== to)
+    const { definition: { network }, names } = this.#blueprint
+    if (network.links === 0) return {}
+    const link = channelsOf(names).filter(({ from, to }) => mayBreak(network, "links", from, to))
     distinctNames({ named: "links", remedy: "rename the processes" }, link.map(channelName))
     return {
       cutLink: action({ link }, (s: AnyState, { link }) => {
@@ -365,6 +366,7 @@ export class SystemActions {
     const { names, processes, definition: { network } } = this.#blueprint
     if (network.order !== "connections") return {}
     const pairs = names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other] as const))
+      .filter(([one, other]) => mayBreak(network, "disconnects", one, other))
     const hearing = names.filter((name) => processes.get(name)?.closed !== undefined)
     const closed = (s: AnyState, { end }: any, crash?: CrashInStep): Update | false => {
       const { from: name, to: peer } = end as Channel

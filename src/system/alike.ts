@@ -9,16 +9,17 @@ import type { NameEncoding } from "../model/name-encoding.ts"
 import { groupBy } from "../model/runtime-support.ts"
 import { distinctTexts } from "../model/symmetric.ts"
 import type { Blueprint } from "./blueprint.ts"
+import { breakAlike } from "./breakable.ts"
 import { groupBudgets } from "./fault-group.ts"
 
 /**
  * The symmetric sets that a definition declares under `alike`, split so that the same faults apply to all members of a
- * set.
+ * set, and to their links.
  *
  * @throws {@link InvalidDefinition} unless they are arrays of distinct process names.
  */
 export const alikeIn = (
-  { definition: { alike = [], name }, faults, names }: Blueprint,
+  { definition: { alike = [], name, network }, faults, names }: Blueprint,
 ): ReadonlyArray<ReadonlyArray<string>> => {
   const listed = alike.flatMap((list) => distinctTexts(`the symmetric processes (alike) of the system ${name}`, list))
   const twice = listed.find((process, index) => listed.indexOf(process) !== index)
@@ -31,7 +32,10 @@ export const alikeIn = (
   }
   const hit = (process: string) =>
     encode(faults.map(({ groups, of }) => [of, ...groups.map((group) => group.of)].map((all) => all.includes(process))))
-  return alike.flatMap((list) => [...groupBy(list, hit).values()]).filter(({ length }) => length > 1)
+  const byLinks = (list: ReadonlyArray<string>) =>
+    groupBy(list, (process) => list.find((first) => breakAlike(network, names, first, process)))
+  return alike.flatMap((list) => [...groupBy(list, hit).values()]).flatMap((list) => [...byLinks(list).values()])
+    .filter(({ length }) => length > 1)
 }
 
 /**

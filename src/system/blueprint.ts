@@ -10,6 +10,7 @@ import { enumerate } from "../model/domain.ts"
 import { DuplicateProcess, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
 import type { Obligation } from "../model/model.ts"
 import { placeOf } from "../model/user-code.ts"
+import { mayBreak, refuseUnknownEnds } from "./breakable.ts"
 import type { Budget } from "./budget.ts"
 import { type Clock, clock as clockOf, type PlannedClock } from "./clock.ts"
 import { checkState, refuseTime } from "./conformance.ts"
@@ -176,7 +177,9 @@ const firstEvents = (
   const left = process.closed === undefined || network.order !== "connections" ?
     [] :
     names.filter((other) =>
-      other !== name && (network.disconnects !== 0 || mayGo(other, ["crashStop", "crashRecovery", "replacement"]))
+      other !== name &&
+      ((network.disconnects !== 0 && mayBreak(network, "disconnects", name, other)) ||
+        mayGo(other, ["crashStop", "crashRecovery", "replacement"]))
     )
   return [
     ...inputs,
@@ -229,6 +232,7 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
   const names = definition.processes.map(({ name }) => name)
   const twice = names.find((name, index) => names.indexOf(name) !== index)
   if (twice !== undefined) throw new DuplicateProcess({ process: twice })
+  refuseUnknownEnds(definition.network, names)
   const faults = planned(definition.faults ?? {}, names)
   const clock = definition.clock && clockOf(definition.clock)
   const processes = new Map(definition.processes.map(({ name, process }) => [name, process]))

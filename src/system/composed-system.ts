@@ -15,6 +15,7 @@ import type { Recording } from "../history/history.ts"
 import { encode } from "../model/encoding.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { named, type Processes, type SystemDefinition } from "./blueprint.ts"
+import { type LinkFault, mayBreak } from "./breakable.ts"
 import type { Budget } from "./budget.ts"
 import type { Clock } from "./clock.ts"
 import type { Detector, DetectorKind } from "./detector.ts"
@@ -27,11 +28,26 @@ import { type System, system } from "./system.ts"
 
 const isWithin = (budget: Budget, of: Budget): boolean => of === "unbounded" || (budget !== "unbounded" && budget <= of)
 
+/** The links between the processes of a subsystem, by their inner names, that a fault of the whole may hit. */
+const exposedLinks = (
+  { outerNames }: Subsystem,
+  whole: AnyNetwork,
+  fault: LinkFault,
+): ReadonlyArray<readonly [from: string, to: string]> =>
+  whole[fault] === 0 ?
+    [] :
+    [...outerNames].flatMap(([from, outerFrom]) =>
+      [...outerNames].flatMap(([to, outerTo]) =>
+        mayBreak(whole, fault, outerFrom, outerTo) ? [[from, to] as const] : []
+      )
+    )
+
 /** Refuses a network, or a clock, that promises less than a subsystem was made for. */
 const refuseWeaker = (
-  { definition: { clock, network }, name }: Subsystem,
+  subsystem: Subsystem,
   whole: { readonly network: AnyNetwork; readonly clock?: Clock | undefined },
 ): void => {
+  const { definition: { clock, network }, name } = subsystem
   const refuse = (what: string) =>
     new InvalidDefinition({ reason: `the subsystem ${name} ${what}; use the same in both` })
   const isOrdered = whole.network.order === network.order ||
@@ -43,6 +59,15 @@ const refuseWeaker = (
     )
   }
   for (const fault of ["loss", "duplication", "partitions", "links", "disconnects"] as const) {
+    if (fault === "links" || fault === "disconnects") {
+      const exposed = exposedLinks(subsystem, whole.network, fault)
+      // A fault that is restricted to other processes does not concern the subsystem.
+      if (exposed.length === 0 && whole.network.breakable?.[fault] !== undefined) continue
+      const unexpected = exposed.find(([from, to]) => !mayBreak(network, fault, from, to))
+      if (unexpected !== undefined) {
+        throw refuse(`assumes no ${fault} between ${unexpected.join(" and ")}, but the composed system allows them`)
+      }
+    }
     if (isWithin(whole.network[fault], network[fault])) continue
     throw refuse(
       `assumes a network with ${fault}: ${network[fault]}, but the composed system's has ${whole.network[fault]}`,

@@ -14,6 +14,7 @@ import { InvalidDefinition } from "../model/errors.ts"
 import type { Language } from "../model/language.ts"
 import type { LoggedClocks } from "../model/logged-clocks.ts"
 import type { Blueprint } from "./blueprint.ts"
+import { mayBreak } from "./breakable.ts"
 import type { PlannedClock, Timer } from "./clock.ts"
 import type { PlannedFault } from "./fault.ts"
 import { SystemSteps } from "./step.ts"
@@ -90,6 +91,9 @@ export const logged = (
     skew,
     delay: network.delay,
     mayHoldUp: network.partitions !== 0 || network.links !== 0 || pausing.length > 0,
+    ...(network.partitions === 0 && network.breakable?.links !== undefined && {
+      isTimely: (from: string, to: string) => !pausing.includes(to) && !mayBreak(network, "links", from, to),
+    }),
     variable: "offset",
     processOf: processOf(names),
     missed: ({ offset, status, timers }, process) => {

@@ -17,6 +17,7 @@ import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { show } from "../model/show.ts"
 import { isView } from "../model/view.ts"
+import { type Breakable, type LinkBudget, linkBudget } from "./breakable.ts"
 import { type Budget, budget } from "./budget.ts"
 import type { Tagged } from "./process.ts"
 import { type Ticks, ticks } from "./ticks.ts"
@@ -29,8 +30,11 @@ import { type Ticks, ticks } from "./ticks.ts"
 export interface ConnectivityFaults {
   /** How often the network may split in two. It may heal at any time, and messages across the partition wait. */
   readonly partitions?: Budget
-  /** How often a one-way link between two processes may be cut. It may heal at any time, and messages on it wait. */
-  readonly links?: Budget
+  /**
+   * How often a one-way link between two processes may be cut, and optionally which links. It may heal at any time, and
+   * messages on it wait.
+   */
+  readonly links?: Budget | LinkBudget
 }
 
 /**
@@ -51,8 +55,8 @@ export interface NetworkFaults extends ConnectivityFaults {
  * @category Networks
  */
 export interface ConnectionFaults extends ConnectivityFaults {
-  /** How often a connection may break while both ends are up. */
-  readonly disconnects?: Budget
+  /** How often a connection may break while both ends are up, and optionally which connections. */
+  readonly disconnects?: Budget | LinkBudget
 }
 
 /**
@@ -88,6 +92,10 @@ export interface Network<O extends Order = Order, D extends Ticks | undefined = 
   extends Required<NetworkFaults & ConnectionFaults>
 {
   readonly order: O
+  readonly links: Budget
+  readonly disconnects: Budget
+  /** The pairs of processes to which `links` and `disconnects` are restricted, if they are. */
+  readonly breakable?: Breakable
   readonly ignored: IgnoredMessages
   readonly delay: D
 }
@@ -120,14 +128,17 @@ const network = <O extends Order, D extends Ticks | undefined>(
         "with unbounded duplication a message stays in flight forever, so it cannot have a delay; bound the duplication, or omit the delay",
     })
   }
+  const [cuts, breaks] = [linkBudget("links", links), linkBudget("disconnects", disconnects)]
+  const breakable = { ...cuts.breakable, ...breaks.breakable }
   return {
     order,
     delay: (delay && ticks("the delay of messages", delay, { min: 0, max: 1 })) as D,
     loss: budget("loss", loss),
     duplication: budget("duplication", duplication),
-    disconnects: budget("disconnects", disconnects),
+    disconnects: breaks.total,
     partitions: budget("partitions", partitions),
-    links: budget("links", links),
+    links: cuts.total,
+    ...(Object.keys(breakable).length > 0 && { breakable }),
     ignored,
   }
 }
@@ -198,6 +209,9 @@ export const fifo = <const D extends Ticks | undefined = undefined>(
  * import { connections } from "touchstone"
  *
  * connections({ disconnects: 1 }).order // => "connections"
+ *
+ * // Only the connections between a client and the database may break.
+ * connections({ disconnects: { total: 2, of: [[["c1", "c2"], "db"]] } }).disconnects // => 2
  * ```
  *
  * @category Networks

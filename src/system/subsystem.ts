@@ -47,6 +47,8 @@ export interface Subsystem<N extends string = string, L extends Processes = Proc
   readonly roles: { readonly [process in keyof P & string]: ProcessOf<L, process> }
   /** The original definition. */
   readonly definition: SystemDefinition<L>
+  /** The name of each of its processes in the composed system, by inner name. */
+  readonly outerNames: ReadonlyMap<string, string>
   /** Its faults. These, the detector and the ghosts use the outer process names. */
   readonly faults: ReadonlyArray<PlannedFault>
   readonly detector: Required<Detector> | undefined
@@ -126,6 +128,7 @@ export const subsystem = <const N extends string, const L extends Processes, con
       P
     >["roles"],
     definition,
+    outerNames: outside,
     faults: faults.map((fault) => ({
       ...fault,
       of: all(fault.of),

@@ -6,7 +6,7 @@ import { implies, names, record, set, type State, variables } from "../../src/in
 
 const ps = names("p", 2)
 const declared = { up: record(ps, Schema.Boolean), term: record(ps, Schema.Int), seen: set(ps), n: Schema.Int }
-const { always, deadlockFree, eventually, leadsTo, step } = variables(declared)
+const { always, deadlockFree, eventually, leadsTo, leadsToAlways, step } = variables(declared)
 const isUp = (s: State<typeof declared>, p: "p1" | "p2"): boolean => s.up[p]
 
 it("translates predicates into TLA+ notation", () => {
@@ -17,6 +17,7 @@ it("translates predicates into TLA+ notation", () => {
     always(implies((s) => s.seen.size === 2, (s) => ps.some((p) => isUp(s, p)))),
     step({ p: ps }, (before, after, { p }) => after.term[p] >= before.term[p] && isUp(after, p)),
     leadsTo((s) => s.n === 1, (s) => s.n === 0),
+    leadsToAlways((s) => s.n === 1, (s) => s.n === 0),
     eventually((s) => s.n !== 0),
     deadlockFree((s) => s.n === 3),
     always((s) => {
@@ -31,6 +32,7 @@ it("translates predicates into TLA+ notation", () => {
     "|seen| = 2 ⇒ (∃ p ∈ ps : isUp(p))",
     "∀ p : term′[p] ≥ term[p] ∧ isUp(p)′",
     "n = 1 ↝ n = 0",
+    "n = 1 ↝ □ (n = 0)",
     "◇ (n ≠ 0)",
     "¬ENABLED Next ⇒ n = 3",
     "n = 0 ∨ term.p1 < 2 · (term.p2 + 1)",

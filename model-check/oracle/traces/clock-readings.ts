@@ -59,6 +59,8 @@ type Starts = { readonly [process: string]: number }
 interface Known {
   /** Its place in its log. */
   readonly event: number
+  /** The process whose event it is, if the event tells. */
+  readonly process: string | undefined
   readonly time: number
   starts: Starts
 }
@@ -117,7 +119,7 @@ export class ClockReadings {
     const { action, parameters = {}, receives = [], sends = [], waited = false } = event
     const process = typeof action === "string" ? this.#clocks.processOf(action, parameters) : undefined
     const senders = receives.flatMap((message) => this.#sent.get(message) ?? [])
-    const known = this.#follows(this.#last.get(log), senders)
+    const known = this.#follows(this.#last.get(log), senders, process)
     if (process !== undefined && this.#clocks.isStart(action as string)) {
       known.starts = { ...known.starts, [process]: (this.#started.get(process)?.starts[process] ?? 0) + 1 }
       this.#started.set(process, known)
@@ -137,12 +139,13 @@ export class ClockReadings {
   }
 
   /** What is known where an event comes after the one before in its log, and after what it receives was sent. */
-  #follows(before: Known | undefined, senders: ReadonlyArray<Known>): Known {
+  #follows(before: Known | undefined, senders: ReadonlyArray<Known>, process: string | undefined): Known {
     const time = this.#times.add()
     if (before !== undefined) this.#times.isLater(before.time, time, 0)
     for (const sender of senders) this.#times.isLater(sender.time, time, this.#ticks(this.#clocks.delay?.min ?? 0, -1))
     return {
       event: before === undefined ? 0 : before.event + 1,
+      process,
       time,
       starts: senders.reduce((starts, sender) => both(starts, sender.starts), before?.starts ?? {}),
     }
@@ -156,8 +159,9 @@ export class ClockReadings {
 
   /** Whether a message comes no later than it may. Who was not there when it was sent is sent it again. */
   #isInTime(process: string, sender: Known, receiver: Known): boolean {
-    const { delay, mayHoldUp, skew } = this.#clocks
-    if (delay === undefined || mayHoldUp) return true
+    const { delay, isTimely, mayHoldUp, skew } = this.#clocks
+    if (delay === undefined) return true
+    if (mayHoldUp && (sender.process === undefined || isTimely?.(sender.process, process) !== true)) return true
     const start = this.#started.get(process) as Known
     const wasThere = sender.starts[process] === start.starts[process] ||
       (this.#isSet && skew === 0 && this.#times.least(start.time) <= this.#times.least(sender.time))

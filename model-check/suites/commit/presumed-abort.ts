@@ -112,7 +112,7 @@ const whenQuiet = (model: Model<any>): Model<any> =>
           ...timeout,
           run: (s: State<QuietVariables>, args: { readonly timer: SomeTimer }) => {
             const { process } = args.timer
-            const isQuiet = !s.network.some({}) && !Object.values(s.phase).includes("asked")
+            const isQuiet = !s.network.some({ _tag: "Envelope" }) && !Object.values(s.phase).includes("asked")
             return isQuiet && (process === "coordinator" || s.phase["coordinator"] !== "voting") && timeout.run(s, args)
           },
         },

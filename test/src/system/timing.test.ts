@@ -1,6 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
+import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { checkResult, outcomeText, plain } from "../../../model-check/index.ts"
 import { singleDecreePaxosSuite } from "../../../model-check/suites/consensus/single-decree-paxos.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
@@ -14,8 +15,10 @@ import {
   machine,
   type Model,
   named,
+  type Network,
   system,
   timersWhen,
+  type Traffic,
   unordered,
   variables,
   variant,
@@ -149,5 +152,37 @@ describe("a report lists", () => {
         "fairness: strong fairness of any (as a whole)",
         "constraint: only states within the model's constraint are explored",
       ])
+  })
+})
+
+describe("a guard that waits for the network", () => {
+  const paxos = (network: Network) =>
+    singleDecreePaxos({
+      proposals: [{ value: "v1", rounds: 2 }, { value: "v2", rounds: 1 }],
+      quorums: majority(["a1", "a2"]),
+      network,
+    }).model()
+  const explored = (model: Model<any>) => {
+    let timeouts = 0
+    const search = new ExplicitSearch(model, { onCall: ({ name }) => void (timeouts += Number(name === "timeout")) })
+    while (!search.run(1_000));
+    const { distinct, generated } = search.report()
+    return { counts: [distinct, generated], calledIn: timeouts / distinct }
+  }
+
+  it.each([unordered(), fifo()])("is called in few states, with the same result: $order", (network) => {
+    const whole = explored(
+      timersWhen(
+        paxos(network),
+        "reads all messages",
+        (s: Traffic) => [...network.order === "fifo" ? Object.values(s.channels!).flat() : s.network!].length === 0,
+      ),
+    )
+    expect(whole.calledIn).toBeGreaterThan(0.5)
+    for (const model of [timersWhen(paxos(network), "quiet", isQuiet), longTimeouts(paxos(network))]) {
+      const { calledIn, counts } = explored(model)
+      expect(counts).toEqual(whole.counts)
+      expect(calledIn).toBeLessThan(whole.calledIn / 3)
+    }
   })
 })
