@@ -58,6 +58,7 @@ export interface PropertyResult<S = PlainState> {
   readonly trace?: Trace<S>
   /**
    * For an infinite counterexample: how it satisfies each fairness assumption. Empty if no action is declared `fair`.
+   * Random walks list only the assumptions whose actions are enabled in the cycle, and none under a view.
    */
   readonly fairness?: ReadonlyArray<KeptFairness>
   /** For random walks: the choices that reproduce the trace, as in `walks(model)(replay)`. */

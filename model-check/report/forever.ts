@@ -16,13 +16,18 @@ export const loopWords = ({ loop, steps }: Trace): string | undefined => {
     : `then steps ${loop + 1} to ${last} repeat forever`
 }
 
-const NO_FAIRNESS = "no action is fair; if one must eventually be taken, wrap it in fair(…), or an input in due(…)"
+const REMEDY = "must eventually be taken, wrap it in fair(…), or an input in due(…)"
 
 /** Describes the cycle of a counterexample, and suggests `fair` if the model has no fairness assumption. */
-export const foreverWords = ({ fairness = [], trace }: PropertyResult): string | undefined => {
+export const foreverWords = ({ fairness, replay, trace }: PropertyResult): string | undefined => {
   const what = trace && loopWords(trace)
-  return what &&
-    (fairness.length === 0 ? `${what}: ${NO_FAIRNESS}` : `${what}, which satisfies the fairness assumptions:`)
+  if (what === undefined) return undefined
+  if (fairness === undefined) return `${what}, which satisfies the fairness assumptions`
+  if (fairness.length > 0) return `${what}, which satisfies the fairness assumptions:`
+  // A walk lists only the fair actions that are enabled in its cycle, so the model may have others.
+  return replay === undefined
+    ? `${what}: no action is fair; if one ${REMEDY}`
+    : `${what}: no fair action is enabled there; if another action ${REMEDY}`
 }
 
 /** More fair actions than these that are not enabled at all are counted, not named. */

@@ -6,6 +6,7 @@ import { difference, identityOf } from "../../../../model-check/engine/threads/i
 import { judgeLasso } from "../../../../model-check/engine/walk/lasso-judge.ts"
 import { Explorer } from "../../../../model-check/explorer/explorer.ts"
 import { checkResult, outcomeText, plain } from "../../../../model-check/index.ts"
+import { foreverWords } from "../../../../model-check/report/forever.ts"
 import {
   fair,
   type FairGroup,
@@ -72,6 +73,14 @@ describe("a fair group", () => {
     expect(reportOf(perProcess).assumptions).toEqual([
       { kind: "fairness", description: "weak fairness of the group worker (ifUp or ifDown), for each p" },
     ])
+  })
+
+  it("is not denied by a walk that stops where the group is disabled", () => {
+    const stopping = variant(perProcess, "stopping", ({ action }) => ({
+      actions: { ifUp: action({ p: ps }, () => false), ifDown: action({ p: ps }, () => false) },
+    }))
+    const [result] = Effect.runSync(check(stopping, { search: "walk", walks: 5 })).properties
+    expect(foreverWords(result!)).toContain("then the behaviour stutters forever: no fair action is enabled there; if")
   })
 
   it("rules out a lasso that is fair to each of its actions", () => {
