@@ -110,8 +110,8 @@ const abandonedTrees = (size: number): Model<any> => {
   })
 }
 
-/** One message in flight, which is replaced by the next; with or without an invariant that searches the set. */
-const elements = (isSearched: boolean) => (size: number): Model<any> => {
+/** One message in flight, which is replaced by the next, and an invariant of the set or of each element. */
+const elements = (invariant?: "whole" | "each") => (size: number): Model<any> => {
   const { action, always, each, model } = variables({ lap: Schema.Int, sent: set(Schema.Int) })
   return model({
     name: "elements",
@@ -122,7 +122,10 @@ const elements = (isSearched: boolean) => (size: number): Model<any> => {
           ? { sent: { remove: [m], add: [m + 1] } }
           : s.lap + 1 < STATES / size && { lap: s.lap + 1, sent: { remove: [m], add: [0] } }),
     },
-    properties: isSearched ? { one: always((s) => s.sent.size === 1) } : {},
+    properties: {
+      ...(invariant === "whole" && { one: always((s) => s.sent.size === 1) }),
+      ...(invariant === "each" && { natural: always({ m: each("sent") }, (_, { m }) => m >= 0) }),
+    },
   })
 }
 
@@ -167,6 +170,20 @@ const flags = (grows: "invariants" | "step properties" | "actions") => (size: nu
   })
 }
 
+/** Properties that are decided in different states. */
+const goals = (size: number): Model<any> => {
+  const { action, model, reachable } = variables({ bits: record(upTo(12), range(0, 1)) })
+  const bitsOf = (n: number) => Object.fromEntries(upTo(12).map((bit) => [bit, n >> bit & 1]))
+  const is = (bits: { readonly [bit: number]: number }, n: number) =>
+    upTo(12).every((bit) => bits[bit] === (n >> bit & 1))
+  return model({
+    name: "goals",
+    initial: { bits: bitsOf(0) },
+    actions: { raise: action({ bit: upTo(12) }, (s, { bit }) => s.bits[bit] === 0 && { bits: { [bit]: 1 } }) },
+    properties: Object.fromEntries(upTo(size).map((n) => [`goal${n}`, reachable((s) => is(s.bits, n))])),
+  })
+}
+
 /** The dimensions. */
 export const dimensions: ReadonlyArray<Dimension> = [
   { name: "disabled instances", size: 16_000, model: disabledInstances },
@@ -177,10 +194,12 @@ export const dimensions: ReadonlyArray<Dimension> = [
   { name: "variables", size: 200, model: ring(false) },
   { name: "variables with invariants", size: 200, model: ring(true) },
   { name: "values", size: 10_000, model: values },
-  { name: "set elements", size: 300, model: elements(false) },
-  { name: "searched set elements", size: 100, model: elements(true) },
+  { name: "set elements", size: 300, model: elements() },
+  { name: "set elements with invariants", size: 300, model: elements("each") },
+  { name: "searched set elements", size: 100, model: elements("whole") },
   { name: "initial states", size: 5_000, model: initialStates },
   { name: "depth", size: 10_000, model: depth },
   { name: "invariants", size: 500, model: flags("invariants") },
-  { name: "step properties", size: 500, model: flags("step properties") },
+  { name: "reachability properties", size: 100, model: goals },
+  { name: "step properties", size: 100, model: flags("step properties") },
 ]

@@ -401,8 +401,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "predicates: never stale",
     file: "check/predicates.ts",
-    from: "return this.#shape !== this.#questions.trees.shape\n",
-    to: "return this.#shape === -1\n",
+    from: "      if (position !== undefined) this.#changed.add(position)\n",
+    to: "",
   },
   {
     name: "questions: a kept answer is for every unit",
@@ -425,14 +425,14 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "predicates: those of which nobody knows what they read are asked nowhere",
     file: "check/predicates.ts",
-    from: "if (question.direct || trees.paths(question.tree) === 0) this.#everywhere.push(index)",
+    from: "if (question.direct || trees.paths(question.tree) === 0) this.#everywhere.add(index)",
     to: "",
   },
   { name: "steps: moves are ignored", file: "check/step-table.ts", from: "this.#moves !== layout.moves || ", to: "" },
   {
     name: "steps: the shape of trees is ignored",
     file: "check/step-table.ts",
-    from: "this.#shape !== trees.shape || ",
+    from: "this.#isReshaped || ",
     to: "",
   },
   {
@@ -456,14 +456,14 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "initial states: are not moved",
     file: "explore/initial-states.ts",
-    from: "relocate(vector, 0, moved, 0)",
-    to: "moved.set(vector.subarray(0, moved.length))",
+    from: "relocate(this.#words, index * this.#stride, moved, index * layout.stride)",
+    to: "moved.set(this.vector(index), index * layout.stride)",
   },
   {
     name: "predicates: a new binding is not indexed",
     file: "check/predicates.ts",
-    from: "question, decisive })\n      this.#shape = -1\n",
-    to: "question, decisive })\n",
+    from: "this.#watch(question, this.states.length - 1)",
+    to: "this.#indexed === 0 && this.#watch(question, this.states.length - 1)",
   },
   {
     name: "clusters: what is written for the first time is not noticed",

@@ -32,6 +32,7 @@ const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", 
 const TESTS = [
   "small-thresholds",
   "step/successors",
+  "step/instance-groups",
   "step/outcome-tables",
   "check/step-table",
   "check/checks",

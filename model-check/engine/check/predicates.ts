@@ -111,9 +111,12 @@ export class Predicates implements KnownByOutcome {
   readonly #outcomes: ReadonlyArray<Written>
   #indexed = 0
   readonly #decided = new Set<string>()
-  #shape = -1
-  #dependents: Array<Array<number>> = []
-  #everywhere: Array<number> = []
+  /** By their trees: the positions of the state predicates; -1 for the constraint and the end predicates. */
+  readonly #positions = new Map<number, number>()
+  /** The positions of those whose trees have changed shape since they were indexed. */
+  readonly #changed = new Set([-1])
+  #dependents: Array<Set<number>> = []
+  readonly #everywhere = new Set<number>()
   readonly #affected = new ByOutcome<ReadonlyArray<PredicateGroup>>()
   #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
@@ -169,6 +172,12 @@ export class Predicates implements KnownByOutcome {
           })
       }
     }
+    if (this.constraint !== undefined) this.#positions.set(this.constraint.tree, -1)
+    for (const { question } of this.ends) this.#positions.set(question.tree, -1)
+    questions.trees.onReshape((tree) => {
+      const position = this.#positions.get(tree)
+      if (position !== undefined) this.#changed.add(position)
+    })
   }
 
   /**
@@ -206,17 +215,23 @@ export class Predicates implements KnownByOutcome {
 
   /** Stops asking for a property: it is decided. */
   decided(property: string): void {
+    if (this.#decided.has(property)) return
     this.#decided.add(property)
+    for (const { question } of this.states) this.#positions.delete(question.tree)
     const isOpen = (predicate: Predicate): boolean => predicate.property !== property
     this.states = this.states.filter(isOpen)
     this.steps = this.steps.filter(isOpen)
     this.ends = this.ends.filter(isOpen)
-    this.#shape = -1
+    this.#dependents = []
+    this.#everywhere.clear()
+    this.#changed.clear()
+    this.#changed.add(-1)
+    this.states.forEach(({ question }, position) => this.#watch(question, position))
   }
 
   /** Whether what {@link affected} has said holds no longer. */
   get stale(): boolean {
-    return this.#shape !== this.#questions.trees.shape
+    return this.#changed.size > 0
   }
 
   /** The state predicates whose answer may differ after an outcome. */
@@ -303,19 +318,26 @@ export class Predicates implements KnownByOutcome {
 
   #index(): void {
     const { layout, trees } = this.#questions
-    this.#shape = trees.shape
     this.#indexed++
     layout.memory.give(this.#bytes)
     this.#bytes = 0
-    this.#dependents = []
-    this.#everywhere = []
     this.#affected.clear()
     this.#all = undefined
     this.#groups = new Map()
-    this.states.forEach(({ question }, index) => {
-      if (question.direct || trees.paths(question.tree) === 0) this.#everywhere.push(index)
-      for (const read of trees.reads(question.tree)) (this.#dependents[read >> 1] ??= []).push(index)
-    })
+    for (const index of this.#changed) {
+      if (index < 0) continue
+      const { question } = this.states[index] as Predicate
+      this.#everywhere.delete(index)
+      if (question.direct || trees.paths(question.tree) === 0) this.#everywhere.add(index)
+      for (const read of trees.reads(question.tree)) (this.#dependents[read >> 1] ??= new Set()).add(index)
+    }
+    this.#changed.clear()
+  }
+
+  /** Has a state predicate indexed now, and again whenever its tree changes shape. */
+  #watch({ tree }: Question, position: number): void {
+    this.#positions.set(tree, position)
+    this.#changed.add(position)
   }
 
   #add(name: string, property: StateProperty | StepProperty): void {
@@ -345,7 +367,7 @@ export class Predicates implements KnownByOutcome {
         isSought: about === "states" && sought === "example",
       })
       ;(this[about] as Array<Predicate>).push({ property: name, kind, sought, parameters, question, decisive })
-      this.#shape = -1
+      if (about === "states") this.#watch(question, this.states.length - 1)
     })
     this.#questions.prover?.assertClosed("property", { [name]: property })
   }

@@ -49,7 +49,9 @@ export class StepTable implements KnownByOutcome {
   /** What the tables were made for. */
   #predicates: ReadonlyArray<Predicate> = []
   #count = -1
-  #shape = -1
+  /** Their trees, and whether one of these has changed shape since. */
+  #trees = new Set<number>()
+  #isReshaped = false
   #moves = -1
   #isSettled = false
   #groups: Array<Group> = []
@@ -69,6 +71,9 @@ export class StepTable implements KnownByOutcome {
   constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">) {
     this.#outcomes = outcomes
     this.#questions = questions
+    questions.trees.onReshape((tree) => {
+      if (this.#trees.has(tree)) this.#isReshaped = true
+    })
   }
 
   /**
@@ -135,17 +140,18 @@ export class StepTable implements KnownByOutcome {
   }
 
   #isStale(predicates: ReadonlyArray<Predicate>): boolean {
-    const { layout, trees } = this.#questions
+    const { layout } = this.#questions
     // What had no place then has one now, and may be in a table.
     const isLater = !this.#isSettled && layout.isSettled
-    return isLater || this.#shape !== trees.shape || this.#moves !== layout.moves || this.#predicates !== predicates ||
+    return isLater || this.#isReshaped || this.#moves !== layout.moves || this.#predicates !== predicates ||
       this.#count !== predicates.length
   }
 
   #index(predicates: ReadonlyArray<Predicate>): void {
     const { layout, trees } = this.#questions
     this.version++
-    this.#shape = trees.shape
+    this.#trees = new Set(predicates.map(({ question }) => question.tree))
+    this.#isReshaped = false
     this.#moves = layout.moves
     this.#isSettled = layout.isSettled
     this.#predicates = predicates
@@ -160,8 +166,10 @@ export class StepTable implements KnownByOutcome {
     for (const { question: { direct, tree } } of predicates) {
       const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
       if (direct) this.#direct = true
-      else if (bitsOf(layout, fields) > STEP_BITS) this.#wide = (this.#wide ?? new Set()).union(fields)
-      else {
+      else if (bitsOf(layout, fields) > STEP_BITS) {
+        this.#wide ??= new Set()
+        for (const field of fields) this.#wide.add(field)
+      } else {
         // Neighbours differ in a parameter, and often share fields.
         const last = this.#groups.at(-1)
         if (last === undefined || bitsOf(layout, last.fields.union(fields)) > STEP_BITS) {

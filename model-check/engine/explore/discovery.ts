@@ -25,6 +25,11 @@ export class Discovery {
   #successor = -1
   /** The depth of the latest state while its checks are unfinished; else 0. */
   #found = 0
+  /** Scratch space for looking up one initial state. */
+  readonly #single: { readonly batch: Batch; readonly fingerprint: Int32Array } = {
+    batch: { count: 1, lo: new Int32Array(1), hi: new Int32Array(1), found: new Int32Array(1) },
+    fingerprint: new Int32Array(2),
+  }
 
   /** @param initial - the number of initial states. */
   constructor(components: Components, options: SearchOptions, kernel: KernelDriver | undefined, initial: number) {
@@ -123,11 +128,11 @@ export class Discovery {
 
   #discoverInitial(index: number, words: Int32Array): void {
     const { audience, counts, depths, frontier, store, transitions: { layout }, visited } = this.#components
-    const fingerprint = new Int32Array(2)
+    const { batch, fingerprint } = this.#single
     layout.fingerprint(words, 0, fingerprint)
-    const lo = fingerprint[LO] as number
-    const hi = fingerprint[HI] as number
-    const batch: Batch = { count: 1, lo: Int32Array.of(lo), hi: Int32Array.of(hi), found: new Int32Array(1) }
+    const lo = batch.lo[0] = fingerprint[LO] as number
+    const hi = batch.hi[0] = fingerprint[HI] as number
+    batch.found[0] = 0
     counts.generated++
     visited.insert(batch, () => words)
     if (batch.found[0] === FULL) counts.stopped = "memory"

@@ -15,7 +15,10 @@ import type { Transitions } from "../step/transitions.ts"
 export class InitialStates {
   readonly #model: Model<any>
   readonly #transitions: Transitions
-  readonly #vectors: Array<Int32Array> = []
+  /** The vectors, back to back: an array for each would take many times their size. */
+  #words: Int32Array<ArrayBuffer>
+  #stride: number
+  #count = 0
   /** How many are known to be as they should be. */
   #packed = 0
 
@@ -25,13 +28,18 @@ export class InitialStates {
     this.#model = model
     this.#transitions = transitions
     const { layout } = transitions
+    const { length } = model.initial
+    this.#stride = layout.stride
+    this.#words = layout.memory.words(length * layout.stride)
     layout.onRelocate((relocate) => {
-      this.#vectors.forEach((vector, index) => {
-        const moved = new Int32Array(layout.stride)
-        relocate(vector, 0, moved, 0)
-        this.#vectors[index] = moved
-      })
-    })
+      const moved = layout.memory.words(length * layout.stride)
+      for (let index = 0; index < this.#count; index++) {
+        relocate(this.#words, index * this.#stride, moved, index * layout.stride)
+      }
+      layout.memory.give(this.#words.byteLength)
+      this.#words = moved
+      this.#stride = layout.stride
+    }, (stride) => 4 * length * stride)
   }
 
   /**
@@ -44,14 +52,22 @@ export class InitialStates {
     for (; this.#packed < this.#model.initial.length; questions.slice.done(layout.fieldCount)) {
       const index = this.#packed
       questions.about(-1, index)
-      checks.refuseOutside(this.#vectors[index] ??= this.#transitions.initial(this.#model, index), index)
+      if (index === this.#count) {
+        const vector = this.#transitions.initial(this.#model, index)
+        this.#words.set(vector, this.#count++ * this.#stride)
+      }
+      checks.refuseOutside(this.vector(index), index)
       this.#packed++
     }
   }
 
   /** One of them. It is valid until the layout settles. */
   vector(index: number): Int32Array {
-    return this.#vectors[index] as Int32Array
+    return this.#words.subarray(index * this.#stride, (index + 1) * this.#stride)
+  }
+
+  get #vectors(): ReadonlyArray<Int32Array> {
+    return Array.from({ length: this.#count }, (_, index) => this.vector(index))
   }
 
   /**
@@ -70,7 +86,6 @@ export class InitialStates {
 
   /** The path from one of them by these instances, each of which was taken from there before. */
   path(index: number, taken: ReadonlyArray<number>): Trace {
-    const start = this.#vectors[index]
-    return start === undefined ? { steps: [] } : this.#transitions.trace(start, taken)
+    return index >= 0 && index < this.#count ? this.#transitions.trace(this.vector(index), taken) : { steps: [] }
   }
 }

@@ -227,7 +227,7 @@ export class Updates {
       return
     }
     const given = typeof initial === "function"
-      ? Object.fromEntries([...shape.parts.keys()].map((key) => [key, initial(this.#key(shape.path, key)) as unknown]))
+      ? Object.fromEntries(Array.from(shape.parts, ([key, part]) => [key, initial(this.#key(shape, part)) as unknown]))
       : this.#object(asked, shape, initial)
     for (const key of Object.keys(given)) this.#part(asked, shape, key)
     for (const [key, part] of shape.parts) {
@@ -237,10 +237,11 @@ export class Updates {
   }
 
   /** A record's key as it was declared: a number or a string. */
-  #key(path: ReadonlyArray<string>, key: string): string | number {
-    const wanted = [...path, key]
-    const slot = this.#layout.slots.find((slot) => wanted.every((part, index) => String(slot.path[index]) === part))
-    return slot?.path[path.length] ?? key
+  #key({ path }: Parts, part: Shape): string | number {
+    let first = part
+    while ("parts" in first) first = first.parts.values().next().value as Shape
+    const slot = this.#layout.slots["slot" in first ? first.slot : first.list[0] as number] as Slot
+    return slot.path[path.length] as string | number
   }
 
   /** What says something of some of these parts, and of nothing else: of no symbol either, but what belongs to the step. */

@@ -81,3 +81,18 @@ it("gives the memory of a tree that is forgotten to others, which keep what they
   expect(trees.bytes).toBe(bytes)
   expect([trees.walk(one, vector(0, 3), 0), trees.walk(other, vector(0, 3), 0)]).toEqual([3, 3 + other])
 })
+
+it("leaves a forgotten tree empty while its entries wait for a sweep, and then reuses its memory", () => {
+  const { learn, trees, vector } = planted()
+  const all = range(0, 7).map(() => trees.add())
+  const of = (s: S) => s.sent.size + s.b
+  for (const b of range(0, 20)) for (const tree of all) learn(tree, vector(0, b, [1]), of)
+  trees.forget(0)
+  const later = vector(0, 20, [1, 2])
+  expect([trees.bytesOf(0), trees.reads(0).size, trees.walk(0, later, 0)]).toEqual([0, 0, -1])
+  for (const tree of [1, 2]) trees.forget(tree)
+  const fresh = trees.add()
+  learn(fresh, vector(0, 0, [1]), of)
+  expect(range(1, 20).map((b) => trees.walk(fresh, vector(0, b, [1]), 0))).toEqual(Array(20).fill(-1))
+  expect(range(0, 20).map((b) => trees.walk(7, vector(0, b, [1]), 0))).toEqual(range(1, 21))
+})

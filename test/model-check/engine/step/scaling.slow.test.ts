@@ -1,0 +1,70 @@
+/** Pins, by counts of calls and of work, the cliffs that `npm run bench:scaling` measures. */
+import { afterEach, expect, it, vi } from "vitest"
+import { DecisionTrees } from "../../../../model-check/engine/ask/decision-tree.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { Parts } from "../../../../model-check/engine/explore/parts.ts"
+import { JointTrees } from "../../../../model-check/engine/step/joint-trees.ts"
+import { compile } from "../../../../model-check/engine/step/transitions.ts"
+import { TwoPCwithBTM } from "../../../../spec/tla/two-phase-backup.ts"
+import type { Model } from "../../../../src/index.ts"
+import { Children } from "../../../../src/model/children.ts"
+import { dimensions } from "../../../bench/scaling-models.ts"
+
+afterEach(() => void vi.restoreAllMocks())
+
+const modelOf = (name: string, size: number): Model<any> =>
+  dimensions.find((dimension) => dimension.name === name)!.model(size)
+
+const report = (model: Model<any>, maxStates = Infinity, parts: Parts = {}) => {
+  const search = new ExplicitSearch(model, maxStates < Infinity ? { maxStates } : {}, parts)
+  while (!search.run(Infinity));
+  return search.report()
+}
+
+it("keeps trees of one path, though together they exceed the budget of all trees", () => {
+  const model = modelOf("disabled instances", 2_000)
+  const transitions = compile(model)
+  const { layout: { memory }, questions } = transitions
+  const words = transitions.initial(model, 0)
+  memory.limit = 7_000_000
+  for (const instance of transitions.instances.keys()) transitions.outcome(instance, words, 0)
+  expect(questions.trees.bytes).toBeGreaterThan(memory.limit / 8)
+  expect(transitions.instances.filter(({ question }) => question.direct)).toEqual([])
+})
+
+it("calls an action once per state for all instances that share its guard", () => {
+  const { distinct, userCalls } = report(modelOf("instances with one guard", 2_000), 100)
+  expect(distinct).toBe(100)
+  expect(userCalls).toBeLessThan(3 * distinct)
+})
+
+it("decides the witnesses of two-phase commit with a backup by their prefixes", () => {
+  const { distinct, generated, userCalls } = report(TwoPCwithBTM({ rms: 4, rmMayFail: true, tmMayFail: true }))
+  expect([distinct, generated]).toEqual([0, 0])
+  expect(userCalls).toBeLessThan(3_000)
+})
+
+it("does not let the kernel sort thousands of steps by insertion", () => {
+  const walk = vi.spyOn(JointTrees.prototype, "walk")
+  const { distinct, generated } = report(modelOf("enabled instances", 2_000), Infinity, { kernel: 0 })
+  expect([distinct, generated]).toEqual([61, 1 + 60 + 61 * 2_000])
+  expect(walk).toHaveBeenCalledTimes(distinct)
+})
+
+it("sweeps the entries of all trees only a few times while many trees are abandoned", () => {
+  const forget = vi.spyOn(DecisionTrees.prototype, "forget")
+  const sweep = vi.spyOn(Children.prototype, "keep")
+  report(modelOf("abandoned trees", 100))
+  expect(forget).toHaveBeenCalledTimes(100)
+  expect(sweep.mock.calls.length).toBeLessThan(30)
+})
+
+it.each(["variables with invariants", "set elements with invariants"])(
+  "looks again only at the trees that have changed, for %s",
+  (name) => {
+    const size = 300
+    const reads = vi.spyOn(DecisionTrees.prototype, "reads")
+    report(modelOf(name, size), 2 * size)
+    expect(reads.mock.calls.length).toBeLessThan(30 * size)
+  },
+)
