@@ -95,7 +95,7 @@ const values = (size: number): Model<any> => {
   })
 }
 
-/** Many instances that read a variable with many values, so that all their trees are abandoned. */
+/** Instances that read a variable with many values, and finally so much that all their trees are abandoned. */
 const abandonedTrees = (size: number): Model<any> => {
   const FLAGS = upTo(70)
   const { action, model } = variables({ n: Schema.Int, up: record(FLAGS, Schema.Boolean) })
@@ -103,8 +103,8 @@ const abandonedTrees = (size: number): Model<any> => {
     name: "abandoned trees",
     initial: { n: 0, up: () => true },
     actions: {
-      count: action((s) => s.n < 20 && { n: s.n + 1 }),
-      never: action({ a: upTo(size) }, (s, { a }) => FLAGS.every((flag) => s.up[flag]) && s.n + a < 0 && {}),
+      count: action((s) => s.n < 60 && { n: s.n + 1 }),
+      never: action({ a: upTo(size) }, (s, { a }) => s.n === 60 && FLAGS.every((flag) => s.up[flag]) && a < 0 && {}),
     },
     properties: {},
   })

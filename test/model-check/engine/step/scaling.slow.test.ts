@@ -40,7 +40,7 @@ it("calls an action once per state for all instances that share its guard", () =
 
 it("decides the witnesses of two-phase commit with a backup by their prefixes", () => {
   const { distinct, generated, userCalls } = report(TwoPCwithBTM({ rms: 4, rmMayFail: true, tmMayFail: true }))
-  expect([distinct, generated]).toEqual([0, 0])
+  expect([distinct, generated]).toEqual([5_717, 48_820])
   expect(userCalls).toBeLessThan(3_000)
 })
 
