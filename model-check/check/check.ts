@@ -297,8 +297,8 @@ const explored = Effect.fnUntraced(function*(
  * do random walks that find no violation.
  *
  * The check runs in time slices (100 ms, or `slice`) and yields to other fibers between them, so `Effect.timeout` and
- * interruption take effect there. A slice overruns only during a single call of a model function. A function that never
- * returns can be stopped only from another thread, as `touchstone check` does.
+ * interruption take effect there. A slice overruns by one call of a model function, or up to eight after a run of very
+ * short calls. A function that never returns can be stopped only from another thread, as `touchstone check` does.
  *
  * The tracing span `touchstone.check` records the model, the verdict and the number of states.
  *

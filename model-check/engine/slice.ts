@@ -18,6 +18,14 @@ const PAUSED = new Paused()
 /** The clock is looked at when units of so much work have been done. */
 const LOOK_EVERY = 1 << 18
 
+/**
+ * Reading the clock costs as much as a short call. So after `QUICK_STREAK` looks in a row that came within `QUICK`
+ * milliseconds of each other, the next `UNWATCHED` calls go without one.
+ */
+const QUICK = 0.02
+const QUICK_STREAK = 64
+const UNWATCHED = 7
+
 /** The slice of one exploration that is under way. */
 export class Slice {
   /** The number of the unit of work; negative where there are no slices, and no unit is ever taken up again. */
@@ -26,6 +34,10 @@ export class Slice {
   /** Calls of users' functions and units of work in this slice: there is one of either at least, so each slice gets on. */
   #done = 0
   #work = 0
+  /** The time of the latest look before a call, the streak of quick looks, and the calls left until the next look. */
+  #lookedAt = 0
+  #streak = 0
+  #unwatched = 0
 
   /** Whether it is the unit that is under way, possibly for the second time. */
   isCurrent(unit: number): boolean {
@@ -35,13 +47,13 @@ export class Slice {
   /** Begins a slice that ends at this time, by `performance.now()`. */
   begin(deadline: number): void {
     this.#deadline = deadline
-    this.#done = 0
+    this.#done = this.#streak = this.#unwatched = 0
     if (this.unit < 0) this.unit = 0
   }
 
   /** Something was found that should be known before another function is called, if anybody looks between two slices. */
   cut(): void {
-    if (this.#deadline < Infinity) this.#deadline = 0
+    if (this.#deadline < Infinity) this.#deadline = this.#unwatched = 0
   }
 
   /** Does what is not to be interrupted. */
@@ -66,7 +78,12 @@ export class Slice {
    * @throws {@link Paused}
    */
   beforeCall(): void {
-    if (this.#done++ > 0) this.#look()
+    if (this.#done++ === 0 || this.#deadline === Infinity || this.#unwatched-- > 0) return
+    const now = performance.now()
+    this.#streak = now - this.#lookedAt < QUICK ? this.#streak + 1 : 0
+    this.#lookedAt = now
+    this.#unwatched = this.#streak >= QUICK_STREAK ? UNWATCHED : 0
+    if (now > this.#deadline) throw PAUSED
   }
 
   /**

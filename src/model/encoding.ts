@@ -10,6 +10,7 @@
 import { UnencodableValue } from "./errors.ts"
 import { type Instances, knownInstances } from "./instance.ts"
 import { encodingOf } from "./lasting.ts"
+import { hasOnlyEnumerableStrings } from "./plain.ts"
 import { show } from "./show.ts"
 import { isView } from "./view.ts"
 
@@ -21,6 +22,21 @@ const MORE = "has own properties besides its contents"
 const hasOwn = (value: object): boolean =>
   Reflect.ownKeys(value).some((key) => typeof (value as { readonly [key: PropertyKey]: unknown })[key] !== "function")
 
+/** Up to this many keys, insertion sort is faster than the built-in sort. */
+const FEW_KEYS = 16
+
+/** Sorts keys in place, by their UTF-16 code units. */
+const sort = (keys: Array<string>): ReadonlyArray<string> => {
+  if (keys.length > FEW_KEYS) return keys.toSorted()
+  for (let from = 1; from < keys.length; from++) {
+    const key = keys[from]!
+    let to = from
+    for (; to > 0 && keys[to - 1]! > key; to--) keys[to] = keys[to - 1]!
+    keys[to] = key
+  }
+  return keys
+}
+
 const refuse = (value: string, reason: string): never => {
   throw new UnencodableValue({ value, reason })
 }
@@ -31,13 +47,14 @@ const refuse = (value: string, reason: string): never => {
  * @param instances - converts an instance to plain data.
  */
 export const encoder = (instances: Instances): (value: unknown) => string => {
-  const encodeAnew = (value: object): string => {
+  /** A snapshot is known to have nothing but its contents, and listing an object's keys is slow. */
+  const encodeAnew = (value: object, isSnapshot: boolean): string => {
     // It says of itself how its members are had.
-    if (isView(value)) throw new UnencodableValue({ value: String(value) })
+    if (!isSnapshot && isView(value)) throw new UnencodableValue({ value: String(value) })
     const prototype: unknown = Object.getPrototypeOf(value)
     if (Array.isArray(value) && prototype === Array.prototype) {
       // The length comes after the elements, and before all else. An element that is missing is undefined.
-      if (Reflect.ownKeys(value).at(-1) !== "length") refuse("an array", MORE)
+      if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") refuse("an array", MORE)
       let encoded = `a${value.length}:`
       for (let at = 0; at < value.length; at++) encoded += encode(value[at])
       return encoded
@@ -62,11 +79,11 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
     }
     const record = value as Readonly<Record<string, unknown>>
     const keys = Object.keys(record)
-    if (Reflect.ownKeys(record).length !== keys.length) {
+    if (!isSnapshot && !hasOnlyEnumerableStrings(record, keys.length)) {
       refuse("an object", Object.getOwnPropertySymbols(record).length > 0 ? SYMBOLS : HIDDEN)
     }
     let encoded = `o${keys.length}:`
-    for (const key of keys.toSorted()) encoded += encode(key) + encode(record[key])
+    for (const key of sort(keys)) encoded += `s${key.length}:${key}` + encode(record[key])
     return encoded
   }
   const encode = (value: unknown): string => {

@@ -1,6 +1,6 @@
 /**
- * Immutable plain data without class instances. Its encoding and its interned ID are cached in private fields on the
- * object itself.
+ * Immutable plain data without class instances. Its encoding, its interned ID and its validity are cached in private
+ * fields on the object itself.
  *
  * @module
  */
@@ -14,6 +14,7 @@ class Notes extends Given {
   #encoding = ""
   #interner = 0
   #name = 0
+  #validFor: object | undefined
 
   static isOn(value: object): value is Notes {
     return #encoding in value
@@ -35,6 +36,14 @@ class Notes extends Given {
     value.#interner = interner
     value.#name = name
   }
+
+  static validFor(value: Notes): object | undefined {
+    return value.#validFor
+  }
+
+  static noteValid(value: Notes, check: object): void {
+    value.#validFor = check
+  }
 }
 
 /** Marks an object as immutable. Call it before freezing the object. */
@@ -44,11 +53,11 @@ export const lasts = (value: object): void => void new Notes(value)
 export const isLasting = (value: object): boolean => Notes.isOn(value)
 
 /** The canonical encoding of an object, cached if the object is immutable. */
-export const encodingOf = (value: object, encode: (value: object) => string): string => {
-  if (!Notes.isOn(value)) return encode(value)
+export const encodingOf = (value: object, encode: (value: object, isLasting: boolean) => string): string => {
+  if (!Notes.isOn(value)) return encode(value, false)
   const known = Notes.encoding(value)
   if (known !== "") return known
-  const encoded = encode(value)
+  const encoded = encode(value, true)
   Notes.noteEncoding(value, encoded)
   return encoded
 }
@@ -59,4 +68,12 @@ export const nameOf = (value: object, interner: number): number => Notes.isOn(va
 /** Caches an interner's ID on an object, if the object is immutable. */
 export const noteName = (value: object, interner: number, name: number): void => {
   if (Notes.isOn(value)) Notes.noteName(value, interner, name)
+}
+
+/** The check that an immutable object has passed most recently, if any. */
+export const validFor = (value: object): object | undefined => Notes.isOn(value) ? Notes.validFor(value) : undefined
+
+/** Notes that an object has passed a check, if the object is immutable. */
+export const noteValid = (value: object, check: object): void => {
+  if (Notes.isOn(value)) Notes.noteValid(value, check)
 }

@@ -7,8 +7,9 @@
  *
  * @module
  */
-import { nameOf, noteName } from "./lasting.ts"
+import { isLasting, nameOf, noteName } from "./lasting.ts"
 import { NumberLists, type NumberStore } from "./number-lists.ts"
+import { hasOnlyEnumerableStrings } from "./plain.ts"
 import { isView } from "./view.ts"
 
 /** What is kept of a name besides its key, in bytes. */
@@ -73,18 +74,19 @@ export class Names {
    * and of what they lead to. Nothing for what is neither, or has more to it.
    */
   #partsOf(value: object, encode: (value: unknown) => string): ReadonlyArray<number> | undefined {
-    if (isView(value)) return undefined
+    // A snapshot is known to have nothing but its contents, and listing an object's keys is slow.
+    const isSnapshot = isLasting(value)
+    if (!isSnapshot && isView(value)) return undefined
     const prototype: unknown = Object.getPrototypeOf(value)
-    const own = Reflect.ownKeys(value)
     if (prototype === Array.prototype && Array.isArray(value)) {
-      if (own.at(-1) !== "length") return undefined
+      if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") return undefined
       const parts: Array<number> = [value.length]
       for (let at = 0; at < value.length; at++) parts.push(this.#name(value[at], encode))
       return parts
     }
     if (prototype !== Object.prototype && prototype !== null) return undefined
     const keys = Object.keys(value)
-    if (keys.length !== own.length) return undefined
+    if (!isSnapshot && !hasOnlyEnumerableStrings(value, keys.length)) return undefined
     const parts = [-1]
     for (const key of keys) {
       const name = this.#name(key, encode)

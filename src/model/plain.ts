@@ -11,3 +11,12 @@ export const isPlain = (value: unknown): value is { readonly [name: string]: unk
   const prototype: unknown = Object.getPrototypeOf(value)
   return prototype === Object.prototype || prototype === null
 }
+
+/**
+ * Whether an object has neither symbol keys nor non-enumerable properties. V8 takes a third of the time of
+ * `Reflect.ownKeys` for these calls.
+ *
+ * @param enumerable - the number of its enumerable keys.
+ */
+export const hasOnlyEnumerableStrings = (value: object, enumerable = Object.keys(value).length): boolean =>
+  Object.getOwnPropertyNames(value).length === enumerable && Object.getOwnPropertySymbols(value).length === 0

@@ -54,17 +54,24 @@ export const changes = (s: AnyState, update: Update): boolean =>
  * result is a fault if any update is.
  */
 export const merged = (...updates: ReadonlyArray<Update>): Update => {
-  const all = new Map<string, unknown>()
-  for (const [variable, change] of updates.flatMap((update) => Object.entries(update))) {
-    const before = all.get(variable)
-    if (MEMBERS.has(variable) && before !== undefined) all.set(variable, both(before as Change, change as Change))
-    else if (isPlain(before) && isPlain(change)) all.set(variable, { ...before, ...change })
-    else all.set(variable, change)
+  const all: { [variable: string]: unknown; [MILESTONES]?: ReadonlyArray<string>; [FAULT]?: true } = {}
+  for (const update of updates) {
+    for (const variable of Object.keys(update)) {
+      const change: unknown = update[variable]
+      const before = Object.hasOwn(all, variable) ? all[variable] : undefined
+      const after = before === undefined
+        ? change
+        : MEMBERS.has(variable)
+        ? both(before as Change, change as Change)
+        : isPlain(before) && isPlain(change)
+        ? { ...before, ...change }
+        : change
+      if (variable !== "__proto__") all[variable] = after
+      else Object.defineProperty(all, variable, { value: after, configurable: true, enumerable: true, writable: true })
+    }
+    const reached = update[MILESTONES]
+    if (reached !== undefined && reached.length > 0) all[MILESTONES] = all[MILESTONES]?.concat(reached) ?? reached
+    if (update[FAULT] === true) all[FAULT] = true
   }
-  const milestones = updates.flatMap(({ [MILESTONES]: reached = [] }) => reached)
-  return {
-    ...Object.fromEntries(all),
-    ...(milestones.length > 0 && { [MILESTONES]: milestones }),
-    ...(updates.some((update) => update[FAULT] === true) && { [FAULT]: true }),
-  }
+  return all
 }

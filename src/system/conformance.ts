@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { InvalidReaction } from "../model/errors.ts"
 import { type Objection, objectionOf } from "../model/objection.ts"
+import { quickCheck } from "../model/quick-check.ts"
 import { show } from "../model/show.ts"
 import type { PlannedClock } from "./clock.ts"
 import { type AnyProcess, type Event, fieldsOf, isOptionalField, type Tagged } from "./process.ts"
@@ -13,9 +14,10 @@ import { type ValidChange, validChange } from "./valid-change.ts"
 
 /** Validates a value against a Schema. Excess fields are caught later, by the variable that stores the value. */
 export const objectionTo = (schema: Schema.Top): Objection => {
+  const isValid = quickCheck(schema)
   const is = Schema.is(schema)
   const objection = objectionOf(schema as Schema.Schema<unknown>)
-  return (value) => is(value) ? undefined : objection(value)
+  return (value) => isValid(value) || is(value) ? undefined : objection(value)
 }
 
 interface Declared {

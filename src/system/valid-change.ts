@@ -6,6 +6,7 @@
  */
 import { Schema, SchemaAST } from "effect"
 import { isPlain } from "../model/plain.ts"
+import { quickCheck } from "../model/quick-check.ts"
 
 /** Whether `after` satisfies a Schema, given that `before` does. False also if that cannot be told from the changes. */
 export type ValidChange = (before: unknown, after: unknown) => boolean
@@ -14,9 +15,11 @@ export type ValidChange = (before: unknown, after: unknown) => boolean
 type Part = (hadIt: boolean, before: unknown, after: unknown) => boolean
 
 const partOf = (ast: SchemaAST.AST): Part => {
-  const is = Schema.is(Schema.make<Schema.Top>(ast))
+  const schema = Schema.make<Schema.Top>(ast)
+  const [isValid, is] = [quickCheck(schema), Schema.is(schema)]
   const isValidChange = changeOf(ast)
-  return (hadIt, before, after) => hadIt && (before === after || isValidChange(before, after)) || is(after)
+  return (hadIt, before, after) =>
+    hadIt && (before === after || isValidChange(before, after)) || isValid(after) || is(after)
 }
 
 const changeOf = (ast: SchemaAST.AST): ValidChange => {

@@ -95,6 +95,15 @@ export interface Prover {
   answer(question: Question): number
 }
 
+/** What is known of the calls of one function, whatever its arguments. */
+interface Calls {
+  /** How many of them were repeated as a purity check. */
+  askedTwice: number
+  hasRead: boolean
+  /** The parts of the state that it took and did not look into, in the first call that left any. */
+  unread: string | undefined
+}
+
 /** One user's function with its arguments bound. */
 export interface Question {
   readonly asked: Asked
@@ -106,13 +115,17 @@ export interface Question {
   /** Says in words what an answer means. */
   readonly show: (answer: number) => string
   /** Of questions with one name, which part of something it is for: it stands at the end of that name. */
-  readonly part?: string
+  readonly part?: string | undefined
   /** The answer that makes a state an example, if one is sought. */
   readonly example?: number | undefined
   /** What it says about states, if that is more than its number. */
-  readonly says?: Says
+  readonly says?: Says | undefined
   /** Whether an answer comes from a call that was cut short, and so does not count as a purity check. */
-  readonly isPartial?: (answer: number) => boolean
+  readonly isPartial?: ((answer: number) => boolean) | undefined
+  /** What it shares with the other questions of its function. */
+  readonly calls: Calls
+  /** Whether its arguments hold an instance of a class. */
+  readonly hasInstances: boolean
   /** Set when the tree was given up. */
   direct: boolean
   /** How many of its answers took the whole state: no other state has any use of them. */
@@ -159,9 +172,8 @@ export class Questions {
   states = 0
 
   readonly #asker: Asker
-  readonly #askedTwice = new Map<string, number>()
-  /** By function: the parts of the state that it took, and has not looked into; nothing of one that has read something. */
-  readonly #blind = new Map<string, string | undefined>()
+  /** By the kind and name of the function. */
+  readonly #calls = new Map<string, Calls>()
   #state = -1
   #instance = 0
 
@@ -204,12 +216,36 @@ export class Questions {
 
   /** The parts of the state that a property took, if it has looked neither into these nor at anything else. */
   blind(property: string): string | undefined {
-    return this.#blind.get(`property ${property}`)
+    const calls = this.#calls.get(`property ${property}`)
+    return calls?.hasRead === false ? calls.unread : undefined
   }
 
   /** Makes a question. `answer` must call the user's function through {@link run}. */
-  add(definition: Omit<Question, "tree" | "direct" | "wholes" | "keptIn" | "kept">): Question {
-    const question = { ...definition, tree: this.trees.add(), direct: false, wholes: 0, keptIn: -1, kept: -1 }
+  add(
+    definition: Omit<Question, "tree" | "calls" | "hasInstances" | "direct" | "wholes" | "keptIn" | "kept">,
+  ): Question {
+    const { answer, asked, example, isPartial, part, says, show, steps } = definition
+    const name = `${asked.kind} ${asked.name}`
+    const calls = this.#calls.get(name) ?? { askedTwice: 0, hasRead: false, unread: undefined }
+    this.#calls.set(name, calls)
+    // One literal gives all questions one hidden class.
+    const question: Question = {
+      asked,
+      tree: this.trees.add(),
+      steps,
+      answer,
+      show,
+      part,
+      example,
+      says,
+      isPartial,
+      calls,
+      hasInstances: holdsInstance(asked.parameters),
+      direct: false,
+      wholes: 0,
+      keptIn: -1,
+      kept: -1,
+    }
     this.prover?.add(question)
     return question
   }
@@ -254,7 +290,7 @@ export class Questions {
     if (known >= 0) return known
     const { userCalls } = this
     this.recorder.load(0, words, base)
-    const { answer } = this.#run(question)
+    const answer = this.#run(question)
     this.userCalls = userCalls
     return answer
   }
@@ -269,7 +305,7 @@ export class Questions {
     const known = this.trees.walk(question.tree, words, base)
     if (known < 0) return
     this.recorder.load(0, words, base)
-    const { answer } = this.#run(question)
+    const answer = this.#run(question)
     if (answer !== known) throw this.#impure(question, known, answer)
   }
 
@@ -350,12 +386,11 @@ export class Questions {
 
   #ask(question: Question): number {
     if (question.direct) return this.#keep(question, this.prover?.answer(question) ?? this.call(question))
-    const name = `${question.asked.kind} ${question.asked.name}`
-    const times = this.#askedTwice.get(name) ?? 0
-    const run = times < ASKED_TWICE ? this.#askTwice(question, name) : undefined
-    if (run !== undefined && question.isPartial?.(run.answer) !== true) this.#askedTwice.set(name, times + 1)
-    const answer = this.prover?.answer(question) ?? (run ?? this.#run(question)).answer
-    if (this.recorder.log.length > 0) this.#blind.set(name, undefined)
+    const { calls } = question
+    const checked = calls.askedTwice < ASKED_TWICE ? this.#askTwice(question) : undefined
+    if (checked !== undefined && question.isPartial?.(checked) !== true) calls.askedTwice++
+    const answer = this.prover?.answer(question) ?? checked ?? this.#run(question)
+    if (this.recorder.log.length > 0) calls.hasRead = true
     try {
       this.trees.learn(question.tree, answer, question.steps)
     } catch (cause) {
@@ -377,20 +412,20 @@ export class Questions {
    *
    * @throws {@link ImpureFunction} when it answers differently, or {@link NeverEqual} if it does so only because of that object.
    */
-  #askTwice(question: Question, name: string): Run {
+  #askTwice(question: Question): number {
     const given = this.recorder.given = new PartsGiven()
     const isLike = (one: Run, other: Run) => one.answer === other.answer && one.log.join() === other.log.join()
     try {
-      const first = this.#run(question)
-      if (!this.#blind.has(name) && given.unread.size > 0) this.#blind.set(name, partsOf(given.unread))
+      const first = this.#logged(question)
+      if (given.unread.size > 0) question.calls.unread ??= partsOf(given.unread)
       let replaced = given.unread
       // The checker looks into a part that is written more often while its value is new. So the first run may have been given parts at other places than all later ones.
       for (let tries = 0; tries < 2; tries++) {
         replaced = given.replaced = given.unread
         const second = this.#runReplaced(question, given)
-        if (second !== undefined && isLike(first, second)) return first
+        if (second !== undefined && isLike(first, second)) return first.answer
         given.replaced = new Map()
-        const third = second !== undefined && replaced.size === 0 ? second : this.#run(question)
+        const third = second !== undefined && replaced.size === 0 ? second : this.#logged(question)
         if (!isLike(first, third)) throw this.#impure(question, first.answer, third.answer)
       }
       const reason = "with ===, which is always false for two objects in the state; " +
@@ -404,7 +439,7 @@ export class Questions {
   /** A run with other objects in place of some parts; nothing where it does not come to its end because of these. */
   #runReplaced(question: Question, { replaced }: PartsGiven): Run | undefined {
     try {
-      return this.#run(question)
+      return this.#logged(question)
     } catch (cause) {
       if (replaced.size === 0 || cause instanceof LimitReached) throw cause
       return undefined
@@ -429,15 +464,18 @@ export class Questions {
    * Runs a question's function. Where it searched a set and an element of a set turned up in the same run, it is run again,
    * so that its log knows of all elements.
    */
-  #run(question: Question): Run {
+  #run(question: Question): number {
     for (;;) {
       const fields = this.layout.fieldCount
       const answer = this.call(question)
       const { log } = this.recorder
-      if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) {
-        return { answer, log: [...log] }
-      }
+      if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return answer
     }
+  }
+
+  /** The same, with a copy of the log. */
+  #logged(question: Question): Run {
+    return { answer: this.#run(question), log: [...this.recorder.log] }
   }
 
   /** Calls the function of a question once, on what the recorder shows. */
@@ -450,13 +488,12 @@ export class Questions {
     // A function may have caught these, and answered all the same.
     if (this.layout.memory.exceeded) throw new LimitReached()
     if (this.recorder.compared !== undefined) throw this.error(question.asked, this.recorder.compared)
-    this.#verify(question.asked)
+    if (this.layout.holdsInstances || question.hasInstances) this.#verify(question.asked)
     return answer
   }
 
   /** Looks after the instances of classes that a function was given: nothing hinders it from changing them. */
   #verify(asked: Asked): void {
-    if (!this.layout.holdsInstances && !holdsInstance(asked.parameters)) return
     const changed = this.recorder.changed()
     const parameter = Object.keys(asked.parameters).find((name) => !isUnchanged(asked.parameters[name]))
     const name = changed ?? (parameter === undefined ? undefined : `its parameter ${parameter}`)

@@ -32,7 +32,7 @@ export class Followers implements Observer, Labeller {
     this.#followed = Object.entries(model.properties).flatMap(([name, property]) => {
       if (property.about !== "graph") return []
       const asked: Asked = { kind: "property", name, parameters: {} }
-      const labels = property.labels.map((label) => truthOf(questions, asked, () => label(questions.recorder.views[0])))
+      const labels = property.labels.map((label) => truthOf(questions, asked, () => label(questions.recorder.view(0))))
       return [{ name, follower: property.follow(), labels }]
     })
   }

@@ -28,6 +28,8 @@ import { GROUP_BITS } from "../thresholds.ts"
 
 /** What one group takes besides its table, in bytes. */
 const GROUP = 500
+/** The number of sets of written fields whose groups are cached. */
+const MOST_FIELD_SETS = 1_024
 const show = (answer: number): string => (answer === TRUE ? "true" : "false")
 
 /** What a question of truth is about, where that is not a state as it is. */
@@ -49,7 +51,7 @@ export const truthOf = (
   { isSought = false, members = [], steps = false, vacuous = TRUE }: Truth = {},
 ): Question => {
   const answer = (): number => {
-    if (members.some((field) => questions.recorder.read(0, field) === 0)) return vacuous
+    for (const field of members) if (questions.recorder.read(0, field) === 0) return vacuous
     const truth = questions.run(asked, holds)
     // A promise or a generator would count as true whatever it comes to.
     if (typeof truth === "boolean") return truth ? TRUE : 0
@@ -120,6 +122,8 @@ export class Predicates implements KnownByOutcome {
   readonly #affected = new ByOutcome<ReadonlyArray<PredicateGroup>>()
   #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
+  /** The same groups, by the written fields on which a predicate depends. */
+  readonly #groupsByFields = new Map<string, ReadonlyArray<PredicateGroup>>()
   /** The bytes that these take. */
   #bytes = 0
 
@@ -130,7 +134,7 @@ export class Predicates implements KnownByOutcome {
     const { constraint } = model
     if (constraint !== undefined) {
       const asked: Asked = { kind: "constraint", name: model.name, parameters: {} }
-      this.constraint = truthOf(questions, asked, () => constraint(questions.recorder.views[0]))
+      this.constraint = truthOf(questions, asked, () => constraint(questions.recorder.view(0)))
     }
     for (const [name, property] of Object.entries(model.properties)) {
       switch (property.about) {
@@ -142,7 +146,7 @@ export class Predicates implements KnownByOutcome {
           const { kind, mayEnd, sought } = property
           const asked: Asked = { kind: "property", name, parameters: {} }
           const question = truthOf(questions, asked, () => {
-            const [state] = questions.recorder.views
+            const state = questions.recorder.view(0)
             if (model.goesOn?.(state) === true) return true
             this.tested.add(name)
             return mayEnd(state)
@@ -274,6 +278,11 @@ export class Predicates implements KnownByOutcome {
   }
 
   #find(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
+    // There may be an outcome for each state, but few sets of fields that they write.
+    let written = ""
+    for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]!]) written += `${writes[at]},`
+    const known = this.#groupsByFields.get(written)
+    if (known !== undefined) return this.#affected.set(outcome, known)
     const found = new Set(this.#everywhere)
     for (let at = 0; at < writes.length; at += 2) {
       for (const predicate of this.#dependents[writes[at] as number] ?? []) found.add(predicate)
@@ -281,6 +290,7 @@ export class Predicates implements KnownByOutcome {
     const name = [...found].toSorted((one, other) => one - other).join()
     const groups = this.#groups.get(name) ?? this.#group(found)
     this.#groups.set(name, groups)
+    if (this.#groupsByFields.size < MOST_FIELD_SETS) this.#groupsByFields.set(written, groups)
     return this.#affected.set(outcome, groups)
   }
 
@@ -324,6 +334,7 @@ export class Predicates implements KnownByOutcome {
     this.#affected.clear()
     this.#all = undefined
     this.#groups = new Map()
+    this.#groupsByFields.clear()
     for (const index of this.#changed) {
       if (index < 0) continue
       const { question } = this.states[index] as Predicate
@@ -349,15 +360,22 @@ export class Predicates implements KnownByOutcome {
     }
     const premise = claim[PREMISE]
     if (premise !== undefined) this.premises.set(name, false)
+    let isTested = false
     bind(this.#questions.layout, `property ${name}`, property.parameters, (parameters, members) => {
       if (this.#decided.has(name)) return
       const asked: Asked = { kind: "property", name, parameters }
+      const apply = <A>(predicate: (...given: ReadonlyArray<unknown>) => A, state: object, second: object): A =>
+        about === "steps" ? predicate(state, second, parameters) : predicate(state, second)
       const holds = (): boolean => {
-        const given = about === "steps" ? [...recorder.views, parameters] : [recorder.views[0], parameters]
-        this.tested.add(name)
+        const state = recorder.view(0)
+        const second = about === "steps" ? recorder.view(1) : parameters
+        if (!isTested) this.tested.add(name)
+        isTested = true
         // It is asked first by the property itself too, so this reads nothing more.
-        if (this.premises.get(name) === false && premise?.(...given) === true) this.premises.set(name, true)
-        return claim(...given)
+        if (premise !== undefined && this.premises.get(name) === false && apply(premise, state, second) === true) {
+          this.premises.set(name, true)
+        }
+        return apply(claim, state, second)
       }
       // Without its element, nothing is claimed.
       const question = truthOf(this.#questions, asked, holds, {

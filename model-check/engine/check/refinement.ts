@@ -220,7 +220,7 @@ export class Refinement implements KnownByOutcome {
     const numbers = new Map<string, number>()
     const answer = () =>
       this.#questions.run(asked, () => {
-        let value = map(this.#questions.recorder.views[0])
+        let value = map(this.#questions.recorder.view(0))
         for (const key of keys) {
           value = typeof value === "function"
             ? (value as (key: string | number) => unknown)(key)

@@ -15,6 +15,12 @@ export type Key = readonly [lo: number, hi: number]
 
 const utf8 = new TextEncoder()
 
+// Each new value needs a key, and allocating these takes longer than hashing.
+const [EMPTY, reused] = [sha256.create(), sha256.create()]
+const input = new Uint8Array(1 << 14)
+const digest = new Uint8Array(sha256.outputLen)
+const lanes = new DataView(digest.buffer)
+
 /**
  * What is hashed of an encoding: its UTF-8, which has no lone surrogates and would replace them all by one character, so
  * UTF-16 where there are any. Its second byte is 0, and no encoding has U+0000 there: the two are never the same.
@@ -31,8 +37,13 @@ const bytes = (encoded: string): Uint8Array =>
  * @param value - already encoded.
  */
 export const key = (seed: number, variable: ReadonlyArray<string | number>, value: string): Key => {
-  const digest = sha256.create().update(bytes(encode([seed, variable]))).update(bytes(value)).digest()
-  const lanes = new DataView(digest.buffer, digest.byteOffset)
+  const name = encode([seed, variable])
+  const hash = EMPTY._cloneInto(reused)
+  // A UTF-16 code unit has at most 3 bytes of UTF-8.
+  if (3 * (name.length + value.length) <= input.length && name.isWellFormed() && value.isWellFormed()) {
+    hash.update(input.subarray(0, utf8.encodeInto(name + value, input).written))
+  } else hash.update(bytes(name)).update(bytes(value))
+  hash.digestInto(digest)
   return [lanes.getInt32(0, true), lanes.getInt32(4, true)]
 }
 

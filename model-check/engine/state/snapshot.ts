@@ -41,7 +41,7 @@ export const put = (record: { [key: string]: unknown }, key: string, value: unkn
 
 /** Whether a snapshot is, or has within, an instance of a class, and so can be changed. */
 export const holdsInstance = (value: unknown): boolean =>
-  typeof value === "object" && value !== null && unchanged.has(value)
+  typeof value === "object" && value !== null && !isLasting(value) && unchanged.has(value)
 
 /** Whether a snapshot is what it was when it was made. */
 export const isUnchanged = (value: unknown): boolean =>
@@ -67,14 +67,14 @@ const copy = (value: object, part: (value: unknown) => unknown): object => {
     return date
   }
   const record = {}
-  for (const [key, item] of Object.entries(value)) put(record, key, part(item))
+  for (const key of Object.keys(value)) put(record, key, part((value as { readonly [key: string]: unknown })[key]))
   return record
 }
 
 const isPlain = (value: object): boolean => {
   const prototype: unknown = Object.getPrototypeOf(value)
-  return prototype === null ||
-    [Object.prototype, Array.prototype, Set.prototype, Map.prototype, Date.prototype].includes(prototype as object)
+  return prototype === Object.prototype || prototype === Array.prototype || prototype === null ||
+    prototype === Set.prototype || prototype === Map.prototype || prototype === Date.prototype
 }
 
 /**

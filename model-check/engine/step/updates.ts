@@ -13,33 +13,36 @@ import type { Questions } from "../ask/question.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
 
-/** The parts of the state below a key. */
-interface Parts {
-  /** The keys that lead there. */
+/** A part of the state: a slot, the slots of a list, or a record of parts. All have the same fields, for V8's sake. */
+interface Shape {
+  readonly kind: "slot" | "list" | "record"
+  /** The keys that lead there, and the last of them as it was declared: a number or a string. */
   readonly path: ReadonlyArray<string>
+  readonly key: string | number
+  /** The one slot, or those of a list, of which the length comes first. */
+  readonly slots: Array<number>
   readonly parts: Map<string, Shape>
 }
 
-/** A part of the state's shape: a slot, the slots of a list (that of its length comes first), or the parts below a key. */
-type Shape = { readonly slot: number } | { readonly list: Array<number> } | Parts
-
-const shapeOf = (slots: ReadonlyArray<Slot>): Parts => {
-  const root: Parts = { path: [], parts: new Map() }
+const shapeOf = (slots: ReadonlyArray<Slot>): Shape => {
+  const root: Shape = { kind: "record", path: [], key: "", slots: [], parts: new Map() }
   slots.forEach((slot, index) => {
     const path = slot.place === undefined ? slot.path : slot.path.slice(0, -1)
-    let above = root
-    for (const key of path.slice(0, -1)) {
-      const below = above.parts.get(String(key)) ?? { path: [...above.path, String(key)], parts: new Map() }
-      above.parts.set(String(key), below)
-      above = below as Parts
-    }
-    const name = String(path.at(-1))
-    const known = above.parts.get(name)
-    if (known !== undefined && "list" in known) known.list.push(index)
-    else above.parts.set(name, slot.place === undefined ? { slot: index } : { list: [index] })
+    let shape = root
+    path.forEach((key, depth) => {
+      const kind = depth < path.length - 1 ? "record" : slot.place === undefined ? "slot" : "list"
+      const below = shape.parts.get(String(key)) ??
+        { kind, path: [...shape.path, String(key)], key, slots: [], parts: kind === "record" ? new Map() : NO_PARTS }
+      shape.parts.set(String(key), below)
+      shape = below
+    })
+    shape.slots.push(index)
   })
   return root
 }
+
+/** Shared by all slots and lists; never modified. */
+const NO_PARTS = new Map<string, Shape>()
 
 const isObject = (value: unknown): value is { readonly [key: string]: unknown } =>
   typeof value === "object" && value !== null
@@ -53,7 +56,7 @@ const NONE: ReadonlyMap<number, number> = new Map()
 export class Updates {
   readonly #questions: Questions
   readonly #layout: Layout
-  readonly #root: Parts
+  readonly #root: Shape
 
   constructor(questions: Questions) {
     this.#questions = questions
@@ -88,8 +91,8 @@ export class Updates {
     writes: Writes,
     written?: Set<number>,
   ): void {
-    if ("slot" in shape) {
-      const { slot } = shape
+    if (shape.kind === "slot") {
+      const slot = shape.slots[0]!
       if (typeof update === "function") {
         this.#updateSlot(asked, slot, update(this.#questions.recorder.current(slot, writes)), writes)
       } else {
@@ -105,25 +108,26 @@ export class Updates {
       written?.add(slot)
       return
     }
-    if ("list" in shape) {
-      const [length] = shape.list as [number, ...ReadonlyArray<number>]
+    if (shape.kind === "list") {
+      const length = shape.slots[0]!
       const items = appended(update)
-      if (items !== undefined) this.#append(shape.list, items, writes)
+      if (items !== undefined) this.#append(shape.slots, items, writes)
       else if (typeof update === "function") {
-        this.#writeList(shape.list, update(this.#questions.recorder.currentList(shape.list, writes)), writes)
+        this.#writeList(shape.slots, update(this.#questions.recorder.currentList(shape.slots, writes)), writes)
       } else {
         if (written?.has(length)) {
           const variable = (this.#layout.slots[length] as Slot).name
           throw new LostUpdate({ asked, variable, trace: this.#questions.trace() })
         }
-        this.#writeList(shape.list, update, writes)
+        this.#writeList(shape.slots, update, writes)
       }
       written?.add(length)
       return
     }
     const parts = this.#object(asked, shape, update)
     for (const key of Object.keys(parts)) {
-      this.#update(asked, this.#part(asked, shape, key), parts[key], writes, written)
+      const part = this.#part(asked, shape, key)
+      this.#update(asked, part, parts[part.key], writes, written)
     }
   }
 
@@ -163,7 +167,8 @@ export class Updates {
       return
     }
     if (!isPlain(update)) throw this.#noElements(slot, update)
-    const unknown = Reflect.ownKeys(update).find((key) => key !== "add" && key !== "remove")
+    const unknown = Object.getOwnPropertyNames(update).find((key) => key !== "add" && key !== "remove") ??
+      Object.getOwnPropertySymbols(update)[0]
     if (unknown !== undefined) throw this.#unknown(asked, `${name}.${String(unknown)}`, ["add", "remove"])
     const removed = Object.hasOwn(update, "remove") ? this.copies(slot, update["remove"], update) : NONE
     const added = Object.hasOwn(update, "add") ? this.copies(slot, update["add"], update) : NONE
@@ -216,53 +221,53 @@ export class Updates {
     initial: unknown,
     writes: Writes,
   ): void {
-    if ("slot" in shape) {
-      const field = this.#layout.valueField[shape.slot] as number
+    if (shape.kind === "slot") {
+      const slot = shape.slots[0]!
+      const field = this.#layout.valueField[slot] as number
       if (field >= 0) writes.set(field, this.#layout.number(field, initial))
-      else for (const [element, count] of this.copies(shape.slot, initial)) writes.set(element, count)
+      else for (const [element, count] of this.copies(slot, initial)) writes.set(element, count)
       return
     }
-    if ("list" in shape) {
-      this.#writeList(shape.list, initial, writes)
+    if (shape.kind === "list") {
+      this.#writeList(shape.slots, initial, writes)
       return
     }
-    const given = typeof initial === "function"
-      ? Object.fromEntries(Array.from(shape.parts, ([key, part]) => [key, initial(this.#key(shape, part)) as unknown]))
-      : this.#object(asked, shape, initial)
-    for (const key of Object.keys(given)) this.#part(asked, shape, key)
-    for (const [key, part] of shape.parts) {
-      if (!Object.hasOwn(given, key)) throw new MissingVariable({ asked, variable: [...shape.path, key].join(".") })
-      this.#initial(asked, part, given[key], writes)
+    if (typeof initial === "function") {
+      const values = Array.from(shape.parts.values(), (part) => [part, initial(part.key) as unknown] as const)
+      for (const [part, value] of values) this.#initial(asked, part, value, writes)
+      return
     }
-  }
-
-  /** A record's key as it was declared: a number or a string. */
-  #key({ path }: Parts, part: Shape): string | number {
-    let first = part
-    while ("parts" in first) first = first.parts.values().next().value as Shape
-    const slot = this.#layout.slots["slot" in first ? first.slot : first.list[0] as number] as Slot
-    return slot.path[path.length] as string | number
+    const given = this.#object(asked, shape, initial)
+    const keys = Object.keys(given)
+    for (const key of keys) this.#part(asked, shape, key)
+    const isComplete = keys.length === shape.parts.size
+    for (const part of shape.parts.values()) {
+      if (!isComplete && !Object.hasOwn(given, part.key)) {
+        throw new MissingVariable({ asked, variable: part.path.join(".") })
+      }
+      this.#initial(asked, part, given[part.key], writes)
+    }
   }
 
   /** What says something of some of these parts, and of nothing else: of no symbol either, but what belongs to the step. */
   #object(
     asked: Asked,
-    { parts, path }: Parts,
+    { parts, path }: Shape,
     value: unknown,
   ): { readonly [key: string]: unknown } {
     if (isPlain(value)) {
-      const symbol = Object.getOwnPropertySymbols(value).find((of) =>
-        ![MILESTONES, FAULT].includes(of) || path.length > 0
-      )
-      if (symbol === undefined) return value
-      throw this.#unknown(asked, [...path, String(symbol)].join("."), [...parts.keys()])
+      for (const symbol of Object.getOwnPropertySymbols(value)) {
+        if (path.length === 0 && (symbol === MILESTONES || symbol === FAULT)) continue
+        throw this.#unknown(asked, [...path, String(symbol)].join("."), [...parts.keys()])
+      }
+      return value
     }
     abandonIfPromise(value)
     const expected = () => `an object with some of ${[...parts.keys()].join(", ")}`
     throw new OutsideDomain({ name: path.join("."), expected }, value)
   }
 
-  #part(asked: Asked, { parts, path }: Parts, key: string): Shape {
+  #part(asked: Asked, { parts, path }: Shape, key: string): Shape {
     const part = parts.get(key)
     if (part === undefined) throw this.#unknown(asked, [...path, key].join("."), [...parts.keys()])
     return part

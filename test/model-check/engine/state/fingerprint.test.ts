@@ -1,4 +1,5 @@
 import * as fc from "fast-check"
+import { createHash } from "node:crypto"
 import { describe, expect, it } from "vitest"
 import { collisionProbability, key } from "../../../../model-check/engine/state/fingerprint.ts"
 import { encode } from "../../../../src/index.ts"
@@ -7,6 +8,14 @@ describe("the keys of fingerprints", () => {
   it("are the same in every run and on every machine", () => {
     expect(key(0, ["rmState", "rm1"], encode("working"))).toEqual([-200395210, 14119117])
     expect(key(7, ["rmState", "rm1"], encode("working"))).toEqual([1037186386, -2028503222])
+  })
+
+  it("are the first 8 bytes of SHA-256, however long the value, and in UTF-16 if it has a lone surrogate", () => {
+    for (const text of ["", "é€😀", "\ud800", ...[40, 5_440, 5_460, 20_000].map((length) => "€".repeat(length))]) {
+      const digest = createHash("sha256").update(encode([3, ["n"]]))
+        .update(encode(text), text.isWellFormed() ? "utf8" : "utf16le").digest()
+      expect(key(3, ["n"], encode(text))).toEqual([digest.readInt32LE(0), digest.readInt32LE(4)])
+    }
   })
 
   it("differ with the seed, the variable and the value", () => {
