@@ -18,6 +18,9 @@ import { type Predicate, type PredicateGroup, Predicates } from "./predicates.ts
 import { Refinement } from "./refinement.ts"
 import { StepTable } from "./step-table.ts"
 
+/** The number of earlier steps from a state among which an equal step is sought. */
+const LOOK_BACK = 8
+
 /** How to check. */
 export interface CheckOptions {
   readonly search?: "bfs" | "dfs"
@@ -278,11 +281,22 @@ export class Checks {
       const at = (parents[index] as number) * stride
       const state = words[at + NUMBER] as number
       if (this.#stepTable.knows(this.predicates.steps, outcome, words, at + HEADER, state)) continue
+      if (this.#isRepeated(index)) continue
       this.#stepsDone = index
       this.#checkStep(index)
       this.#stepsDone = index + 1
       this.#questions.slice.done(this.predicates.steps.length)
     }
+  }
+
+  /** Whether one of the few steps before it in the batch makes the same change to the same state, and so was checked. */
+  #isRepeated(index: number): boolean {
+    const { outcomes, parents } = this.#successors
+    const first = Math.max(0, index - LOOK_BACK)
+    for (let other = index - 1; other >= first && parents[other] === parents[index]; other--) {
+      if (outcomes[other] === outcomes[index]) return true
+    }
+    return false
   }
 
   /** Asks all predicates about a step in the batch. */
@@ -321,7 +335,7 @@ export class Checks {
       const instance = this.#successors.instances[index] as number
       this.#questions.about(state, instance)
       this.#stepsDone = index
-      if (!refinement.allows(this.#successors.outcomes[index] as number, words, at + HEADER)) {
+      if (!refinement.allows(this.#successors.outcomes[index] as number, words, at + HEADER, false)) {
         return this.#decide(refinement, { parameters: {} }, state, instance, depth)
       }
       this.#stepsDone = index + 1

@@ -28,7 +28,7 @@ import { denseBits } from "../step/look-up-table.ts"
 import { after, ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
 import { compile, type Instance, type Transitions } from "../step/transitions.ts"
-import { REFINEMENT_BYTES, TABULATED_BITS, TABULATED_PATHS } from "../thresholds.ts"
+import { FEW_WHOLES, REFINEMENT_BYTES, TABULATED_BITS, TABULATED_PATHS } from "../thresholds.ts"
 import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 
 /** A part of the abstract state: a value, or a set as a whole. */
@@ -54,7 +54,21 @@ interface AbstractStep {
   allowed: Allowed | undefined
   /** The shape of the trees, as of when this was made. */
   shape: number
+  /** How many more misses go by without being learned. */
+  unlearned: number
 }
+
+/**
+ * A path that reads this part of all fields is rarely taken again, and learning it costs more than the check. Once there
+ * are many, a step whose last path was that long learns one miss in `LEARN_EVERY`: a path that does recur is learned
+ * soon enough.
+ */
+const LONG_PATH = 2 / 3
+const LEARN_EVERY = 8
+
+/** A vector of this length: the given one if it fits. Its contents are undefined. */
+const sized = (vector: Int32Array, length: number): Int32Array =>
+  vector.length === length ? vector : new Int32Array(length)
 
 /** More than there are fields. */
 const ALL_FIELDS = 2 ** 32
@@ -77,6 +91,7 @@ export class Refinement implements KnownByOutcome {
   readonly #abstract: Transitions
   readonly #initial: ReadonlySet<string>
   readonly #parts: ReadonlyArray<Part>
+  readonly #allParts: ReadonlyArray<number>
   readonly #trees: DecisionTrees
   readonly #allowed: AllowedSteps
   readonly #steps = new Map<string, AbstractStep>()
@@ -87,6 +102,10 @@ export class Refinement implements KnownByOutcome {
   #reads = 0
   /** How often outcomes have come to mean something else, or their steps to have tables. */
   #changes = 0
+  /** The number of long paths that were learned. */
+  #longPaths = 0
+  /** The abstract state that an instance leads to. */
+  #reached: Int32Array = new Int32Array(0)
   /** The step that is being looked at. */
   readonly #before: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
   readonly #after: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
@@ -110,6 +129,7 @@ export class Refinement implements KnownByOutcome {
       assertSymmetric(new FactPermutation(layout, symmetric), initial, abstract.name)
     }
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
+    this.#allParts = [...this.#parts.keys()]
     // Trees of their own: a change of their shape concerns nobody else.
     this.#trees = new DecisionTrees(questions.layout, questions.recorder)
     this.#allowed = new AllowedSteps(questions.layout)
@@ -139,7 +159,7 @@ export class Refinement implements KnownByOutcome {
   /** Whether an initial state maps to one of the abstract model. */
   initial(words: Int32Array): boolean {
     this.#before.vector = words.slice()
-    this.#map(this.#before, this.#parts.keys())
+    this.#map(this.#before, this.#allParts)
     this.#pack([this.#before])
     return this.#initial.has(encode(this.#abstract.layout.plain(this.#before.abstract, 0)))
   }
@@ -303,26 +323,28 @@ export class Refinement implements KnownByOutcome {
       allowing: [],
       allowed: undefined,
       shape: -1,
+      unlearned: 0,
     }
     this.#steps.set(name, step)
     return step
   }
 
-  /** Looks at a step as if for the first time: whether it is allowed, which is known from then on. */
-  allows(outcome: number, words: Int32Array, base: number): boolean {
+  /**
+   * Checks whether a step is allowed, and teaches its tree.
+   *
+   * @param mustLearn - whether the caller relies on the tree knowing the step afterwards.
+   */
+  allows(outcome: number, words: Int32Array, base: number, mustLearn = true): boolean {
     const writes = this.#outcomes[outcome] as Written
     const { layout } = this.#questions
-    for (const state of [this.#before, this.#after]) state.vector = words.slice(base, base + layout.stride)
+    const source = this.#before.vector = sized(this.#before.vector, layout.stride)
+    const target = this.#after.vector = sized(this.#after.vector, layout.stride)
+    for (let word = 0; word < source.length; word++) target[word] = source[word] = words[base + word]!
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at] as number
-      layout.set(
-        this.#after.vector,
-        0,
-        field,
-        after(layout.get(this.#before.vector, 0, field), writes[at + 1] as number),
-      )
+      layout.set(target, 0, field, after(layout.get(source, 0, field), writes[at + 1] as number))
     }
-    this.#map(this.#before, this.#parts.keys())
+    this.#map(this.#before, this.#allParts)
     let step: AbstractStep
     do {
       step = this.#find(outcome)
@@ -344,7 +366,7 @@ export class Refinement implements KnownByOutcome {
       }
       looked++
     }
-    this.#learn(step, looked)
+    if (mustLearn || step.unlearned-- <= 0) this.#learn(step, looked)
     return true
   }
 
@@ -373,6 +395,8 @@ export class Refinement implements KnownByOutcome {
       recorder.written = NOTHING_WRITTEN
     }
     for (let at = 0; at < looked; at++) this.#readInstance(allowing[at] as number, read)
+    const isLong = recorder.log.length >= 2 * LONG_PATH * this.#questions.layout.fieldCount
+    step.unlearned = isLong && ++this.#longPaths > FEW_WHOLES ? LEARN_EVERY - 1 : 0
     if (this.#trees.bytes > REFINEMENT_BYTES) {
       this.#trees.clear()
       for (const step of this.#steps.values()) step.allowed = undefined
@@ -444,7 +468,8 @@ export class Refinement implements KnownByOutcome {
     if (outcome === DISABLED) return false
     const { layout, outcomes } = this.#abstract
     const writes = outcomes[outcome] as Written
-    const reached = this.#before.abstract.slice()
+    const reached = this.#reached = sized(this.#reached, this.#before.abstract.length)
+    for (let word = 0; word < reached.length; word++) reached[word] = this.#before.abstract[word]!
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at] as number
       const number = after(layout.get(this.#before.abstract, 0, field), writes[at + 1] as number)
@@ -460,7 +485,7 @@ export class Refinement implements KnownByOutcome {
   }
 
   /** Asks for some parts of a state. */
-  #map(state: Mapped, parts: Iterable<number>): void {
+  #map(state: Mapped, parts: ReadonlyArray<number>): void {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
       const { question } = this.#parts[part] as Part
@@ -476,11 +501,12 @@ export class Refinement implements KnownByOutcome {
     const { layout } = this.#abstract
     layout.settle()
     for (const state of states) {
-      state.abstract = new Int32Array(layout.stride)
-      this.#parts.forEach(({ writes }, index) => {
-        const fields = writes[state.parts[index] as number] ?? []
-        for (const [field, number] of fields) layout.set(state.abstract, 0, field, number)
-      })
+      const vector = state.abstract = sized(state.abstract, layout.stride)
+      for (let word = 0; word < vector.length; word++) vector[word] = 0
+      for (let part = 0; part < this.#parts.length; part++) {
+        const fields = this.#parts[part]!.writes[state.parts[part]!] ?? []
+        for (let at = 0; at < fields.length; at++) layout.set(vector, 0, fields[at]![0], fields[at]![1])
+      }
     }
   }
 }

@@ -8,12 +8,15 @@
 import { DEPTH } from "../abi.ts"
 import type { Accelerator } from "../kernel/accelerator.ts"
 import type { Recent } from "../step/recent.ts"
+import { BackOff } from "./back-off.ts"
 import type { Components } from "./components.ts"
 
 /** The kernel's counterparts of expansion and discovery. */
 export class KernelDriver {
   readonly #components: Components
   readonly #accelerator: Accelerator
+  readonly #expanding = new BackOff()
+  readonly #discovering = new BackOff()
 
   constructor(components: Components, accelerator: Accelerator) {
     this.#components = components
@@ -27,6 +30,7 @@ export class KernelDriver {
 
   /** Lists the successors of at most `limit` records of the current page, starting at `from`. */
   expand(from: number, limit: number, maxDepth: number): number {
+    if (this.#expanding.skips()) return from
     const { batch, checks, counts, frontier, successors, transitions: { questions } } = this.#components
     const most = Math.min(successors.steady, limit)
     if (most <= 0) return from
@@ -34,6 +38,7 @@ export class KernelDriver {
     const tooDeep = Math.min(checks.stopDepth, maxDepth)
     const listed = this.#accelerator.run((kernel) => kernel.list(from, to, batch, tooDeep))
     if (listed === undefined) return from
+    this.#expanding.attempted(listed.end > from)
     counts.generated += listed.generated
     counts.stuttering += listed.stuttering
     counts.outside += listed.outside
@@ -48,10 +53,12 @@ export class KernelDriver {
 
   /** Builds the new states of the batch, starting at `from`, and puts them on the frontier. */
   discover(from: number, maxStates: number): number {
+    if (this.#discovering.skips()) return from
     const { counts, covered, frontier, store } = this.#components
     const most = Math.max(0, maxStates - counts.distinct)
     const built = this.#accelerator.run((kernel) => kernel.build(from, counts.distinct, most))
     if (built === undefined) return from
+    this.#discovering.attempted(built.count > 0 || built.end === this.#components.successors.count)
     const { count, end, records, steps } = built
     const { stride } = frontier
     for (let at = 0; at < count; at++) {

@@ -1,0 +1,29 @@
+/**
+ * Back-off from the kernel. Entering it costs as much as a few steps in JavaScript, and achieves nothing while each
+ * state needs a call of a model function.
+ *
+ * @module
+ */
+
+/** After each this many futile attempts in a row, one more attempt is skipped between two, up to the maximum. */
+const PATIENCE = 4
+const MOST_SKIPPED = 63
+
+/** Decides which attempts to make, from the success of earlier ones. */
+export class BackOff {
+  #futile = 0
+  #skipped = 0
+
+  /** Whether to skip this attempt. */
+  skips(): boolean {
+    if (this.#skipped === 0) return false
+    this.#skipped--
+    return true
+  }
+
+  /** Records the result of an attempt. */
+  attempted(hasAdvanced: boolean): void {
+    this.#futile = hasAdvanced ? 0 : this.#futile + 1
+    this.#skipped = Math.min(MOST_SKIPPED, Math.floor(this.#futile / PATIENCE))
+  }
+}
