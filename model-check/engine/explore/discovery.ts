@@ -91,8 +91,8 @@ export class Discovery {
     } = this.#components
     const kernel = this.#kernel?.isOn === true ? this.#kernel : undefined
     if (this.#successor < 0) {
-      this.#components.reduction?.steps()
       checks.steps(kernel && accelerator)
+      this.#components.reduction?.steps()
       if (recent !== undefined) batch.count = kernel?.drop(recent) ?? recent.drop(batch, frontier)
       representSuccessors(transitions, batch)
       // If the set pauses, the batch has its answers when this method is called again.

@@ -65,7 +65,7 @@ export interface Reducible {
 
 /** An equivalence of states that must see every step to stay sound. */
 export interface Reduction {
-  /** Called for each batch, before any step is checked or dropped, and again after a pause. It may remove steps. */
+  /** Called once per batch, after its steps are checked and before any is dropped. It may remove steps, but not pause. */
   steps(): void
   /** Wraps the visited set, so that it stores one state per class. */
   visited(set: VisitedSet): VisitedSet
