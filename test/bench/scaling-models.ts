@@ -49,13 +49,13 @@ const sharedGuard = (size: number): Model<any> => {
 
 /** Instances that are all enabled, and that the joint tree finds out of order. */
 const enabledInstances = (size: number): Model<any> => {
-  const { action, model } = variables({ count: Schema.Int, up: record(upTo(20), Schema.Boolean) })
+  const { action, model } = variables({ on: record(upTo(6), Schema.Boolean), up: record(upTo(20), Schema.Boolean) })
   return model({
     name: "enabled instances",
-    initial: { count: 0, up: () => true },
+    initial: { on: () => false, up: () => true },
     actions: {
-      count: action((s) => s.count < 60 && { count: s.count + 1 }),
-      reset: action({ a: upTo(size) }, (s, { a }) => s.up[a % 20] === true && { count: 0 }),
+      set: action({ key: upTo(6) }, (s, { key }) => !s.on[key] && { on: { [key]: true } }),
+      reset: action({ a: upTo(size) }, (s, { a }) => s.up[a % 20] === true && { on: { 0: true } }),
     },
     properties: {},
   })

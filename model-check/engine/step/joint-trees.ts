@@ -57,6 +57,8 @@ const BRANCH = 250
 const INSTANCE = 16
 /** A joint tree has at most so many numbers. */
 const MOST = 1 << 24
+/** If at least one in this many instances of a range was found, scanning the range is faster than comparing them. */
+const DENSE = 16
 
 /** The joint trees of one model. A tree is known by its number. */
 export class JointTrees {
@@ -87,7 +89,7 @@ export class JointTrees {
   /** The groups that the last walk found and that are still to be asked, and the instances found so far. */
   readonly #undecided: Array<number> = []
   #found = 0
-  /** Per instance: its outcome, while the instances are sorted. */
+  /** Per instance: its outcome while it is being sorted, and `DISABLED` (0) otherwise. */
   #sorting: Int32Array<ArrayBuffer>
 
   constructor(transitions: Transitions, groups = new InstanceGroups(transitions, false)) {
@@ -245,7 +247,7 @@ export class JointTrees {
     const { instances, outcomes } = this
     // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
     for (let from = 1, moves = 0; from < count; from++) {
-      if (moves > SORT_MOVES * count) return this.#sortMany(count)
+      if (moves > SORT_MOVES * (from + SORT_MOVES)) return this.#sortMany(count)
       const instance = instances[from] as number
       const outcome = outcomes[from] as number
       let to = from
@@ -262,9 +264,23 @@ export class JointTrees {
   #sortMany(count: number): void {
     const { instances, outcomes } = this
     const sorting = this.#sorting = this.#layout.memory.grown(this.#sorting, this.#transitions.instances.length)
-    for (let at = 0; at < count; at++) sorting[instances[at] as number] = outcomes[at] as number
-    instances.subarray(0, count).sort()
-    for (let at = 0; at < count; at++) outcomes[at] = sorting[instances[at] as number] as number
+    let [least, most] = [sorting.length, 0]
+    for (let at = 0; at < count; at++) {
+      const instance = instances[at] as number
+      sorting[instance] = outcomes[at] as number
+      least = Math.min(least, instance)
+      most = Math.max(most, instance)
+    }
+    if (most - least > DENSE * count) instances.subarray(0, count).sort()
+    else {
+      for (let instance = least, at = 0; instance <= most; instance++) {
+        if (sorting[instance] !== DISABLED) instances[at++] = instance
+      }
+    }
+    for (let at = 0; at < count; at++) {
+      outcomes[at] = sorting[instances[at] as number] as number
+      sorting[instances[at] as number] = DISABLED
+    }
   }
 
   #begin(tree: number): number {

@@ -239,8 +239,35 @@ export class Successors implements Batch {
       const instance = joint.instances[this.#ungated] as number
       const known = joint.outcomes[this.#ungated] as number
       const outcome = known < 0 ? this.#ask(instance, record) : known
-      if (outcome !== DISABLED) this.#listLoose(instance, outcome, record, words, at, weight)
+      if (outcome === DISABLED) continue
+      const listed = this.#next
+      this.#listLoose(instance, outcome, record, words, at, weight)
+      if (this.#next > listed && joint.outcomes[this.#ungated + 1] === outcome) this.#listRepeats(weight)
     }
+  }
+
+  /** Lists the following instances for as long as they make the same step as the one that was just listed. */
+  #listRepeats(weight: 0 | 1): void {
+    const { enabled, joint } = this.table
+    const { areFair } = this.#transitions
+    const { hi, instances, lo, outcomes, parents } = this
+    const first = this.#next - 1
+    const outcome = outcomes[first] as number
+    const isFair = areFair[instances[first] as number]
+    let next = this.#next
+    for (let at = this.#ungated + 1; at < this.#walked && joint.outcomes[at] === outcome; at++, next++) {
+      const instance = joint.instances[at] as number
+      if (areFair[instance] !== isFair) break
+      ;(enabled[instance] as number) += weight
+      instances[next] = instance
+      outcomes[next] = outcome
+      parents[next] = parents[first] as number
+      lo[next] = lo[first] as number
+      hi[next] = hi[first] as number
+    }
+    this.#enabled += next - this.#next
+    this.#ungated += next - this.#next
+    this.#next = next
   }
 
   /** Lists the steps of the instances whose elements are present. */
@@ -324,7 +351,7 @@ export class Successors implements Batch {
       lo ^= (keyLo[keys + before] as number) ^ (keyLo[keys + after] as number)
       hi ^= (keyHi[keys + before] as number) ^ (keyHi[keys + after] as number)
     }
-    const { isFair } = this.#transitions.instances[instance] as Instance
+    const isFair = this.#transitions.areFair[instance] as boolean
     this.kinds |= kindOf(changes, this.#transitions.faults[outcome] as boolean, isFair)
     if (!changes && this.#choice === undefined) {
       if (this.#notesStutters) this.stutters.push(instance, outcome)

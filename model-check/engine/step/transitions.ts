@@ -88,6 +88,8 @@ export class Transitions implements KnownByOutcome {
   readonly layout: Layout
   readonly actions: ReadonlyArray<string>
   readonly instances: Array<Instance> = []
+  /** Per instance: its `isFair`, which is faster to read here when thousands are enabled. */
+  readonly areFair: Array<boolean> = []
   /** Per outcome: what it writes. */
   readonly outcomes: ReadonlyArray<Written>
   /** Per outcome: whether something goes wrong in the step. */
@@ -140,6 +142,7 @@ export class Transitions implements KnownByOutcome {
         const question = questions.add({ asked, steps: false, answer: () => this.#answer(instance), show, says })
         const instance: BoundInstance = { action, isFair: fair, members, writes: NO_WRITES, question }
         this.instances.push(instance)
+        this.areFair.push(fair)
       }
       return bind(this.layout, `action ${name}`, parameters, onBinding, (parameter, admit) => {
         samples.set(parameter, admit)

@@ -47,7 +47,7 @@ it("decides the witnesses of two-phase commit with a backup by their prefixes", 
 it("does not let the kernel sort thousands of steps by insertion", () => {
   const walk = vi.spyOn(JointTrees.prototype, "walk")
   const { distinct, generated } = report(modelOf("enabled instances", 2_000), Infinity, { kernel: 0 })
-  expect([distinct, generated]).toEqual([61, 1 + 60 + 61 * 2_000])
+  expect([distinct, generated]).toEqual([64, 1 + 64 * 3 + 64 * 2_000])
   expect(walk).toHaveBeenCalledTimes(distinct)
 })
 
