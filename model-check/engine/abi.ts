@@ -30,6 +30,10 @@ export const STUTTER = 1
 export const CHANGE = 2
 /** How far a kind is shifted left if the step is a fault. */
 export const FAULTY = 2
+/** The kind of a step that changes something, is no fault, and belongs to a fair action. */
+export const OWED = 16
+/** Stands in for the kinds of the steps of a state that is outside the constraint. */
+export const UNEXPANDED = -1
 
 /** Offsets in a decision tree's node: the field that it reads, its number of inline children, and the first child. */
 export const FIELD = 0
@@ -83,6 +87,9 @@ export const STRUCTS = {
     /** The frontier records that are being expanded, and the words per record. */
     page: "Words",
     stride: "i32",
+    /** Per record, for liveness: the kinds of its steps (output), and its class in `step/recent.ts` (input). */
+    kinds: "Words",
+    classes: "Words",
     /** The batch of `step/successors.ts`. */
     instances: "Words",
     outcomes: "Words",

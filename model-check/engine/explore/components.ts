@@ -64,7 +64,7 @@ export interface Components {
   readonly reduction: Reduction | undefined
   /** Absent if every successor must reach the visited set. */
   readonly recent: Recent | undefined
-  /** The WebAssembly fast path. Absent if an observer (liveness, state graph) needs every state. */
+  /** The WebAssembly fast path. Absent if an observer other than the liveness checker needs every state. */
   readonly accelerator: Accelerator | undefined
   /** Absent without liveness properties. */
   readonly liveness: LivenessChecker | undefined
@@ -135,10 +135,11 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
   const partial = selection && new PartialExpansion(selection(transitions), frontier, successors)
   const checks = new Checks(model, transitions, frontier, successors, judges, { ...options, repeats: isWalk })
-  const isFollowed = audience.isThere || reopens || selection !== undefined || isWalk
+  const isFollowed = !followers.isEmpty || observe !== undefined || reopens || selection !== undefined || isWalk
+  const labeller = isLive ? liveness : undefined
   const accelerator = isFollowed
     ? undefined
-    : new Accelerator({ transitions, frontier, successors, checks }, parts.kernel ?? KERNEL_AFTER)
+    : new Accelerator({ transitions, frontier, successors, checks, labeller }, parts.kernel ?? KERNEL_AFTER)
   const findings = new Findings(model, checks, followers, liveness, (found) => traceOf(model, components, found), {
     names,
     remarks,
@@ -168,7 +169,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     partial,
     recent,
     accelerator,
-    liveness: isLive ? liveness : undefined,
+    liveness: labeller,
     depths,
     isWalk,
   }

@@ -5,8 +5,10 @@
  *
  * @module
  */
-import { DEPTH } from "../abi.ts"
+import { DEPTH, FRESH, NUMBER, UNEXPANDED } from "../abi.ts"
 import type { Accelerator } from "../kernel/accelerator.ts"
+import type { Built } from "../kernel/kernel.ts"
+import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { Recent } from "../step/recent.ts"
 import { BackOff } from "./back-off.ts"
 import type { Components } from "./components.ts"
@@ -31,7 +33,7 @@ export class KernelDriver {
   /** Lists the successors of at most `limit` records of the current page, starting at `from`. */
   expand(from: number, limit: number, maxDepth: number): number {
     if (this.#expanding.skips()) return from
-    const { batch, checks, counts, frontier, successors, transitions: { questions } } = this.#components
+    const { batch, checks, counts, frontier, liveness, successors, transitions: { questions } } = this.#components
     const most = Math.min(successors.steady, limit)
     if (most <= 0) return from
     const to = Math.min(frontier.current.count, from + most)
@@ -43,6 +45,13 @@ export class KernelDriver {
     counts.stuttering += listed.stuttering
     counts.outside += listed.outside
     questions.states += listed.end - from - listed.outside
+    if (liveness !== undefined) {
+      const { current: { words }, stride } = frontier
+      for (let record = from; record < listed.end; record++) {
+        const kinds = listed.kinds[record] as number
+        if (kinds !== UNEXPANDED) liveness.hasSteps(words[record * stride + NUMBER] as number, kinds)
+      }
+    }
     return listed.end
   }
 
@@ -54,7 +63,7 @@ export class KernelDriver {
   /** Builds the new states of the batch, starting at `from`, and puts them on the frontier. */
   discover(from: number, maxStates: number): number {
     if (this.#discovering.skips()) return from
-    const { counts, covered, frontier, store } = this.#components
+    const { counts, covered, frontier, liveness, store } = this.#components
     const most = Math.max(0, maxStates - counts.distinct)
     const built = this.#accelerator.run((kernel) => kernel.build(from, counts.distinct, most))
     if (built === undefined) return from
@@ -69,6 +78,21 @@ export class KernelDriver {
       counts.depth = Math.max(counts.depth, records[at * stride + DEPTH] as number)
     }
     frontier.pushAll(records, count)
+    if (liveness !== undefined) this.#label(liveness, from, built)
     return end
+  }
+
+  /** Reports the successors that the kernel has passed, in their order: returns depend on the levels found so far. */
+  #label(liveness: LivenessChecker, from: number, { answers, count, end }: Built): void {
+    const { counts, frontier: { current: { words }, stride }, successors: { found, parents } } = this.#components
+    const first = counts.distinct - count
+    for (let index = from, built = 0; index < end; index++) {
+      const parent = words[(parents[index] as number) * stride + NUMBER] as number
+      if (found[index] !== FRESH) liveness.leads(parent, found[index] as number)
+      else {
+        liveness.found(first + built, parent)
+        liveness.labelled(answers, built++)
+      }
+    }
   }
 }

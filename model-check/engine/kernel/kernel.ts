@@ -7,11 +7,12 @@
  *
  * @module
  */
-import { offsetsOf } from "../abi.ts"
+import { NUMBER, offsetsOf, OWED } from "../abi.ts"
+import type { Question } from "../ask/question.ts"
 import type { Checks, Lookout } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
-import type { Address, Heap, KnownByOutcome } from "../heap.ts"
+import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Recent } from "../step/recent.ts"
 import type { Successors } from "../step/successors.ts"
@@ -26,6 +27,8 @@ export interface Searching {
   readonly frontier: Frontier
   readonly successors: Successors
   readonly checks: Checks
+  /** What the liveness checker asks about every state, and how it classifies states. Absent without liveness properties. */
+  readonly labeller: { readonly asked: ReadonlyArray<Question>; classOf(state: number): number } | undefined
 }
 
 /** What the records come to that were listed. */
@@ -35,6 +38,8 @@ export interface Listed {
   readonly generated: number
   readonly stuttering: number
   readonly outside: number
+  /** Per record of the page: the kinds of its steps, or `UNEXPANDED`. */
+  readonly kinds: Int32Array
 }
 
 /** New states. */
@@ -45,6 +50,8 @@ export interface Built {
   readonly records: Int32Array
   /** Per state: the number of its parent, followed by the instance. */
   readonly steps: Int32Array
+  /** Per state: the answers to the labeller's questions. */
+  readonly answers: Int32Array
 }
 
 const RESULTS = offsetsOf("Results")
@@ -61,6 +68,8 @@ export class Kernel implements Lookout {
   readonly #search: Image
   readonly #table: Image
   readonly #ends: Image
+  readonly #fair: Image
+  readonly #labels: ReadonlyArray<Question>
   readonly #byOutcome = new Map<KnownByOutcome, OutcomeImages>()
   readonly #images = new Map<StepTable | Refinement, Image>()
   /** A copy of the current page, and how often the layout had settled when it was made; -1 if it is of another page. */
@@ -68,15 +77,27 @@ export class Kernel implements Lookout {
   #copied = -1
   #records = new Int32Array(0)
   #steps = new Int32Array(0)
+  #kinds = new Int32Array(0)
+  #classes = new Int32Array(0)
+  /** The roots of the labeller's trees, after their number. */
+  #roots = new Int32Array(0)
+  #answers = new Int32Array(0)
 
   constructor({ functions, heap }: { readonly functions: Functions; readonly heap: Heap }, searching: Searching) {
-    const { checks, frontier, successors, transitions: { layout, questions } } = searching
+    const { checks, frontier, labeller, successors, transitions: { instances, layout, questions } } = searching
     this.#functions = functions
     this.#heap = heap
     this.#searching = searching
     this.#table = new Image(() => successors.table.image(heap))
     this.#ends = new Image(() => checks.predicates.endsImage(heap))
+    this.#fair = new Image(() => labeller ? heap.copy(instances.map(({ isFair }) => isFair ? OWED : 0)) : NONE)
+    this.#labels = labeller?.asked ?? []
     this.#search = new Image(() => {
+      const room = frontier.current.words.length / frontier.stride
+      this.#kinds = this.#atLeast(this.#kinds, room)
+      this.#classes = this.#atLeast(this.#classes, room)
+      this.#roots = this.#atLeast(this.#roots, 1 + this.#labels.length)
+      this.#answers = this.#atLeast(this.#answers, BUILT * this.#labels.length)
       this.#page = this.#atLeast(this.#page, frontier.current.words.length)
       this.#records = this.#atLeast(this.#records, BUILT * frontier.stride)
       this.#steps = this.#atLeast(this.#steps, 2 * BUILT)
@@ -85,6 +106,8 @@ export class Kernel implements Lookout {
         trees: questions.trees.image(heap),
         page: this.#page.byteOffset,
         stride: frontier.stride,
+        kinds: this.#kinds.byteOffset,
+        classes: this.#classes.byteOffset,
         ...successors.addresses(heap),
       })
     })
@@ -108,15 +131,18 @@ export class Kernel implements Lookout {
     const table = this.#table.at(version + transitions.layout.memory.released)
     const tables = [table, joint.root(loose), this.#ends.at(checks.predicates.version)]
     const outcomes = this.#imagesOf(transitions)
+    const fair = this.#fair.at(transitions.instances.length)
+    const deepest = Math.min(tooDeep, DEEPEST)
     let end: number
     // An image is added only while nothing is listed: where the heap is full then, nothing has been counted.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
-      end = this.#functions.list(search, ...tables, outcomes.address, from, to, enough, Math.min(tooDeep, DEEPEST))
+      end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, enough, deepest)
     } while (end === from && this.#added(outcomes))
     const of = (place: number) => results[place] as number
     successors.count = of(RESULTS.count)
-    return { end, generated: of(RESULTS.generated), stuttering: of(RESULTS.stuttering), outside: of(RESULTS.outside) }
+    return {
+ end, generated: of(RESULTS.generated), stuttering: of(RESULTS.stuttering), outside: of(RESULTS.outside), kinds: this.#kinds }
   }
 
   firstUnknownStep(table: StepTable, from: number): number {
@@ -129,8 +155,15 @@ export class Kernel implements Lookout {
 
   /** As {@link Recent.drop}. */
   drop(recent: Recent): number {
-    const { successors } = this.#searching
-    return this.#functions.dropRecent(this.#current(), recent.address(this.#heap), RECENT, successors.count)
+    const { frontier: { current, stride }, labeller, successors } = this.#searching
+    const search = this.#current()
+    const { count, parents } = successors
+    if (labeller !== undefined && count > 0) {
+      for (let record = parents[0] as number; record <= (parents[count - 1] as number); record++) {
+        this.#classes[record] = labeller.classOf(current.words[record * stride + NUMBER] as number)
+      }
+    }
+    return this.#functions.dropRecent(search, recent.address(this.#heap), RECENT, count, labeller ? 1 : 0)
   }
 
   /**
@@ -143,7 +176,9 @@ export class Kernel implements Lookout {
     const results = this.#heap.words.fill(0, 0, RESULT_WORDS)
     const search = this.#current()
     const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
-    const [records, steps] = [this.#records, this.#steps]
+    const [records, steps, roots, answers] = [this.#records, this.#steps, this.#roots, this.#answers]
+    roots[0] = this.#labels.length
+    this.#labels.forEach(({ direct, tree }, at) => roots[1 + at] = direct ? 0 : transitions.questions.trees.root(tree))
     let end = from
     do {
       results[RESULTS.wanted] = 0
@@ -154,12 +189,14 @@ export class Kernel implements Lookout {
         records.byteOffset,
         Math.min(most, BUILT),
         steps.byteOffset,
+        roots.byteOffset,
+        answers.byteOffset,
         first,
         end,
         successors.count,
       )
     } while (this.#added(outcomes) && this.#added(affected))
-    return { end, count: results[RESULTS.count] as number, records, steps }
+    return { end, count: results[RESULTS.count] as number, records, steps, answers }
   }
 
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {

@@ -12,13 +12,13 @@ import type { Asked } from "../../../src/model/errors.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Liveness, LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { STUTTER } from "../abi.ts"
+import { OWED, STUTTER } from "../abi.ts"
 import type { Question } from "../ask/question.ts"
 import type { Lasso } from "../check/checks.ts"
 import { truthOf } from "../check/predicates.ts"
 import { bind } from "../step/bindings.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
-import { faulty, OWED } from "../step/step-kind.ts"
+import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { type AbstractPromise, AbstractPromises } from "./abstract-promises.ts"
 import { type Cut, Escapes, type Explored, lengthOf } from "./escapes.ts"
@@ -149,6 +149,16 @@ export class LivenessChecker implements Observer, Labeller {
     seen.forEach((number, refinement) => this.#abstractStates[refinement]?.push(number))
   }
 
+  /** Labels the next state, given the answers to {@link asked} in one row of a table. */
+  labelled(answers: Int32Array, row: number): void {
+    const [asked, refinements] = [this.#questions.length, this.#abstractStates.length]
+    const at = row * (asked + refinements)
+    this.#labels.push((position) => position >= FIRST && answers[at + position - FIRST] !== 0)
+    if (refinements === 0) return
+    this.#transitions.layout.memory.take(ABSTRACT * refinements)
+    this.#abstractStates.forEach((states, refinement) => states.push(answers[at + asked + refinement] as number))
+  }
+
   found(state: number, from: number): void {
     if (from >= (this.#levels.at(-1) as number)) this.#levels.push(state)
   }
@@ -163,6 +173,8 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** A step leads to a state that was known. Of states of one class that lie equally deep, one need say so. */
   leads(from: number, to: number): void {
+    // At the state limit, the visited set has states that the search has dropped.
+    if (to >= this.#labels.states) return
     const last = this.#levels.at(-1) as number
     if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.returns(from, to)
   }

@@ -6,10 +6,7 @@
  *
  * @module
  */
-import { CHANGE, FAULTY, STUTTER } from "../abi.ts"
-
-/** A step that changes something, and that fairness owes at some time. */
-export const OWED = 16
+import { CHANGE, FAULTY, OWED, STUTTER } from "../abi.ts"
 
 /** The same kinds of steps in which something goes wrong. */
 export const faulty = (kinds: number): number => kinds << FAULTY

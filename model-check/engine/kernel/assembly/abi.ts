@@ -33,6 +33,7 @@ export const LISTED_OUTCOME = 1
 export const LO = 0
 export const NOTHING = 1
 export const NUMBER = 2
+export const OWED = 16
 export const RUN = 4
 export const RUN_MASK = 2
 export const RUN_POSITION = 3
@@ -40,6 +41,7 @@ export const RUN_SHIFT = 1
 export const RUN_WORD = 0
 export const STUTTER = 1
 export const TRUE = 1
+export const UNEXPANDED = -1
 export const UNSEEN = 1
 export const VISITS = 0
 
@@ -49,6 +51,8 @@ export class Search {
   trees: Trees
   page: Words
   stride: i32
+  kinds: Words
+  classes: Words
   instances: Words
   outcomes: Words
   lo: Words

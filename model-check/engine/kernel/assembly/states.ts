@@ -22,6 +22,16 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
   return true
 }
 
+/** Writes the answers of the trees with these roots; false if one of them is not known. */
+function label(search: Search, roots: List<i32>, vector: Words, answers: Words): bool {
+  for (let at = 0; at < roots.length; at++) {
+    const answer = walk(search.trees, roots[at], search.layout, vector)
+    if (answer < 0) return false
+    answers[at] = answer
+  }
+  return true
+}
+
 /** Makes a step, in place; false where there is no room for what it writes. */
 function apply(search: Search, outcome: Outcome, vector: Words): bool {
   const layout = search.layout
@@ -43,6 +53,8 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
  *
  * @param built - where they are put, so many at most.
  * @param steps - per record: the number of its parent, followed by the instance.
+ * @param roots - the trees of the questions that liveness asks about every state.
+ * @param answers - per record: their answers.
  * @param first - the number of the first of them.
  * @returns the place before which it has ended.
  */
@@ -53,6 +65,8 @@ export function build(
   built: Words,
   most: i32,
   steps: Words,
+  roots: List<i32>,
+  answers: Words,
   first: i32,
   from: i32,
   count: i32,
@@ -76,6 +90,7 @@ export function build(
     for (let word = HEADER; word < stride; word++) record[word] = parent[word]
     const vector = record.from(HEADER)
     if (!apply(search, outcomes.get(outcome), vector) || !hold(search, affected.get(outcome), vector)) return index
+    if (!label(search, roots, vector, answers.from(results.count * roots.length))) return index
     steps[2 * results.count] = parent[NUMBER]
     steps[2 * results.count + 1] = search.instances[index]
     results.count++

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { AbstractStep, ALLOWED, HEADER, Search, StepTable, Trees, UNSEEN } from "./abi"
+import { AbstractStep, ALLOWED, DEPTH, HEADER, Search, StepTable, Trees, UNSEEN } from "./abi"
 import { ByOutcome, Words } from "./arrays"
 import { gathered, recordOf, results, walk } from "./images"
 
@@ -71,8 +71,12 @@ export function firstUnknownRefined(
   return count
 }
 
-/** `recent.ts`, where it does not matter by whom a successor was listed. Says how many are left. */
-export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32): i32 {
+/**
+ * The counterpart of `step/recent.ts`. Returns how many successors are left.
+ *
+ * @param isSalted - whether a successor is a duplicate only if its parents also agree in class and depth.
+ */
+export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32, isSalted: bool): i32 {
   const instances = search.instances
   const outcomes = search.outcomes
   const parents = search.parents
@@ -83,9 +87,17 @@ export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32)
     const nextLo = lo[index]
     const nextHi = hi[index]
     const slot = lanes.from((nextLo & (slots - 1)) << 1)
-    const differs = (slot[0] ^ nextLo) | (slot[1] ^ nextHi)
-    slot[0] = lo[kept] = nextLo
-    slot[1] = hi[kept] = nextHi
+    let saltedLo = nextLo
+    let saltedHi = nextHi
+    if (isSalted) {
+      saltedLo ^= search.classes[parents[index]]
+      saltedHi ^= recordOf(search, parents[index])[DEPTH]
+    }
+    const differs = (slot[0] ^ saltedLo) | (slot[1] ^ saltedHi)
+    slot[0] = saltedLo
+    slot[1] = saltedHi
+    lo[kept] = nextLo
+    hi[kept] = nextHi
     instances[kept] = instances[index]
     outcomes[kept] = outcomes[index]
     parents[kept] = parents[index]

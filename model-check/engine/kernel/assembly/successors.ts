@@ -29,10 +29,12 @@ import {
   LO,
   NOTHING,
   Outcome,
+  OWED,
   Search,
   STUTTER,
   TransitionTable,
   TRUE,
+  UNEXPANDED,
   VISITS,
 } from "./abi"
 import { ByOutcome, List, NONE, Words } from "./arrays"
@@ -127,6 +129,8 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
 let next = 0
 let enabled = 0
 let kinds = 0
+/** Per instance: `OWED` if its action is fair, else 0. Absent without liveness properties. */
+let owed = changetype<Words>(NONE)
 
 /** Lists what the clusters say; false if one of them does not know. */
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
@@ -194,6 +198,7 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
     }
     kinds |= (changed == 0 ? STUTTER : CHANGE) << (FAULTY * outcome.isFault)
     if (changed == 0) continue
+    if (changetype<usize>(owed) != NONE && outcome.isFault == 0) kinds |= owed[steps[step]] & OWED
     search.instances[next] = steps[step]
     search.outcomes[next] = steps[step + 1]
     search.lo[next] = lo
@@ -225,6 +230,7 @@ function listRecord(
   if (ends.constraint.length > 0) {
     const within = walk(search.trees, ends.constraint[0], search.layout, vector)
     if (within == 0) results.outside++
+    search.kinds[number] = UNEXPANDED
     if (within != TRUE) return within == 0
   }
   if (!listClusters(search, table.clusters, number)) return false
@@ -238,6 +244,7 @@ function listRecord(
     cluster.lists[cluster.list + VISITS] += 1
   }
   for (let step = 0; step < count; step += 2) table.enabled[table.steps[step]] += 1
+  search.kinds[number] = kinds
   results.count = next
   results.generated += enabled
   if (enabled > 0 && (kinds & (CHANGE | (CHANGE << FAULTY))) == 0) results.stuttering++
@@ -256,11 +263,13 @@ export function list(
   root: i32,
   ends: Ends,
   outcomes: ByOutcome<Outcome>,
+  fair: Words,
   from: i32,
   to: i32,
   enough: i32,
   tooDeep: i32,
 ): i32 {
+  owed = fair
   let number = from
   while (
     number < to && results.count < enough && recordOf(search, number)[DEPTH] < tooDeep &&
