@@ -254,8 +254,14 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
     const over = yield* worked(model, search, slice)
     if (!over) return yield* Effect.as(Effect.yieldNow, undefined)
     const report = withGrowth(model, search)
-    if (!isFirst || HURRIED.has(report.stopped)) return report
-    if (model.numbers !== undefined) yield* audited(model, report, options)
+    if (!isFirst) return report
+    // After a complete exploration the safety properties have verdicts, even if the liveness check was cut short.
+    const isExplored = report.stopped !== undefined && report.vacuous !== undefined
+    const isHurried = HURRIED.has(report.stopped)
+    if (model.numbers !== undefined && (isExplored || !isHurried)) {
+      yield* audited(model, report, isExplored ? { slice } : options)
+    }
+    if (isHurried) return report
     const { maxSeconds } = options
     const faults = (property: string) => search.faults(property)
     const again = exploredAgain(options)
@@ -294,7 +300,8 @@ const explored = Effect.fnUntraced(function*(
  * The default search is breadth-first, so counterexamples are as short as possible. Among the shortest, the checker
  * reports one with the fewest faults, if it finds one within a million further states. A violation is a result, not a
  * failure: it ends the search with the verdict `violated`. Reaching a limit gives `incomplete`, never `holds`, and so
- * do random walks that find no violation.
+ * do random walks that find no violation. Safety properties keep their verdicts if only the liveness check reaches the
+ * limit, and a lasso among the explored states is still reported.
  *
  * The check runs in time slices (100 ms, or `slice`) and yields to other fibers between them, so `Effect.timeout` and
  * interruption take effect there. A slice overruns by one call of a model function, or up to eight after a run of very

@@ -11,13 +11,17 @@ import type { Runners } from "../engine/cluster/runners.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
 import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
 import { ObsoleteSearch } from "../engine/explore/obsolete-search.ts"
-import type { SearchOptions } from "../engine/explore/search-options.ts"
+import { PhasedSearch } from "../engine/explore/phased-search.ts"
+import { hasLiveness, safetyModel, withoutLiveness } from "../engine/explore/safety-model.ts"
+import { needsStates, type SearchOptions } from "../engine/explore/search-options.ts"
 import type { Search } from "../engine/explore/search.ts"
+import { symmetricNamesOf } from "../engine/reduce/symmetry.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import { SymbolicSearch } from "../engine/symbolic/symbolic-search.ts"
-import { openFolder } from "../engine/threads/checkpoint-folder.ts"
+import { LIVENESS_FORMAT, openFolder, safetyFolderIn } from "../engine/threads/checkpoint-folder.ts"
 import { storedIdentityOf } from "../engine/threads/identity.ts"
 import { onlyAlone, ParallelSearch } from "../engine/threads/parallel-search.ts"
+import { ResumableSearch } from "../engine/threads/resumable-search.ts"
 import { MOST_THREADS } from "../engine/threads/shared-memory.ts"
 import { Threads } from "../engine/threads/threads.ts"
 import { type WalkOptions, WalkSearch } from "../engine/walk/walk-search.ts"
@@ -84,8 +88,8 @@ export interface CheckOptions
    * Searches a large state space on several threads, with the same verdicts, counts and trace lengths as one thread.
    * The first 500,000 states are explored on one thread. A counterexample found later is searched for again on one
    * thread, to make it deterministic, unless there are more than 50 million states. The search stays single-threaded if
-   * `search` is not `bfs`, with `exact`, and if the model has a liveness property or another property of the whole
-   * state graph.
+   * `search` is not `bfs`, with `exact`, and for properties of the whole state graph. If the model has liveness
+   * properties and a large state space, the threads check its safety properties first, and one thread checks liveness.
    */
   readonly threads?: ThreadOptions
   /**
@@ -101,14 +105,14 @@ export interface CheckOptions
    * the difference; limits, threads and the version of Touchstone may differ. `maxStates` may be exceeded, because no
    * state is dropped.
    *
-   * The search must be breadth-first and not `exact`, no property may need the whole state graph (as liveness does),
-   * and any class instances in states must be described by the Schemas of the variables.
+   * The search must be breadth-first and not `exact`, the model may have no `GraphProperty`, and any class instances in
+   * states must be described by the Schemas of the variables. An interrupted search for fair cycles starts again.
    */
   readonly checkpoint?: CheckpointOptions
   /**
    * Distributes the search over several processes, joined with `joinCluster` from `touchstone/cluster`. Each runs the
    * same check, stores a part of the states, and returns the full report. The check is then asynchronous, and has the
-   * same restrictions as `checkpoint`. With checkpoints, each runner needs its own folder.
+   * same restrictions as `checkpoint`; nor can it check liveness. With checkpoints, each runner needs its own folder.
    */
   readonly cluster?: Runners
   /**
@@ -188,6 +192,51 @@ const parallelSearch = (
 /** One thread searches alone. */
 const ALONE: ThreadOptions = { count: 1, module: "" }
 
+/** A breadth-first or depth-first search of a model without liveness properties. */
+const explicitSearch = (
+  model: Model<any>,
+  options: SearchOptions,
+  threads: ThreadOptions | undefined,
+  checkpoint: CheckpointOptions | undefined,
+): ExplicitSearch | ParallelSearch => {
+  const together = isShared(model, options, threads) ? threads : ALONE
+  return together === ALONE && checkpoint === undefined
+    ? new ExplicitSearch(model, options)
+    : parallelSearch(model, options, together, checkpoint)
+}
+
+const isShared = (
+  model: Model<any>,
+  options: SearchOptions,
+  threads: ThreadOptions | undefined,
+): threads is ThreadOptions => threads !== undefined && threads.count > 1 && onlyAlone(model, options) === undefined
+
+/** The same with liveness properties. The safety properties get a search of their own only if a reduction applies. */
+const livenessSearch = (
+  model: Model<any>,
+  options: SearchOptions,
+  threads: ThreadOptions | undefined,
+  checkpoint: CheckpointOptions | undefined,
+): Search => {
+  const identity = checkpoint && storedIdentityOf(model, options, checkpoint.given)
+  const liveness = checkpoint && identity
+    ? new ResumableSearch(model, options, openFolder(checkpoint.folder, identity, LIVENESS_FORMAT))
+    : new ExplicitSearch(model, options)
+  const safety = safetyModel(model)
+  const { maxSeconds, ...untimed } = options
+  const isSymmetric = symmetricNamesOf(safety, { ...options, isByState: needsStates(options) }).names !== undefined
+  const isReduced = Object.keys(safety.properties).length > 0 && (isSymmetric || isShared(safety, options, threads))
+  // A checkpoint may hold the results of a safety search, even if this process has only one thread.
+  if (!isReduced && checkpoint === undefined) return liveness
+  const nested = checkpoint && { ...checkpoint, folder: safetyFolderIn(checkpoint.folder) }
+  return new PhasedSearch(model, {
+    liveness,
+    safety: isReduced ? () => explicitSearch(safety, untimed, threads, nested) : undefined,
+    isSymmetric,
+    maxSeconds,
+  })
+}
+
 /** What the compiler would say, for those who have none; and what it cannot say of numbers. */
 const refuseWrong = (threads: unknown): void => {
   if (typeof threads !== "object" || threads === null) {
@@ -217,7 +266,7 @@ const refuseUnkept = (
   if (typeof folder !== "string" || folder === "") {
     throw new InvalidDefinition({ reason: `checkpoint.folder must be a path, but is ${show(folder)}` })
   }
-  const reason = onlyAlone(model, options)
+  const reason = onlyAlone(withoutLiveness(model), options)
   if (reason !== undefined) {
     throw new InvalidDefinition({ reason: `this search does not support checkpoints: ${reason}` })
   }
@@ -290,14 +339,7 @@ const unreducedSearch = (model: Model<any>, chosen: Omit<Chosen, "obsolete">): S
       return new SymbolicSearch(model, options)
     case "dfid":
       return new DeepeningSearch(model, options)
-    default: {
-      const how = { ...options, search }
-      const together = threads !== undefined && threads.count > 1 && onlyAlone(model, how) === undefined
-        ? threads
-        : ALONE
-      return together === ALONE && checkpoint === undefined
-        ? new ExplicitSearch(model, how)
-        : parallelSearch(model, how, together, checkpoint)
-    }
+    default:
+      return (hasLiveness(model) ? livenessSearch : explicitSearch)(model, { ...options, search }, threads, checkpoint)
   }
 }

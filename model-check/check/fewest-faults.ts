@@ -6,6 +6,7 @@
 import { Effect } from "effect"
 import type { Model } from "../../src/model/model.ts"
 import { type Faults, fewer, withFaults, withoutCounter } from "../engine/explore/minimal-faults.ts"
+import { withoutLiveness } from "../engine/explore/safety-model.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { PropertyResult, Report } from "../engine/report.ts"
 
@@ -41,7 +42,9 @@ export const withFewestFaults = Effect.fnUntraced(function*(
       const maxDepth = trace.steps.length + (about === "ends" ? 1 : 0)
       for (const fewerFaults of fewer(faults(name))) {
         const limits = { keepGoing: false, maxDepth, maxStates: states, maxSeconds: Math.max(0, maxSeconds - seconds) }
-        const { distinct, properties: [found], ...spent } = yield* again(withFaults(model, name, fewerFaults), limits)
+        // A refinement that a step refutes must not get a lasso of the restricted model instead.
+        const restricted = withoutLiveness(withFaults(model, name, fewerFaults))
+        const { distinct, properties: [found], ...spent } = yield* again(restricted, limits)
         seconds += spent.seconds
         userCalls += spent.userCalls
         states = Math.max(0, states - distinct)

@@ -13,7 +13,7 @@ import type { PlainState, Trace } from "../../src/model/trace.ts"
  * - `holds`: the whole state space was explored without a violation; or, for a `reachable` property, a witness was
  *   found;
  * - `violated`: there is a counterexample;
- * - `incomplete`: neither; a limit, an error or an interrupt ended the exploration, or it used random walks.
+ * - `incomplete`: neither; a limit, an error or an interrupt ended the search, or it used random walks.
  *
  * @category Reports
  */
@@ -178,6 +178,15 @@ export interface Progress {
   readonly depth: number
   /** The number of states found but not yet expanded. */
   readonly queue: number
+  /**
+   * While a model with liveness properties is being checked, the current phase:
+   * - `safety`: a search for the safety properties alone, with symmetry reduction or threads;
+   * - `liveness graph`: the exploration of the unreduced state graph, which checks the safety properties too;
+   * - `liveness cycles`: a search for fair cycles in that graph.
+   *
+   * The counts of states are those of the current phase.
+   */
+  readonly phase?: "safety" | "liveness graph" | "liveness cycles"
   /** For random walks: the number of walks so far. */
   readonly walks?: number
   /** The number of calls to model functions: actions, properties and mappings. */
@@ -234,7 +243,7 @@ export interface Report<S = PlainState> extends Progress {
    * figures refer to that second.
    */
   readonly bottleneck?: FunctionProfile
-  /** The reason for stopping early. Absent if the whole state space was explored. */
+  /** The reason for stopping early. Absent if the whole state space was explored, and searched for fair cycles. */
   readonly stopped?: Stopped
 }
 

@@ -130,7 +130,7 @@ const GROWS: { readonly [how in Growing["how"]]: string } = {
   lower: "decreases",
 }
 
-/** The kinds of properties that are decided only where a search finds its end. */
+/** The kinds of properties that can hold only if the search ends. */
 const LIVENESS: ReadonlySet<string> = new Set<LivenessKind>([
   "eventually",
   "leadsTo",
@@ -145,7 +145,8 @@ const growingLines = ({ growing = [], properties }: ReportInWords, paint: Paint)
   const remedy = open === undefined || !growing.some(({ how }) => how === "higher")
     ? []
     : [
-      `no state repeats, so there is no verdict on ${open.name}; abstract these numbers with a view, or bound them`,
+      `no fair cycle that violates ${open.name} was found, and growing numbers can hide one; ` +
+      "abstract them with a view, or bound them",
     ]
   return [
     ...growing.map(({ how, mostly, variable }) => {
@@ -245,12 +246,13 @@ const runFields = ({ chosen, notAsExpected, position, seconds }: RunProgress): R
  * @category Reports
  */
 export const progressLine = (name: string, progress: Progress, run?: RunProgress, width = Infinity): string => {
-  const { depth, distinct, generated, memoryBytes, queue, seconds, walks } = progress
+  const { depth, distinct, generated, memoryBytes, phase, queue, seconds, walks } = progress
   // Symbolic search has no queue, and counts transitions only when it ends.
   const isSymbolic = progress.distinctExact !== undefined
   const rate = magnitude(seconds > 0 ? generated / seconds : 0)
   const fields = [
     ...(run === undefined ? [] : runFields(run)),
+    ...(phase === undefined ? [] : [phase]),
     ...(isSymbolic ? [`${magnitude(distinct)} distinct`] : walks === undefined
       ? [`${magnitude(distinct)} distinct`, `${rate} generated/s`]
       : [`${magnitude(walks)} walks`, `${rate} steps/s`]),

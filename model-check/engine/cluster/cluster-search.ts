@@ -295,7 +295,7 @@ export class ClusterSearch implements Search {
   progress(): Progress {
     const own = this.#runner.search.progress()
     const all = [own, ...this.#session.told.filter((_, runner) => runner !== this.#cluster.runners.self)]
-    const sum = (figure: Exclude<keyof Progress, "walks" | "distinctExact">) =>
+    const sum = (figure: Exclude<keyof Progress, "walks" | "distinctExact" | "phase">) =>
       all.reduce((sum, told) => sum + told[figure], 0)
     const counts = this.#others !== undefined
       ? own

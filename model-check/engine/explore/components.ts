@@ -9,13 +9,13 @@ import { Checks, type Found } from "../check/checks.ts"
 import { Followers } from "../check/followers.ts"
 import { Accelerator } from "../kernel/accelerator.ts"
 import { Expander } from "../liveness/expander.ts"
-import { LivenessChecker } from "../liveness/liveness.ts"
+import { LivenessChecker, type Scope } from "../liveness/liveness.ts"
 import type { Obligations } from "../liveness/obligations.ts"
 import { Memory } from "../memory.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { permutedTrace } from "../reduce/permuted-trace.ts"
 import { byOrbit, symmetricNamesOf } from "../reduce/symmetry.ts"
-import type { Frontier } from "../state/frontier.ts"
+import { type Frontier, PagedFrontier } from "../state/frontier.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import type { TraceStore } from "../state/trace-store.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
@@ -35,7 +35,8 @@ import { inMemory, type Parts, type Reduction } from "./parts.ts"
 import { Paths } from "./paths.ts"
 import { representSuccessors } from "./representatives.ts"
 import { represented } from "./represented-set.ts"
-import type { SearchOptions } from "./search-options.ts"
+import { withoutLiveness } from "./safety-model.ts"
+import { needsStates, type SearchOptions } from "./search-options.ts"
 
 /** The data structures that the phases of an exploration share. */
 export interface Components {
@@ -86,7 +87,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const reopens = search === "dfs" && maxDepth !== undefined
   const { names, remarks } = symmetricNamesOf(model, {
     symmetry: isWalk ? false : options.symmetry,
-    isByState: exact || reopens || [observe, representative, selection].some((part) => part !== undefined),
+    isByState: needsStates(options) || [observe, representative, selection].some((part) => part !== undefined),
   })
   const counts = new Counts()
   const store = stores.traces(memory)
@@ -105,12 +106,21 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const covered = new Coverage(transitions)
 
   const followers = new Followers(model, transitions)
-  const liveness: LivenessChecker = new LivenessChecker(model, transitions, search, {
+  // A walk does not know the other steps of its states, so each would look like the fair end of a behaviour.
+  const liveness: LivenessChecker = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, {
     get steps() {
       return counts.generated
     },
-    expander: (obligations) => expanderOf(components, obligations),
+    expander: (obligations, scope) => expanderOf(components, obligations, scope, listerOf(scope)),
   })
+  // The frontier and the batch of an unfinished exploration are in use, so a check of a partial graph gets its own.
+  const listers = new WeakMap<Scope, Lister>()
+  const listerOf = (scope: Scope): Lister => {
+    if (scope.isWhole) return components
+    const lister = listers.get(scope) ?? spareLister(transitions, liveness.countsStutters)
+    listers.set(scope, lister)
+    return lister
+  }
   const isLive = !liveness.isEmpty
   const judges = [followers, liveness].filter(({ isEmpty }) => !isEmpty)
   const audience = new Audience(observe === undefined ? judges : [...judges, observe(transitions)], transitions)
@@ -140,10 +150,10 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const accelerator = isFollowed
     ? undefined
     : new Accelerator({ transitions, frontier, successors, checks, labeller }, parts.kernel ?? KERNEL_AFTER)
-  const findings = new Findings(model, checks, followers, liveness, (found) => traceOf(model, components, found), {
-    names,
-    remarks,
-  })
+  const findings = new Findings(model, checks, followers, liveness, {
+    trace: (found) => traceOf(model, components, found),
+    prepare: (state) => void paths.vector(state),
+  }, { names, remarks })
 
   const reduction = parts.reduction?.({ transitions, frontier, successors, checks, counts })
 
@@ -176,15 +186,26 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   return components
 }
 
-/** Lists the steps out of states again, once everything is explored. */
+/** A frontier, and the batch for the successors of its states. */
+type Lister = Pick<Components, "frontier" | "successors">
+
+const spareLister = (transitions: Transitions, stutters: boolean): Lister => {
+  const frontier = new PagedFrontier(transitions.layout, "bfs")
+  return { frontier, successors: new Successors(transitions, frontier, { stutters }) }
+}
+
+/** Lists the steps out of expanded states again. */
 const expanderOf = (
-  { frontier, paths, successors, transitions, visited }: Components,
+  { paths, transitions, visited }: Components,
   obligations: Obligations,
+  { states }: Scope,
+  { frontier, successors }: Lister,
 ): Expander =>
   new Expander({
     transitions,
     frontier,
     successors,
+    states,
     vector: (state) => paths.vector(state),
     lookUp: (batch) => {
       representSuccessors(transitions, batch)

@@ -9,6 +9,7 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import { FIRST_CHECK } from "./cycle-checks.ts"
 import { ExplicitSearch } from "./explicit-search.ts"
 import type { Sample } from "./levels.ts"
 import { type Faults, NONE } from "./minimal-faults.ts"
@@ -27,9 +28,13 @@ export class DeepeningSearch implements Search {
   /** What was decided by a search to a smaller depth: by a trace that is a shortest one. */
   readonly #decided = new Map<string, PropertyResult>()
   #former = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
+  /** The states of all earlier iterations, and how many they must be for the next one to end with a cycle check. */
+  #states = 0
+  #nextCheck: number
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: DeepeningOptions = {}) {
+  constructor(model: Model<any>, options: DeepeningOptions = {}, firstCheck = FIRST_CHECK) {
+    this.#nextCheck = firstCheck
     this.#model = model
     this.#options = options
     this.#search = this.#deeper()
@@ -91,16 +96,20 @@ export class DeepeningSearch implements Search {
 
   #deeper(): ExplicitSearch {
     const { maxSeconds = Infinity, ...options } = this.#options
+    const isDue = this.#states >= this.#nextCheck
+    if (isDue) this.#nextCheck = 2 * this.#states
+    const isDeepened = !isDue && this.#bound < (options.maxDepth ?? Infinity)
     return new ExplicitSearch(this.#model, {
       ...options,
       search: "dfs",
       maxDepth: this.#bound,
       maxSeconds: Math.max(0, maxSeconds - this.#former.seconds),
-    })
+    }, { cycles: { isDeepened } })
   }
 
   #keep(): void {
-    const { peakMemoryBytes, properties, seconds, userCalls } = this.report()
+    const { distinct, peakMemoryBytes, properties, seconds, userCalls } = this.report()
+    this.#states += distinct
     this.#former = { peakMemoryBytes, seconds, userCalls }
     for (const property of properties) {
       if (property.trace !== undefined) this.#decided.set(property.name, property)

@@ -11,7 +11,9 @@ import { LimitReached } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { Paused } from "../slice.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
+import type { CycleCheck } from "./cycle-checks.ts"
 import { Exploration } from "./exploration.ts"
+import type { Extent } from "./findings.ts"
 import type { InitialStates } from "./initial-states.ts"
 import type { Sample } from "./levels.ts"
 import { type Faults, NONE } from "./minimal-faults.ts"
@@ -19,11 +21,23 @@ import type { Parts } from "./parts.ts"
 import { type SearchOptions, validate } from "./search-options.ts"
 import type { Search } from "./search.ts"
 
+/** The milliseconds for the last cycle check of a search that is interrupted, and at least for one that is out of time. */
+const GRACE = 150
+/** A search that is out of time has this share of its seconds for that check. */
+export const GRACE_SHARE = 1 / 10
+
 /** One search of a model. */
 export class ExplicitSearch implements Search {
   readonly #model: Model<any>
   readonly #options: SearchOptions
   readonly #exploration: Exploration
+  /** The search for fair cycles that is in progress. */
+  #check: CycleCheck | undefined
+  /** Whether the search is over after that check. */
+  #isLastCheck = false
+  /** The states that waited when the search stopped. */
+  #queue: number | undefined
+  #reached = 0
   #over = false
   #seconds = 0
 
@@ -46,40 +60,33 @@ export class ExplicitSearch implements Search {
   /** Begins anew, at one of the initial states. What was found is forgotten, and what was learned is not. */
   restart(index: number): void {
     this.#exploration.restart(index)
-    this.#over = false
+    this.#over = this.#isLastCheck = false
   }
 
   /** Expands the states again that were expanded last, and goes on from there. What was decided is forgotten. */
   resume(): void {
     this.#exploration.resume()
-    this.#over = false
+    this.#over = this.#isLastCheck = false
   }
 
   /**
    * Explores until the search is over, or until `milliseconds` have passed and the call of a user's function that is under
    * way has returned. The result of a search does not depend on the slices in which it is done.
    *
+   * @param states - it also returns after the page with which it has this many states, and after each cycle check.
    * @returns whether it is over.
    * @throws a ModelError; the report until then is kept.
    */
-  run(milliseconds: number): boolean {
+  run(milliseconds: number, states = Infinity): boolean {
     const began = performance.now()
     const { maxSeconds = Infinity } = this.#options
-    const most = Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds))
-    const { findings, questions: { slice } } = this.#exploration
-    slice.begin(began + most)
+    const { cycles, questions: { slice } } = this.#exploration
+    const isHurried = () => cycles?.isHurried === true
+    const wasHurried = isHurried()
+    const until = began + (wasHurried ? milliseconds : Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds)))
+    slice.begin(until)
     try {
-      while (!this.#over) {
-        if (this.#exploration.next()) {
-          this.#over = this.stopped !== undefined
-          if (most < Infinity && performance.now() - began > most) break
-        } else {
-          // What is asked again now has its answer, and is not to end a slice.
-          slice.end()
-          this.#over = this.stopped !== undefined || findings.judge(began + most)
-          if (!this.#over) break
-        }
-      }
+      this.#work(until, states)
     } catch (error) {
       if (error instanceof LimitReached) this.stop("memory")
       else if (!(error instanceof Paused)) {
@@ -91,13 +98,76 @@ export class ExplicitSearch implements Search {
       this.#seconds += (performance.now() - began) / 1000
     }
     if (!this.#over && this.#seconds >= maxSeconds) this.stop("max-seconds")
-    return this.#over
+    if (this.#over || wasHurried || !isHurried()) return this.#over
+    // The search has just stopped, and the rest of the slice is for its last cycle check.
+    return this.run(milliseconds - (performance.now() - began))
   }
 
-  /** Ends the search where it stands. */
+  #work(until: number, states: number): void {
+    const exploration = this.#exploration
+    const { counts, cycles, findings, questions: { slice } } = exploration
+    while (!this.#over) {
+      if (this.#check !== undefined) {
+        // A cycle check pauses only where it yields. It starts a new unit, in which no direct answer is cached.
+        slice.end()
+        slice.done(0)
+        const isDone = this.#check.next().done === true
+        if (!this.#isLastCheck && counts.stopped !== undefined) this.stop(counts.stopped)
+        else if (isDone) {
+          this.#check = undefined
+          this.#over = this.#isLastCheck
+          return
+        }
+      } else {
+        const hasMore = exploration.next()
+        const due = hasMore ? exploration.dueCheck : undefined
+        if (counts.stopped !== undefined) this.stop(counts.stopped)
+        else if (due !== undefined) this.#check = cycles?.periodic(due)
+        else if (hasMore) {
+          this.#reached = counts.distinct
+          if (counts.distinct >= states) return
+        } else {
+          this.#check = cycles?.whole() ?? findings.judge()
+          this.#isLastCheck = true
+          continue
+        }
+      }
+      if (until < Infinity && performance.now() > until) return
+    }
+  }
+
+  /** Ends the search where it stands. At a limit, a search with liveness properties still checks its partial graph. */
   stop(why: Stopped): void {
-    this.#exploration.counts.stopped ??= why
-    this.#over = true
+    const { counts, cycles } = this.#exploration
+    counts.stopped ??= why
+    if (this.#over) return
+    if (cycles?.isHurried === true && why !== "error") return cycles.hurry(why, this.#graceAfter(why))
+    this.#check = cycles?.after(why, this.#graceAfter(why))
+    if (this.#check !== undefined) this.#queue ??= this.#exploration.progress().queue
+    this.#isLastCheck = true
+    this.#over = this.#check === undefined
+  }
+
+  #graceAfter(why: Stopped): number {
+    const { maxSeconds = Infinity } = this.#options
+    // The command's clock is a little ahead of this one, and it interrupts the search at the time limit.
+    const isOutOfTime = why === "max-seconds" || this.#seconds >= (1 - GRACE_SHARE) * maxSeconds
+    return isOutOfTime ? Math.max(GRACE, 1000 * GRACE_SHARE * this.#seconds) : GRACE
+  }
+
+  /** The number of states after the last whole page. */
+  get reached(): number {
+    return this.#reached
+  }
+
+  /** The number of states at which the next cycle check is due. */
+  get nextCheck(): number {
+    return this.#exploration.cycles?.next ?? Infinity
+  }
+
+  /** Whether a search for fair cycles is in progress. */
+  get isCheckingCycles(): boolean {
+    return this.#check !== undefined
   }
 
   /**
@@ -123,18 +193,29 @@ export class ExplicitSearch implements Search {
 
   /** Where the search stands. */
   progress(): Progress {
-    return { ...this.#exploration.progress(), seconds: this.#seconds }
+    const progress = { ...this.#exploration.progress(), seconds: this.#seconds }
+    if (this.#exploration.cycles === undefined) return progress
+    const phase = this.isCheckingCycles ? "liveness cycles" : "liveness graph"
+    return { ...progress, queue: this.#queue ?? progress.queue, ...(!this.#over && { phase }) }
+  }
+
+  get #extent(): Extent {
+    const { counts: { stopped }, findings, liveness, transitions } = this.#exploration
+    if (this.#over && stopped === undefined) return "complete"
+    // A view is audited only when the search is over.
+    const isFinal = stopped !== "error" && (this.#over || !transitions.hasView)
+    return liveness !== undefined && findings.hasFollowed && isFinal ? "explored" : "partial"
   }
 
   /** What has been found so far. */
   report(): Report {
     const { counts: { distinct, outside, stopped, stuttering }, findings, memory, names, transitions: { milestones } } =
       this.#exploration
-    const complete = this.#over && stopped === undefined
+    const extent = this.#extent
     const { limit } = memory
     // Rebuilding the traces of what was found may take more than the limit.
     memory.lift()
-    const verdicts = findings.verdicts(complete, outside)
+    const verdicts = findings.verdicts(extent, outside)
     if (!this.#over) memory.limit = limit
     const coverage = this.#exploration.coverage()
     return {
@@ -144,7 +225,7 @@ export class ExplicitSearch implements Search {
       stuttering,
       ...(names !== undefined && { symmetric: names.lists }),
       ...(this.#model.constraint !== undefined && { outside }),
-      ...(complete && findings.tested(coverage, milestones)),
+      ...(extent !== "partial" && findings.tested(coverage, milestones)),
       ...findings.remarks(milestones),
       ...this.progress(),
       peakMemoryBytes: memory.peak,

@@ -11,6 +11,7 @@ import type { Model } from "../../../src/model/model.ts"
 import { CHANGE, DEPTH, NUMBER } from "../abi.ts"
 import type { Questions } from "../ask/question.ts"
 import type { Checks } from "../check/checks.ts"
+import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { Memory } from "../memory.ts"
 import type { ActionCoverage, Progress } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
@@ -20,6 +21,7 @@ import { assemble, type Components } from "./components.ts"
 import type { Counts } from "./counts.ts"
 import type { Coverage } from "./coverage.ts"
 import { CrossCheck } from "./cross-check.ts"
+import { CycleChecks } from "./cycle-checks.ts"
 import { Discovery } from "./discovery.ts"
 import type { Findings } from "./findings.ts"
 import type { InitialStates } from "./initial-states.ts"
@@ -43,9 +45,13 @@ export class Exploration {
   readonly levels: Levels
   readonly findings: Findings
   readonly initial: InitialStates
+  /** Both are absent without liveness properties. */
+  readonly liveness: LivenessChecker | undefined
+  readonly cycles: CycleChecks | undefined
 
   readonly #components: Components
   readonly #maxDepth: number
+  readonly #isDepthFirst: boolean
   readonly #discovery: Discovery
   readonly #kernel: KernelDriver | undefined
   readonly #crossCheck: CrossCheck
@@ -73,6 +79,9 @@ export class Exploration {
     this.findings = components.findings
     this.initial = components.initial
     this.#maxDepth = options.maxDepth ?? Infinity
+    this.#isDepthFirst = options.search === "dfs"
+    const liveness = this.liveness = components.liveness
+    this.cycles = liveness && new CycleChecks(components, liveness, parts.cycles ?? {}, options.keepGoing === true)
     this.#kernel = components.accelerator && new KernelDriver(components, components.accelerator)
     this.#discovery = new Discovery(components, options, this.#kernel, model.initial.length)
     this.#crossCheck = new CrossCheck(components)
@@ -100,7 +109,7 @@ export class Exploration {
   }
 
   /**
-   * Discovers the initial states, and then expands a page.
+   * Discovers the initial states, and then expands a page, or its part up to the next cycle check.
    *
    * @returns false if there is none left.
    * @throws a ModelError; LimitReached; `Paused`, after which the next call continues.
@@ -111,6 +120,20 @@ export class Exploration {
     if (this.#isExplored) return false
     this.#expandPage()
     return true
+  }
+
+  /** Whether no state is left to expand, or the search has stopped. */
+  get isExplored(): boolean {
+    return this.#isExplored
+  }
+
+  /** After {@link next}: the number of states for which a periodic cycle check is due, if one is. */
+  get dueCheck(): number | undefined {
+    const { cycles, liveness } = this
+    if (cycles === undefined) return undefined
+    if (this.#record >= 0) return liveness?.firstAt(cycles.depth)
+    const { counts: { distinct }, frontier } = this.#components
+    return this.#isDepthFirst && distinct > cycles.next && frontier.size > 0 ? distinct : undefined
   }
 
   /** The current counts. */
@@ -150,6 +173,7 @@ export class Exploration {
   #expandPage(): void {
     const { batch, checks, counts, depths, frontier, partial, successors, transitions } = this.#components
     const { current } = frontier
+    const checkDepth = this.cycles?.depth ?? Infinity
     for (;;) {
       // The safe point: new values get their places, and vectors move. Nothing holds the place of a field here.
       if (!successors.isPaused) transitions.layout.settle()
@@ -159,13 +183,18 @@ export class Exploration {
         continue
       }
       if (isDone) break
-      if (this.#expandKnown()) continue
+      if (this.#expandKnown(Math.min(this.#maxDepth, checkDepth))) continue
       const record = this.#record
       const at = record * frontier.stride
       const depth = current.words[at + DEPTH] as number
       // A violation found in a record does not keep that record from being expanded to its end.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
+        continue
+      }
+      if (depth >= checkDepth) {
+        if (successors.count === 0) return
+        this.#discovery.flush()
         continue
       }
       if (depth >= this.#maxDepth) this.#cut = true
@@ -185,10 +214,10 @@ export class Exploration {
   }
 
   /** Lets the kernel expand records, up to the next cross-check; returns whether it expanded any. */
-  #expandKnown(): boolean {
+  #expandKnown(tooDeep: number): boolean {
     if (this.#kernel?.isOn !== true || this.#enabled >= 0) return false
     const from = this.#record
-    this.#record = this.#kernel.expand(from, this.#crossCheck.remaining - 1, this.#maxDepth)
+    this.#record = this.#kernel.expand(from, this.#crossCheck.remaining - 1, tooDeep)
     if (this.#record === from) return false
     this.questions.slice.done((this.#record - from) * this.transitions.instances.length)
     return true

@@ -4,6 +4,7 @@
  * @module
  */
 import { assumptionsOf } from "../../../src/model/assumption.ts"
+import { isLiveness } from "../../../src/model/liveness.ts"
 import type { Milestone, Model, Property } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
@@ -72,6 +73,16 @@ export interface Alike {
   readonly remarks: ReadonlyArray<string>
 }
 
+/** Rebuilds traces. */
+export interface Tracer {
+  readonly trace: (found: Found) => Trace
+  /** Makes sure that the path to a state can be rebuilt later. The layout settles. */
+  readonly prepare: (state: number) => void
+}
+
+/** How much of a search is done: nothing for certain, the exploration, or the search for fair cycles too. */
+export type Extent = "partial" | "explored" | "complete"
+
 /** What a search has found. */
 export class Findings {
   readonly #model: Model<any>
@@ -79,9 +90,10 @@ export class Findings {
   readonly #followers: Followers
   readonly #liveness: LivenessChecker
   readonly #alike: Alike
-  readonly #trace: (found: Found) => Trace
-  /** What is being found out about liveness, once everything is explored. */
-  #judging: Iterator<undefined, ReadonlyArray<Broken>> | undefined
+  readonly #tracer: Tracer
+  /** The lassos, by property. Checkpoints do not store them, because the last cycle check finds them again. */
+  readonly #lassos = new Map<string, Found>()
+  #hasFollowed = false
   /** Liveness properties of which a bound of the model leaves open whether they hold: where. */
   readonly #open = new Map<string, Cut>()
   /** The traces that have been rebuilt, by what they show. */
@@ -92,7 +104,7 @@ export class Findings {
     checks: Checks,
     followers: Followers,
     liveness: LivenessChecker,
-    trace: (found: Found) => Trace,
+    tracer: Tracer,
     alike: Alike = { remarks: [] },
   ) {
     this.#alike = alike
@@ -100,7 +112,7 @@ export class Findings {
     this.#checks = checks
     this.#followers = followers
     this.#liveness = liveness
-    this.#trace = trace
+    this.#tracer = tracer
   }
 
   /** States are reached in other ways than before: traces are rebuilt. */
@@ -111,18 +123,20 @@ export class Findings {
   /**
    * The verdict on each property, and on the model.
    *
-   * @param complete - whether everything was explored.
    * @param outside - the number of states outside of the constraint: what is not reached within it may be reached beyond.
    */
-  verdicts(complete: boolean, outside: number): Pick<Report, "properties" | "verdict"> {
-    const properties = Object.entries(this.#model.properties).map(([name, { kind, sought }]): PropertyResult => {
-      const found = this.#checks.found.get(name)
+  verdicts(extent: Extent, outside: number): Pick<Report, "properties" | "verdict"> {
+    const properties = Object.entries(this.#model.properties).map(([name, property]): PropertyResult => {
+      const { kind, sought } = property
+      // A refinement may have been refuted by a step.
+      const found = this.#checks.found.get(name) ?? this.#lassos.get(name)
       if (found === undefined) {
-        const isDecided = complete && !this.#open.has(name) && (sought === "counterexample" || outside === 0)
+        const isChecked = extent === "complete" || (extent === "explored" && !isLiveness(property))
+        const isDecided = isChecked && !this.#open.has(name) && (sought === "counterexample" || outside === 0)
         const verdict: Verdict = !isDecided ? "incomplete" : sought === "example" ? "violated" : "holds"
         return { name, kind, verdict }
       }
-      const trace = this.#traces.get(found) ?? this.#trace(found)
+      const trace = this.#traces.get(found) ?? this.#tracer.trace(found)
       this.#traces.set(found, trace)
       const verdict = sought === "example" ? "holds" : "violated"
       const fairness = found.lasso?.fairness.map(({ step, ...kept }) => ({
@@ -131,7 +145,7 @@ export class Findings {
       }))
       return { name, kind, verdict, parameters: found.parameters, trace, ...(fairness !== undefined && { fairness }) }
     })
-    const isHeld = complete && properties.every(({ verdict }) => verdict === "holds")
+    const isHeld = extent === "complete" && properties.every(({ verdict }) => verdict === "holds")
     const isViolated = properties.some(({ verdict }) => verdict === "violated")
     return { properties, verdict: isViolated ? "violated" : isHeld ? "holds" : "incomplete" }
   }
@@ -141,7 +155,7 @@ export class Findings {
     const open = Array.from(this.#open, ([property, { isOutside, state }]) => {
       const { boundOf } = this.#model
       const hiddenBy = this.#model.fairnessRules?.(this.#model).hiddenBy
-      const { steps } = this.#trace({ parameters: {}, state, instance: -1 })
+      const { steps } = this.#tracer.trace({ parameters: {}, state, instance: -1 })
       const bound = isOutside || boundOf === undefined
         ? "the constraint"
         : evaluator(this.#model)(steps.at(-1)?.state ?? {}, property, (s) => hiddenBy?.(s) ?? boundOf(s))
@@ -165,32 +179,49 @@ export class Findings {
     return exercised(this.#model, coverage, milestones, vacuity, anybody)
   }
 
+  /** Whether everything is explored and all properties but liveness are judged. */
+  get hasFollowed(): boolean {
+    return this.#hasFollowed
+  }
+
   /**
-   * Everything is explored: judges the properties of the whole state graph, until that is done or the time is over.
+   * Everything is explored: judges the properties of the whole state graph, in turns.
    *
-   * @returns whether it is done.
    * @throws a ModelError.
    */
-  judge(until: number): boolean {
-    if (this.#judging === undefined) {
-      for (const [name, state] of this.#followers.violated()) {
-        this.#checks.found.set(name, { parameters: {}, state, instance: -1 })
-      }
+  *judge(): Generator<undefined, void> {
+    for (const [name, state] of this.#followers.violated()) {
+      this.#checks.found.set(name, { parameters: {}, state, instance: -1 })
     }
-    const judging = this.#judging ??= this.#liveness.judge()
-    for (;;) {
-      const turn = judging.next()
-      if (turn.done === true) {
-        this.#judging = undefined
-        for (const { found, parameters, property } of turn.value) {
-          // A refinement may have been refuted by a step.
-          if (this.#checks.found.has(property)) continue
-          if (!isLasso(found)) this.#open.set(property, found)
-          else this.#checks.found.set(property, { parameters, state: found.state, instance: -1, lasso: found })
-        }
-        return true
-      }
-      if (performance.now() > until) return false
-    }
+    this.#hasFollowed = true
+    if (this.#liveness.isEmpty) return
+    // The verdicts of the other properties can be reported from here on.
+    yield
+    // A lasso of a partial graph is looked for again, because the whole graph may have a shorter one.
+    const isWanted = (property: string) => !this.#checks.found.has(property)
+    const scope = { states: this.#liveness.states, isWhole: true }
+    yield* this.#liveness.judge(scope, isWanted, (broken) => this.#note(broken))
+  }
+
+  /**
+   * Searches the expanded ones among the first states for lassos, in turns.
+   *
+   * @returns whether it has found one for a property that had none.
+   * @throws a ModelError.
+   */
+  *findLassos(states: number): Generator<undefined, boolean> {
+    const known = new Set([...this.#checks.found.keys(), ...this.#lassos.keys()])
+    const { size } = this.#lassos
+    const isWanted = (property: string) => !known.has(property)
+    yield* this.#liveness.judge({ states, isWhole: false }, isWanted, (broken) => this.#note(broken))
+    return this.#lassos.size > size
+  }
+
+  #note({ found, parameters, property }: Broken): void {
+    this.#tracer.prepare(found.state)
+    if (isLasso(found)) {
+      this.#open.delete(property)
+      this.#lassos.set(property, { parameters, state: found.state, instance: -1, lasso: found })
+    } else if (!this.#lassos.has(property)) this.#open.set(property, found)
   }
 }

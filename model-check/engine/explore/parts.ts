@@ -71,6 +71,16 @@ export interface Reduction {
   visited(set: VisitedSet): VisitedSet
 }
 
+/** When partial graphs are searched for fair cycles: see `cycle-checks.ts`. */
+export interface CycleSchedule {
+  /** The state after whose level the first check runs; at least 1. */
+  readonly first?: number | undefined
+  /** Whether the depth bound is only that of one iteration, and no limit of the search. */
+  readonly isDeepened?: boolean
+  /** Called before a periodic check, and before the check of the complete graph. */
+  readonly before?: () => void
+}
+
 /** What a search is made of. */
 export interface Parts {
   /** Has the limits of JavaScript; the limit of the options is set when the initial states are looked at. */
@@ -80,6 +90,7 @@ export interface Parts {
   readonly batch?: number
   /** How many states are expanded before the kernel begins. */
   readonly kernel?: number | undefined
+  readonly cycles?: CycleSchedule
   readonly representative?: (layout: Layout) => Representative
   readonly reduction?: (search: Reducible) => Reduction
   readonly selection?: (transitions: Transitions) => Selection

@@ -28,10 +28,15 @@ export class Paths {
     return { initial, instances: instance < 0 ? instances : [...instances, instance] }
   }
 
-  /** The vector of a state, by its number. */
+  /** The vector of a state, by its number. The layout settles: after a checkpoint, the path may have new values. */
   vector(state: number): Int32Array {
     const { initial, instances } = this.#way(state)
-    return this.#transitions.after(this.#initial.vector(initial), instances)
+    const { layout } = this.#transitions
+    for (;;) {
+      layout.settle()
+      const words = this.#transitions.after(this.#initial.vector(initial), instances)
+      if (layout.isSettled) return words
+    }
   }
 
   /** The behaviour that goes to a state, and one step further unless `instance` is -1. A `state` of -1 means initial state `instance`. */

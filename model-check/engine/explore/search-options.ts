@@ -46,6 +46,10 @@ export interface SearchOptions {
   readonly onCall?: (asked: Asked) => void
 }
 
+/** Whether these options need the identity of each state, which rules out symmetry reduction. */
+export const needsStates = ({ exact, maxDepth, search }: SearchOptions): boolean =>
+  exact === true || (search === "dfs" && maxDepth !== undefined)
+
 /** Validates the options at run time, for JavaScript callers and for numeric ranges that types cannot express. */
 export const validate = (options: SearchOptions): void => {
   const { search = "bfs" } = options

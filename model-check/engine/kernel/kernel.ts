@@ -142,7 +142,12 @@ export class Kernel implements Lookout {
     const of = (place: number) => results[place] as number
     successors.count = of(RESULTS.count)
     return {
- end, generated: of(RESULTS.generated), stuttering: of(RESULTS.stuttering), outside: of(RESULTS.outside), kinds: this.#kinds }
+      end,
+      generated: of(RESULTS.generated),
+      stuttering: of(RESULTS.stuttering),
+      outside: of(RESULTS.outside),
+      kinds: this.#kinds,
+    }
   }
 
   firstUnknownStep(table: StepTable, from: number): number {

@@ -48,6 +48,9 @@ const SELDOM = 2
 const PER_STATE = 64
 const PER_STEP = 24
 
+/** The bytes that a search for escapes may need in a graph of this size. */
+export const bytesFor = (states: number, steps: number): number => PER_STATE * states + PER_STEP * steps
+
 const always = () => true
 
 const NOT_REACHED = 0
@@ -63,13 +66,13 @@ interface Tail {
   readonly before: Int32Array<ArrayBuffer>
 }
 
-/** What a search that is over says of its states. */
+/** What a search says of its states, or of the first ones among them. */
 export interface Explored {
   readonly states: number
   /** How many steps out of these there are at most. */
   readonly steps: number
   readonly expander: (obligations: Obligations) => Expander
-  /** Whether a state was expanded: not where it is outside of the model's constraint. */
+  /** Whether a state was expanded: not if it is outside the model's constraint, or still waits. */
   readonly isExpanded: (state: number) => boolean
   /** Whether something follows on a state that is not explored: it is outside of the constraint, or at another bound. */
   readonly isCutOff: (state: number) => boolean
@@ -207,8 +210,7 @@ export class Escapes {
   *#graph(escape: Escape): Generator<undefined, StepGraph> {
     if (this.#all !== undefined) return this.#all
     const { states, steps } = this.#explored
-    const isOften = ++this.#looked > SELDOM &&
-      this.#transitions.layout.memory.fits(PER_STATE * states + PER_STEP * steps)
+    const isOften = ++this.#looked > SELDOM && this.#transitions.layout.memory.fits(bytesFor(states, steps))
     const everything: Escape = {
       isWithin: always,
       isEntry: (state) => state < this.#explored.level(1),

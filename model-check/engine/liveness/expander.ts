@@ -1,8 +1,8 @@
 /**
- * The expander: recomputes the steps of states after a search has finished.
+ * The expander: recomputes the steps of states that a search has expanded.
  *
- * Computing a successor is faster than fetching it from memory, so the search stores no edges. The states must already
- * have been explored, so that memoised results cover every query.
+ * Computing a successor is faster than fetching it from memory, so the search stores no edges. Memoised results
+ * answer most queries, except after the search has resumed from a checkpoint.
  *
  * @module
  */
@@ -18,6 +18,8 @@ interface Lent {
   readonly transitions: Transitions
   readonly frontier: Frontier
   readonly successors: Successors
+  /** Only states with lower numbers count as known. */
+  readonly states: number
   /** The vector of a state, by its number. */
   readonly vector: (state: number) => Int32Array
   /** Looks the successors in the batch up. */
@@ -32,10 +34,10 @@ export type Follow = (from: number, role: number, to: number) => boolean
 
 /** What pending obligations lead to. */
 export const NOWHERE = -1
-/** A successor that the search has not seen. */
+/** A successor that is not among the known states. */
 export const UNKNOWN = -2
 
-/** Expands states of a search that is over. */
+/** Expands states of a search again. */
 export class Expander {
   readonly #lent: Lent
   readonly #obligations: Obligations
@@ -120,7 +122,7 @@ export class Expander {
 
   /** Looks the batch up, and reports the steps. */
   #flush(follow: Follow): void {
-    const { frontier, lookUp, successors, transitions } = this.#lent
+    const { frontier, lookUp, states, successors, transitions } = this.#lent
     // The rules may have read fields that are new.
     transitions.layout.settle()
     lookUp(successors)
@@ -130,7 +132,7 @@ export class Expander {
       const from = current.words[parentAt + NUMBER] as number
       const outcome = successors.outcomes[index] as number
       const to = successors.found[index] as number
-      if (!follow(from, this.#roleOf(index), to < 0 ? UNKNOWN : to)) continue
+      if (!follow(from, this.#roleOf(index), to < 0 || to >= states ? UNKNOWN : to)) continue
       const { count, words } = frontier.push()
       const at = (count - 1) * stride
       words[at + LO] = successors.lo[index] as number

@@ -60,6 +60,19 @@ export class Labels {
     this.states++
   }
 
+  /** The labels of all states, for a checkpoint. The size of a chunk and the places of the bits are part of its format. */
+  get chunks(): ReadonlyArray<Int32Array> {
+    return this.#chunks.map((chunk, at) => chunk.subarray(0, (this.states - (at << LOG2)) * this.#width))
+  }
+
+  /** Replaces the labels by those of a checkpoint with this many states. */
+  restore(states: number, next: () => Int32Array): void {
+    for (let at = 0; at << LOG2 < states; at++) {
+      ;(this.#chunks[at] ??= this.#memory.words(this.#width << LOG2)).set(next())
+    }
+    this.states = states
+  }
+
   /** Says of a state that an answer is true. */
   set(state: number, position: number): void {
     const chunk = this.#chunks[state >> LOG2] as Int32Array

@@ -5,6 +5,9 @@
  * cycles. The labels that the search records usually rule out both. Otherwise, these states are expanded again and
  * searched for fair components.
  *
+ * The same works on a partial graph, in which a state that is not expanded yet is in no cycle. Only a lasso is a result
+ * there.
+ *
  * @module
  */
 import type { AnyState } from "../../../src/model/action.ts"
@@ -21,7 +24,8 @@ import type { Labeller, Observer } from "../step/observer.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { type AbstractPromise, AbstractPromises } from "./abstract-promises.ts"
-import { type Cut, Escapes, type Explored, lengthOf } from "./escapes.ts"
+import { bytesFor, type Cut, Escapes, isLasso, lengthOf } from "./escapes.ts"
+import type { Expander } from "./expander.ts"
 import { Labels } from "./labels.ts"
 import { Obligations } from "./obligations.ts"
 
@@ -42,6 +46,21 @@ export interface Broken {
   readonly found: Lasso | Cut
 }
 
+/** The states that one search for fair cycles looks at. */
+export interface Scope {
+  /** Those with lower numbers than this. */
+  readonly states: number
+  /** Whether they are all reachable states, and the exploration is over. */
+  readonly isWhole: boolean
+}
+
+/** What the checker needs from its search. */
+interface Searching {
+  /** The number of steps that it has generated. */
+  readonly steps: number
+  readonly expander: (obligations: Obligations, scope: Scope) => Expander
+}
+
 /** What labels say besides the answers: nothing, which is never true; whether the state was expanded; whether a step out of it is owed. */
 const [NOTHING, EXPANDED, OWES, FIRST] = [0, 1, 2, 3]
 
@@ -53,7 +72,7 @@ const withoutRules = (model: Model<any>): Model<any> => {
   return plain
 }
 
-/** Follows a search, and decides the liveness properties of its model when everything is explored. */
+/** Follows a search, and decides the liveness properties of its model. */
 export class LivenessChecker implements Observer, Labeller {
   readonly #transitions: Transitions
   readonly #promised: Array<Promised> = []
@@ -71,23 +90,25 @@ export class LivenessChecker implements Observer, Labeller {
   /** Whether steps that change nothing matter. */
   readonly countsStutters: boolean
 
-  readonly #escapes: Escapes
+  readonly #obligations: Obligations
+  readonly #search: Searching
   /** What refinements carry over of liveness, and per state of the search, the numbers of their abstract states. */
   readonly #abstract: ReadonlyArray<AbstractPromises>
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
   /**
    * @param order - that in which states are found.
-   * @param search - gives the steps out of them again when everything is explored.
+   * @param search - gives the steps out of them again.
    * @throws a ModelError.
    */
   constructor(
     model: Model<any>,
     transitions: Transitions,
     order: "bfs" | "dfs",
-    search: Pick<Explored, "expander" | "steps">,
+    search: Searching,
   ) {
     this.#transitions = transitions
+    this.#search = search
     this.#isLevelled = order === "bfs"
     for (const [name, property] of Object.entries(model.properties)) {
       if (property.about === "cycles") this.#promise(name, property)
@@ -102,25 +123,38 @@ export class LivenessChecker implements Observer, Labeller {
     this.#goesOn = this.#askModel(model, goesOn)
     this.#isBounded = this.#askModel(model, boundOf && ((state) => boundOf(state) !== undefined))
     // Without a liveness property, the rules of the model are neither needed nor allowed to reject it.
-    const obligations = new Obligations(this.isEmpty ? withoutRules(model) : model, transitions)
+    const obligations = this.#obligations = new Obligations(this.isEmpty ? withoutRules(model) : model, transitions)
     const hiddenBy = obligations.rules?.hiddenBy
     this.#isPartial = this.#askModel(model, hiddenBy && ((state) => hiddenBy(state) !== undefined))
     this.countsStutters = !this.isEmpty && obligations.countsStutters
-    const labels = this.#labels = new Labels(transitions.layout.memory, FIRST + this.#questions.length)
-    this.#escapes = new Escapes(obligations, transitions, {
-      get states() {
-        return labels.states
-      },
-      get steps() {
-        return search.steps
-      },
-      expander: search.expander,
-      isExpanded: (state) => labels.is(state, EXPANDED),
-      isCutOff: (state) => this.#isCutOff(state),
-      isPartial: (state) => labels.is(state, this.#isPartial),
-      isSpent: (state) => labels.is(state, this.#isBounded),
-      level: (depth) => this.#levels[depth] ?? labels.states,
-    })
+    this.#labels = new Labels(transitions.layout.memory, FIRST + this.#questions.length)
+  }
+
+  /** The number of labelled states. */
+  get states(): number {
+    return this.#labels.states
+  }
+
+  /** Whether the memory suffices to search all states for fair cycles. */
+  get hasRoom(): boolean {
+    return this.#transitions.layout.memory.fits(bytesFor(this.states, this.#search.steps))
+  }
+
+  /** The depth of a state in a breadth-first search. Infinite in any other, and if the state is not found yet. */
+  depthOf(state: number): number {
+    if (!this.#isLevelled || state >= this.states) return Infinity
+    let [low, high] = [1, this.#levels.length]
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if ((this.#levels[middle] as number) <= state) low = middle + 1
+      else high = middle
+    }
+    return low
+  }
+
+  /** The number of the first state at a depth. */
+  firstAt(depth: number): number {
+    return this.#levels[depth - 1] ?? this.states
   }
 
   /** Whether there is nothing to decide, so that nobody need be told of steps. */
@@ -192,35 +226,119 @@ export class LivenessChecker implements Observer, Labeller {
     return "its premise was never true"
   }
 
-  /** Decides all properties, in turns. A search that explored everything has told what is needed. */
-  *judge(): Generator<undefined, ReadonlyArray<Broken>> {
-    const broken = new Map<string, Broken>()
+  /**
+   * Searches for fair cycles, in turns.
+   *
+   * @param isWanted - selects the properties.
+   * @param report - receives each result that is shorter than the last one for its property.
+   */
+  *judge(
+    scope: Scope,
+    isWanted: (property: string) => boolean,
+    report: (broken: Broken) => void,
+  ): Generator<undefined, void> {
+    const escapes = this.#escapesIn(scope)
+    const shortest = new Map<string, number>()
     const note = (property: string, parameters: Broken["parameters"], found: Broken["found"] | undefined): void => {
-      const known = broken.get(property)?.found
-      if (found === undefined || (known !== undefined && lengthOf(known) <= lengthOf(found))) return
-      broken.set(property, { property, parameters, found })
+      if (found === undefined || (!scope.isWhole && !isLasso(found))) return
+      const known = shortest.get(property)
+      if (known !== undefined && known <= lengthOf(found)) return
+      shortest.set(property, lengthOf(found))
+      report({ property, parameters, found })
     }
     for (const promised of this.#promised) {
-      note(promised.name, promised.parameters, yield* this.#decide(promised))
+      if (!isWanted(promised.name)) continue
+      note(promised.name, promised.parameters, yield* this.#decide(promised, escapes, scope))
     }
     for (const [refinement, promises] of this.#abstract.entries()) {
+      if (!isWanted(promises.property)) continue
       const states = this.#abstractStates[refinement] as ReadonlyArray<number>
       for (const promise of promises.all()) {
-        note(promises.property, { promise: promise.words }, yield* this.#decideAbstract(promise, states))
+        note(promises.property, { promise: promise.words }, yield* this.#decideAbstract(promise, states, escapes))
       }
     }
-    this.#escapes.free()
-    return [...broken.values()]
+    escapes.free()
+  }
+
+  /** What the checker has recorded of the states, for a checkpoint. */
+  get recorded() {
+    return { labels: this.#labels, levels: this.#levels, abstractStates: this.#abstractStates }
+  }
+
+  /**
+   * Restores that from a checkpoint.
+   *
+   * @param chunks - the labels, followed by the abstract states of each refinement.
+   * @throws a ModelError; LimitReached.
+   */
+  restore(
+    states: number,
+    levels: ReadonlyArray<number>,
+    chunks: Iterator<Int32Array>,
+    vector: (state: number) => Int32Array,
+  ): void {
+    const labelled = this.states
+    this.#labels.restore(states, () => chunks.next().value)
+    // If the rest fails, a last cycle check must not see states without levels or abstract states.
+    this.#labels.states = labelled
+    this.#levels.length = 0
+    for (const first of levels) this.#levels.push(first)
+    this.#transitions.layout.memory.take(ABSTRACT * this.#abstract.length * (states - labelled))
+    this.#abstract.forEach(({ question }, refinement) => {
+      const abstractStates = this.#abstractStates[refinement] as Array<number>
+      // Abstract states are numbered as they turn up, so each is computed again from the first state that has it.
+      const numbers: Array<number> = []
+      for (let state = 0; state < states;) {
+        for (const stored of chunks.next().value as Int32Array) {
+          abstractStates[state] = numbers[stored] ??= this.#answer(question, vector(state))
+          state++
+        }
+      }
+    })
+    this.#labels.states = states
+  }
+
+  /** The first function whose answer in a state differs from its label. */
+  firstChanged(state: number, words: Int32Array): Asked | undefined {
+    const predicate = this.#questions.find((question, at) =>
+      (this.#answer(question, words) !== 0) !== this.#labels.is(state, FIRST + at)
+    )
+    const refinement = this.#abstract.find(({ question }, at) =>
+      this.#answer(question, words) !== this.#abstractStates[at]?.[state]
+    )
+    return (predicate ?? refinement?.question)?.asked
+  }
+
+  /** Asks about a state in a unit of work of its own: within a unit, direct answers are reused. */
+  #answer(question: Question, words: Int32Array): number {
+    const { questions } = this.#transitions
+    questions.slice.done(1)
+    return questions.answer(question, words, 0)
+  }
+
+  #escapesIn(scope: Scope): Escapes {
+    const [labels, { states }] = [this.#labels, scope]
+    return new Escapes(this.#obligations, this.#transitions, {
+      states,
+      steps: this.#search.steps * states / labels.states,
+      expander: (obligations) => this.#search.expander(obligations, scope),
+      isExpanded: (state) => labels.is(state, EXPANDED),
+      isCutOff: (state) => this.#isCutOff(state),
+      isPartial: (state) => labels.is(state, this.#isPartial),
+      isSpent: (state) => labels.is(state, this.#isBounded),
+      level: (depth) => Math.min(this.#levels[depth] ?? states, states),
+    })
   }
 
   /** The same of what an abstract model promises, where this is the abstract state of each state. */
   #decideAbstract(
     promise: AbstractPromise,
     states: ReadonlyArray<number>,
+    escapes: Escapes,
   ): Generator<undefined, Lasso | Cut | undefined> {
     const seen = (is: (state: number) => boolean) => (state: number) => is(states[state] as number)
-    if ("holds" in promise) return this.#escapes.decide(promise.kind, seen(promise.holds), seen(promise.after))
-    return this.#escapes.unfair(
+    if ("holds" in promise) return escapes.decide(promise.kind, seen(promise.holds), seen(promise.after))
+    return escapes.unfair(
       promise.kind,
       seen(promise.isEnabled),
       (from, to) => promise.isTaken(states[from] as number, states[to] as number),
@@ -268,14 +386,18 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /** A shortest lasso that breaks a promise; or that what might be one is cut off. */
-  *#decide({ after, holds, kind }: Promised): Generator<undefined, Lasso | Cut | undefined> {
+  *#decide(
+    { after, holds, kind }: Promised,
+    escapes: Escapes,
+    scope: Scope,
+  ): Generator<undefined, Lasso | Cut | undefined> {
     const isDone = (state: number) => this.#labels.is(state, holds)
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
     // A state that is cut off leaves `leadsToAlways` open only if it follows the trigger, which the labels do not tell.
-    const mayEscape = this.#mayEscape(mustLast ? NOTHING : holds, (state) => !isDone(state)) ||
-      (kind === "leadsToAlways" && this.#escapes.cutOff() !== undefined)
-    if (mayEscape) return yield* this.#escapes.decide(kind, isDone, (state) => this.#labels.is(state, after))
-    return kind === "eventually" || kind === "leadsTo" ? undefined : this.#escapes.cutOff()
+    const mayEscape = this.#mayEscape(mustLast ? NOTHING : holds, (state) => !isDone(state), scope) ||
+      (kind === "leadsToAlways" && scope.isWhole && escapes.cutOff() !== undefined)
+    if (mayEscape) return yield* escapes.decide(kind, isDone, (state) => this.#labels.is(state, after))
+    return kind === "eventually" || kind === "leadsTo" ? undefined : escapes.cutOff()
   }
 
   /**
@@ -283,12 +405,14 @@ export class LivenessChecker implements Observer, Labeller {
    *
    * @param isVisited - where it can stop.
    */
-  #mayEscape(position: number, isVisited: (state: number) => boolean): boolean {
+  #mayEscape(position: number, isVisited: (state: number) => boolean, { isWhole, states }: Scope): boolean {
     const labels = this.#labels
-    for (let state = 0; state < labels.states; state++) {
+    for (let state = 0; state < states; state++) {
       if (labels.isReturn(state, position)) return true
+      // In a partial graph only lassos count, and none stops in a state that is cut off.
+      if (!isWhole && this.#isCutOff(state)) continue
       if (isVisited(state) && (!labels.is(state, OWES) || this.#isCutOff(state))) return true
-      if (labels.is(state, this.#isPartial)) return true
+      if (isWhole && labels.is(state, this.#isPartial)) return true
     }
     return false
   }

@@ -29,6 +29,12 @@ import { difference, fromFormat2, type Searched } from "./identity.ts"
  */
 const [OLDEST_FORMAT, FORMAT] = [2, 3]
 
+/** Format 4 adds the labels of a search with liveness properties. Other searches still write format 3. */
+export const LIVENESS_FORMAT = 4
+
+/** The folder, within that of a search with liveness properties, for the checkpoints of its safety phase. */
+export const safetyFolderIn = (folder: string): string => node().join(folder, "safety")
+
 const UNFINISHED = "search.json.unfinished"
 
 /** What an unused folder may contain. A fresh volume has `lost+found`. */
@@ -51,12 +57,12 @@ const descriptionIn = (folder: string): { readonly format: number; readonly sear
     const path = join(folder, "search.json")
     if (!fs.existsSync(path)) return undefined
     const { format, search } = parsed(fs.readFileSync(path, "utf8"))
-    const isKnown = format === OLDEST_FORMAT || format === FORMAT
+    const isKnown = format === OLDEST_FORMAT || format === FORMAT || format === LIVENESS_FORMAT
     const isIdentity = isRecord(search) && Object.values(search).every((text) => typeof text === "string")
     if (isKnown && isIdentity) return { format, search: search as Searched }
     const reason = format === undefined || isKnown
       ? "has an unrecognised search.json"
-      : `has format ${String(format)}, but this version reads ${OLDEST_FORMAT} and ${FORMAT}`
+      : `has format ${String(format)}, but this version reads ${OLDEST_FORMAT} to ${LIVENESS_FORMAT}`
     throw new CheckpointFailed(folder, `${reason}; use a different folder`)
   })
 
@@ -100,10 +106,10 @@ export const release = (folder: string): void => {
   }
 }
 
-const writeDescription = (folder: string, search: Searched): void =>
+const writeDescription = (folder: string, search: Searched, format: number): void =>
   working({ folder }, () => {
     const { join } = node()
-    const bytes = new TextEncoder().encode(`${JSON.stringify({ format: FORMAT, search }, undefined, 2)}\n`)
+    const bytes = new TextEncoder().encode(`${JSON.stringify({ format, search }, undefined, 2)}\n`)
     replaceFile(join(folder, "search.json"), join(folder, UNFINISHED), (file) => file.write(bytes))
   })
 
@@ -114,7 +120,7 @@ const writeDescription = (folder: string, search: Searched): void =>
  *   and before writing another: a rejected model must leave the folder usable.
  * @throws CheckpointFailed where it cannot be written, is in use, or is of another search: that names what is different.
  */
-export const takeFolder = (folder: string, search: Searched): () => void => {
+export const takeFolder = (folder: string, search: Searched, format = FORMAT): () => void => {
   const stored = descriptionIn(folder)
   let isOld = stored?.format === OLDEST_FORMAT
   const different = stored && difference(isOld ? fromFormat2(stored.search, search) : stored.search, search)
@@ -138,12 +144,12 @@ export const takeFolder = (folder: string, search: Searched): () => void => {
           "needs its own folder, but this one contains other files; use a different folder",
         )
       }
-      writeDescription(folder, search)
+      writeDescription(folder, search, format)
     }
     lock(folder)
   })
   return () => {
-    if (isOld) writeDescription(folder, search)
+    if (isOld) writeDescription(folder, search, format)
     isOld = false
   }
 }
@@ -168,8 +174,8 @@ export const placeIn = (folder: string, from: Part | undefined): Place =>
   })
 
 /** Takes a folder, to go on from its last checkpoint: see {@link takeFolder}. */
-export const openFolder = (folder: string, search: Searched): OpenFolder => {
-  const upgrade = takeFolder(folder, search)
+export const openFolder = (folder: string, search: Searched, format = FORMAT): OpenFolder => {
+  const upgrade = takeFolder(folder, search, format)
   const parts = working({ folder }, () => runsIn(folder).values().map((run) => lastOf({ folder, run })).find(Boolean))
   if (parts === undefined && hadAnyCheckpoint(folder)) {
     release(folder)

@@ -32,7 +32,7 @@ export interface CheckpointedSearch {
 }
 
 /** Which checkpoint it is. */
-export type CheckpointId = Pick<PartHeader, "helpers" | "number" | "session"> & {
+export type CheckpointId = Pick<PartHeader, "helpers" | "liveness" | "number" | "session"> & {
   /** Whether other states of the current level may have been expanded, by any thread. */
   readonly isMidLevel?: boolean
 }
@@ -82,10 +82,10 @@ export class CheckpointWriter {
    *
    * @throws CheckpointFailed
    */
-  checkpoint(search: CheckpointedSearch, id: CheckpointId): void {
+  checkpoint(search: CheckpointedSearch, id: CheckpointId, attachments: Iterable<Int32Array> = []): void {
     this.flush(search.traces)
     try {
-      this.#writeCheckpoint(search, id)
+      this.#writeCheckpoint(search, id, attachments)
     } catch (error) {
       throw error instanceof NotPortable ? new CheckpointFailed(this.folder, WITHOUT_SCHEMA) : error
     }
@@ -117,6 +117,7 @@ export class CheckpointWriter {
   #writeCheckpoint(
     { counts, exploration, frontier, traces }: CheckpointedSearch,
     { isMidLevel = false, ...id }: CheckpointId,
+    attachments: Iterable<Int32Array>,
   ): void {
     const { checks: { found }, names, transitions: { actions, instances, layout } } = exploration
     const known = knownIn(layout.slots)
@@ -130,22 +131,26 @@ export class CheckpointWriter {
         for (let at = 0; at < pages.length; at += PAGES) yield pack(layout, pages.slice(at, at + PAGES), thread)
       }
     }
-    this.#journal.checkpoint({
-      ...id,
-      unfinished: isMidLevel ? Math.ceil(frontier.waiting.length / PAGES) : 0,
-      states: this.#written,
-      counts: counts(),
-      found: new Map(
-        Array.from(found, ([property, one]) => {
-          const parameters = portable(one.parameters, known) as Found["parameters"]
-          return [property, { ...one, parameters }]
-        }),
-      ),
-      far: traces.origins,
-      elements,
-      instances: instances.map(({ action }, instance) => [nameOf(exploration, instance), actions[action] as string]),
-      areSets: names?.areSets ?? new Map(),
-    }, waiting())
+    this.#journal.checkpoint(
+      {
+        ...id,
+        unfinished: isMidLevel ? Math.ceil(frontier.waiting.length / PAGES) : 0,
+        states: this.#written,
+        counts: counts(),
+        found: new Map(
+          Array.from(found, ([property, one]) => {
+            const parameters = portable(one.parameters, known) as Found["parameters"]
+            return [property, { ...one, parameters }]
+          }),
+        ),
+        far: traces.origins,
+        elements,
+        instances: instances.map(({ action }, instance) => [nameOf(exploration, instance), actions[action] as string]),
+        areSets: names?.areSets ?? new Map(),
+      },
+      waiting(),
+      attachments,
+    )
   }
 
   /** Nothing more is written. */

@@ -8,6 +8,7 @@
  * @module
  */
 import type { Found } from "../check/checks.ts"
+import type { SafetyResults } from "../explore/phased-search.ts"
 import type { Counts } from "./partial-report.ts"
 import type { StateTransfer } from "./state-transfer.ts"
 
@@ -42,6 +43,18 @@ export const ofAnotherSearch = (folder: string, reason: string): CheckpointFaile
 export const damaged = (folder: string): CheckpointFailed =>
   new CheckpointFailed(folder, "is damaged; delete it to start over")
 
+/** What a search with liveness properties stores besides its labels. The field names are stored. */
+export interface StoredLiveness {
+  /** Identifies the predicates whose answers the labels hold. */
+  readonly meaning: string
+  /** The number of the first state of each level. */
+  readonly levels: ReadonlyArray<number>
+  readonly nextCheck: number
+  /** How many arrays precede the frontier's transfers: see `stored-labels.ts`. */
+  readonly attached: number
+  readonly safety?: SafetyResults
+}
+
 /** What a thread knows at the end of a level, besides its states and its frontier. The field names are stored. */
 export interface PartHeader {
   /** The number of the checkpoint. */
@@ -64,6 +77,8 @@ export interface PartHeader {
   readonly instances: ReadonlyArray<readonly [name: string, action: string]>
   /** Where names are alike: which lists of them stand for sets. */
   readonly areSets: ReadonlyMap<string, boolean>
+  /** Since format 4. */
+  readonly liveness?: StoredLiveness
 }
 
 /** Where a process writes: in a folder of its own within the one that was given. */
@@ -218,7 +233,7 @@ export class Journal {
   }
 
   /** Writes where the thread stands, and the states that wait. */
-  checkpoint(header: PartHeader, waiting: Iterable<StateTransfer>): void {
+  checkpoint(header: PartHeader, waiting: Iterable<StateTransfer>, attachments: Iterable<Int32Array> = []): void {
     this.add(new Int32Array(0))
     working(this.#place, () => {
       this.#states?.sync()
@@ -226,6 +241,7 @@ export class Journal {
       replaceFile(path(header.number % 2), path("unfinished"), (file) => {
         file.value(header)
         file.value(this.#states?.sum)
+        for (const attachment of attachments) file.value(attachment)
         for (const transfer of waiting) file.value(transfer)
         file.write(new Uint8Array(Uint32Array.of(file.sum).buffer))
       })
@@ -324,12 +340,14 @@ export class Part {
     if (read !== sum) throw damaged(this.place.folder)
   }
 
+  /** The arrays that a search with liveness properties has attached. */
+  attachments(): Iterator<Int32Array> {
+    return (this.#rest.values() as Generator<Int32Array>).drop(2).take(this.header.liveness?.attached ?? 0)
+  }
+
   /** The states that waited. */
   *waiting(): Generator<StateTransfer> {
-    const values = this.#rest.values()
-    values.next()
-    values.next()
-    yield* values as Generator<StateTransfer>
+    yield* (this.#rest.values() as Generator<StateTransfer>).drop(2 + (this.header.liveness?.attached ?? 0))
   }
 
   close(): void {

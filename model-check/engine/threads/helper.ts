@@ -5,6 +5,7 @@
  */
 import { type MessagePort, workerData } from "node:worker_threads"
 import { isModel, type Model } from "../../../src/model/model.ts"
+import { safetyModel } from "../explore/safety-model.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
 import { difference, identityOf } from "./identity.ts"
 import { watchNondeterminism } from "./nondeterminism.ts"
@@ -23,7 +24,7 @@ const loaded = async ({ given, model, module }: ModelSource): Promise<Model<any>
   const found: unknown = typeof load === "function"
     ? await load(given)
     : Object.values(exported).find((value) => isModel(value) && value.name === model)
-  if (isModel(found) && found.name === model) return found
+  if (isModel(found) && found.name === model) return safetyModel(found)
   throw new Error(`${module} exports neither the model ${model} nor a load function that builds it`)
 }
 

@@ -311,6 +311,11 @@ export class ParallelSearch implements Search {
     return stopped ?? this.#others.find((partial) => partial.stopped !== undefined)?.stopped
   }
 
+  /** The seconds that it took to load the checkpoint. */
+  get loading(): number {
+    return this.#main.loading
+  }
+
   /** How many threads have searched: one, where that had to do everything again. */
   get threads(): number {
     return this.#alone === undefined ? 1 + this.#helpers.length : 1

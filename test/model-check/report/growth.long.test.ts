@@ -65,7 +65,7 @@ it("what must happen in the end is not known where numbers grow, and the report 
   const report = Effect.runSync(check(promising, { maxStates: 1_000 }))
   const about = { suite: "", configuration: "", constants: {}, expected: { verdict: "holds" } as const }
   expect(outcomeText({ ...about, model: promising, report }, plain)).toContain(
-    "no state repeats, so there is no verdict on ends; abstract these numbers with a view, or bound them\n",
+    "no fair cycle that violates ends was found, and growing numbers can hide one; abstract them with a view, or bound them\n",
   )
 })
 

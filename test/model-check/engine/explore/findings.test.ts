@@ -25,12 +25,12 @@ const findings = (decided: ReadonlyArray<string>, violated: ReturnType<Followers
   const liveness = {
     *judge() {
       yield
-      return []
     },
   } as unknown as LivenessChecker
-  const told = new Findings(counting, checks as unknown as Checks, followers, liveness, () => ({
-    steps: Array.from({ length: ++traces }, () => ({ action: "go", parameters: {}, state: {} })),
-  }))
+  const told = new Findings(counting, checks as unknown as Checks, followers, liveness, {
+    trace: () => ({ steps: Array.from({ length: ++traces }, () => ({ action: "go", parameters: {}, state: {} })) }),
+    prepare: () => {},
+  })
   return { told, traces: () => traces }
 }
 
@@ -44,17 +44,20 @@ describe("the verdict", () => {
     { decided: ["one"], complete: false, outside: 0, verdicts: ["incomplete", "holds"], verdict: "incomplete" },
     { decided: ["low"], complete: false, outside: 0, verdicts: ["violated", "incomplete"], verdict: "violated" },
   ])("is $verdict where $decided are decided, complete: $complete, $outside states outside", (said) => {
-    const { properties, verdict } = findings(said.decided).told.verdicts(said.complete, said.outside)
+    const { properties, verdict } = findings(said.decided).told.verdicts(
+      said.complete ? "complete" : "partial",
+      said.outside,
+    )
     expect([properties.map(({ verdict }) => verdict), verdict]).toEqual([said.verdicts, said.verdict])
   })
 })
 
 it("a trace is rebuilt once, unless states have come to be reached in other ways", () => {
   const { told, traces } = findings(["low", "one"])
-  const first = told.verdicts(false, 0)
-  expect([told.verdicts(true, 0).properties, traces()]).toEqual([first.properties, 2])
+  const first = told.verdicts("partial", 0)
+  expect([told.verdicts("complete", 0).properties, traces()]).toEqual([first.properties, 2])
   told.forgetTraces()
-  told.verdicts(true, 0)
+  told.verdicts("complete", 0)
   expect(traces()).toBe(4)
 })
 
@@ -72,7 +75,8 @@ it("what was never put to the test is told: properties, actions and milestones",
 
 it("a property of the whole state graph is violated where its follower says so", () => {
   const { told } = findings([], [["low", 5]])
-  expect(told.judge(0)).toBe(false)
-  expect(told.judge(Infinity)).toBe(true)
-  expect(told.verdicts(true, 0).properties[0]).toMatchObject({ name: "low", verdict: "violated" })
+  const judging = told.judge()
+  expect([judging.next().done, told.hasFollowed]).toEqual([false, true])
+  expect([...judging]).toHaveLength(1)
+  expect(told.verdicts("complete", 0).properties[0]).toMatchObject({ name: "low", verdict: "violated" })
 })

@@ -110,6 +110,20 @@ describe("a refinement that carries liveness over", () => {
     })
   })
 
+  it("is not violated by a finite walk or replay, whose last state only looks like the end of a behaviour", () => {
+    const light = variables({ on: [true, false] })
+    const lamp = light.model({
+      name: "lamp",
+      initial: { on: false },
+      actions: { press: fair(light.action((s) => ({ on: !s.on })), "weak") },
+      properties: { shines: light.infinitelyOften((s) => s.on) },
+    })
+    const same = { ...lamp, properties: { lamp: light.refines(lamp, { on: (s) => s.on }, { liveness: true }) } }
+    expect(Effect.runSync(check(same)).verdict).toBe("holds")
+    expect(Effect.runSync(check(same, { search: "walk", walks: 5 })).verdict).toBe("incomplete")
+    expect(replayed(same, "press/press").violation).toBeUndefined()
+  })
+
   it("is refused where it is misspelt", () => {
     const { model, refines } = variables({ at: STATES })
     const abstract = model({ name: "abstract", initial: { at: 0 }, actions: {} })

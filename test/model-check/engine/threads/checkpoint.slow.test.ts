@@ -25,6 +25,7 @@ import {
   variables,
 } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
+import { staysPossible } from "../../../own-property.ts"
 import { replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 import { everyKind, listsInstances, load, options } from "./random-source.ts"
@@ -280,7 +281,7 @@ it("does not go on with another constant, or another format", async () => {
   const checkpoint = { ...keptAt("given"), given: { "the region": "eu" } }
   expect(await refusal(counter(), { checkpoint })).toContain("belongs to a different search: the region is new; ")
   fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 1, "search": {} }`)
-  expect(await refusal(counter(), { checkpoint })).toContain("has format 1, but this version reads 2 and 3")
+  expect(await refusal(counter(), { checkpoint })).toContain("has format 1, but this version reads 2 to 4")
 })
 
 it("says that states are damaged", async () => {
@@ -320,7 +321,7 @@ it.each<{ readonly options: CheckOptions; readonly properties?: Properties; read
   { options: { search: "walk" }, reason: `search is "walk", not "bfs"` },
   {
     options: {},
-    properties: { ends: language.eventually((s) => s.n === 9) },
+    properties: { ends: staysPossible((s) => s.n === 9) },
     reason: "ends needs the whole state graph",
   },
 ])("refuses what cannot be kept: $reason", async ({ options, properties, reason }) => {

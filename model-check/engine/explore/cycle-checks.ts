@@ -1,0 +1,140 @@
+/**
+ * Cycle checks: searches for fair cycles in a partial state graph, so that a lasso is reported even if the exploration
+ * never ends. They run whenever the number of expanded states has doubled, and when a limit stops the search.
+ *
+ * A lasso of a partial graph is a real one, because its cycle uses only expanded states: all their steps are known, and
+ * with them which actions are enabled. The absence of a lasso proves nothing.
+ *
+ * A breadth-first search is checked between two levels. The graph that a check sees therefore depends neither on time
+ * slices nor on the order within a level, which changes when a search resumes from a checkpoint.
+ *
+ * @module
+ */
+import { InvalidDefinition } from "../../../src/model/errors.ts"
+import type { LivenessChecker } from "../liveness/liveness.ts"
+import type { Stopped } from "../report.ts"
+import type { Components } from "./components.ts"
+import type { CycleSchedule } from "./parts.ts"
+
+/** The first check follows the level that contains this state. A smaller search ends soon enough without one. */
+export const FIRST_CHECK = 2 ** 18
+
+/** A check that is short of time or memory looks at this many states, whatever that takes, and then at ever more. */
+const FIRST_PREFIX = 256
+const GROWTH = 4
+/** The bytes that a check may take beyond the memory limit that stopped the search. */
+const ALLOWANCE = 2 ** 22
+
+/** The limits that leave time and memory for a check of the whole partial graph, and those that do not. */
+const COUNTED: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
+const HURRIED: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
+
+/** A search for fair cycles, which yields whenever its time slice may end. */
+export type CycleCheck = Iterator<undefined, void>
+
+/** The cycle checks of one exploration. */
+export class CycleChecks {
+  /** The next periodic check is due once the state with this number is expanded. */
+  next: number
+
+  readonly #components: Components
+  readonly #liveness: LivenessChecker
+  readonly #schedule: CycleSchedule
+  readonly #keepsGoing: boolean
+  /** The number of expanded states that the last periodic check has seen. */
+  #checked = 0
+  #deadline = Infinity
+  #isHurried = false
+
+  constructor(components: Components, liveness: LivenessChecker, schedule: CycleSchedule, keepsGoing: boolean) {
+    this.#components = components
+    this.#liveness = liveness
+    this.#schedule = schedule
+    this.#keepsGoing = keepsGoing
+    this.next = schedule.first ?? FIRST_CHECK
+  }
+
+  /** The depth of the level before which a breadth-first search pauses for the next check; infinite until it is known. */
+  get depth(): number {
+    return this.#liveness.depthOf(this.next) + 1
+  }
+
+  /** Whether the check after a limit has started that is short of time or memory. No other follows it. */
+  get isHurried(): boolean {
+    return this.#isHurried
+  }
+
+  /** Checks the complete graph. */
+  *whole(): CycleCheck {
+    this.#schedule.before?.()
+    yield* this.#components.findings.judge()
+  }
+
+  /**
+   * Checks the states that are expanded so far. A lasso stops the search, like any other counterexample.
+   *
+   * @param expanded - their number. None of their successors may still be in the batch.
+   */
+  *periodic(expanded: number): CycleCheck {
+    const { counts, findings, visited } = this.#components
+    this.#schedule.before?.()
+    // Without room for the check, the memory is better spent on states.
+    const { hasRoom } = this.#liveness
+    const isViolated = hasRoom && (yield* findings.findLassos(counts.distinct))
+    if (hasRoom) this.#checked = expanded
+    if (visited.count !== counts.distinct) {
+      throw new InvalidDefinition({
+        reason:
+          "a state had different successors when it was expanded again; actions must be pure functions of the state",
+      })
+    }
+    while (this.next < expanded) this.next *= 2
+    if (isViolated && !this.#keepsGoing) counts.stopped ??= "violation"
+  }
+
+  /**
+   * The check that follows a stop, if any. It replaces the one in progress.
+   *
+   * @param grace - the milliseconds that it may take, if the search is out of time.
+   */
+  after(why: Stopped, grace: number): CycleCheck | undefined {
+    if (why === "max-depth" && this.#schedule.isDeepened === true) return undefined
+    if (this.#liveness.states === 0) return undefined
+    if (COUNTED.has(why)) return this.#all()
+    if (!HURRIED.has(why)) return undefined
+    this.#isHurried = true
+    this.hurry(why, grace)
+    return this.#prefixes(why === "memory")
+  }
+
+  /** Sets the deadline of the hurried check, unless it only lacks memory. */
+  hurry(why: Stopped, grace: number): void {
+    if (why !== "memory") this.#deadline = Math.min(this.#deadline, performance.now() + grace)
+  }
+
+  *#all(): CycleCheck {
+    yield* this.#components.findings.findLassos(this.#liveness.states)
+  }
+
+  /** Checks growing prefixes of the states, until a lasso is found or time or memory runs out. */
+  *#prefixes(lacksMemory: boolean): CycleCheck {
+    const { findings, frontier, memory } = this.#components
+    if (lacksMemory) {
+      const limit = Math.min(memory.limit, memory.held) + ALLOWANCE
+      // The waiting states will never be expanded, and the check can use their pages' memory.
+      while (frontier.take());
+      memory.lift()
+      memory.limit = limit
+    }
+    for (let states = Math.max(FIRST_PREFIX, 2 * this.#checked);; states *= GROWTH) {
+      const check = findings.findLassos(Math.min(states, this.#liveness.states))
+      let turn = check.next()
+      for (; turn.done !== true; turn = check.next()) {
+        if (states > FIRST_PREFIX && performance.now() > this.#deadline) return
+        yield
+      }
+      if (states >= this.#liveness.states || (turn.value && !this.#keepsGoing)) return
+      if (performance.now() > this.#deadline) return
+    }
+  }
+}

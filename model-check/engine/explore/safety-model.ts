@@ -1,0 +1,28 @@
+/**
+ * Models without the properties that need the whole state graph. They have the same states and steps.
+ *
+ * @module
+ */
+import { isLiveness } from "../../../src/model/liveness.ts"
+import type { Model, Property } from "../../../src/model/model.ts"
+
+/** Whether a model has a liveness property. */
+export const hasLiveness = ({ properties }: Model<any>): boolean => Object.values(properties).some(isLiveness)
+
+const keeping = (model: Model<any>, isKept: (property: Property) => boolean): Model<any> => ({
+  ...model,
+  properties: Object.fromEntries(
+    Object.entries(model.properties).filter(([, property]) => isKept(property)).map(([name, property]) => [
+      name,
+      property.about === "behaviours" ? { ...property, liveness: false } : property,
+    ]),
+  ),
+})
+
+/** A model without its liveness properties. Of a refinement, the safety part remains. */
+export const withoutLiveness = (model: Model<any>): Model<any> =>
+  hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles") : model
+
+/** The model that the safety phase of a liveness check explores: it lacks the graph properties too. */
+export const safetyModel = (model: Model<any>): Model<any> =>
+  hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles" && about !== "graph") : model

@@ -1,0 +1,29 @@
+/**
+ * A symmetric model with an invariant and a liveness property, which worker threads can load.
+ *
+ * @module
+ */
+import { fair, type Model, names, range, record, symmetric, variables } from "../../../../src/index.ts"
+
+/** Each counter counts up to `most`, and eventually all have. */
+export const counters = (count: number, most: number): Model<any> => {
+  const all = symmetric(names("c", count))
+  const { action, always, eventually, model } = variables({ count: record(all, range(0, most)) })
+  return model({
+    name: "counters",
+    initial: { count: () => 0 },
+    actions: {
+      increment: fair(
+        action({ c: all }, (s, { c }) => s.count[c]! < most && { count: { [c]: s.count[c]! + 1 } }),
+        "weak",
+      ),
+    },
+    properties: {
+      bounded: always({ c: all }, (s, { c }) => s.count[c]! <= most),
+      completes: eventually({ c: all }, (s, { c }) => s.count[c] === most),
+    },
+  })
+}
+
+/** Builds the model in a worker thread. */
+export const load = (count: number): Model<any> => counters(count, 3)

@@ -1,0 +1,264 @@
+import { Effect, Schema } from "effect"
+import * as fc from "fast-check"
+import { afterEach, describe, expect, it, vi } from "vitest"
+import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { DeepeningSearch } from "../../../../model-check/engine/explore/deepening-search.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
+import type { Report, Stopped } from "../../../../model-check/engine/report.ts"
+import { progressLine } from "../../../../model-check/report/text.ts"
+import { replay as replayed } from "../../../../model-check/testing/replay.ts"
+import { fair, type Model, range, variables, view } from "../../../../src/index.ts"
+import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
+import { naiveInitial, naiveSteps } from "../../../naive-twin.ts"
+import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
+import { finished, lengths, liveSystems, paintedGraphs, smallGraphs, timeless } from "./live-models.ts"
+
+afterEach(() => void vi.restoreAllMocks())
+
+/** The values of `at` in each level of a small graph. */
+const levelsOf = (model: Model<any>): ReadonlyArray<ReadonlyArray<unknown>> => {
+  const levels = [naiveInitial(model)]
+  const seen = new Set(levels[0]?.map((s) => s["at"]))
+  for (const level of levels) {
+    const next = level.flatMap((s) => naiveSteps(model, s)).map(({ state }) => state)
+      .filter((s) => seen.size < seen.add(s["at"]).size)
+    if (next.length > 0) levels.push(next)
+  }
+  return levels.map((level) => level.map((s) => s["at"]))
+}
+
+/** By definition: the properties that have a lasso whose cycle stays in these states. */
+const violatedWithin = (model: Model<any>, expanded: ReadonlyArray<unknown>): ReadonlyArray<string> =>
+  Object.entries(naivePromises({ ...model, constraint: (s) => expanded.includes(s.at) }, { most: 9 }) ?? {})
+    .flatMap(([name, verdict]) => verdict === "violated" ? [name] : [])
+
+/** The properties with a lasso, each of which is judged by itself in the whole model. */
+const lassosIn = (model: Model<any>, { properties }: Report): ReadonlyArray<string> => {
+  const lassos = properties.filter(({ trace }) => trace?.loop !== undefined)
+  expect(lassos.flatMap((result) => naiveLasso(model, result) ?? [])).toEqual([])
+  return lassos.map(({ name }) => name)
+}
+
+const withoutInvariant = (model: Model<any>): Model<any> => {
+  const { avoids: _, ...properties } = model.properties
+  return { ...model, properties }
+}
+
+describe("a partial graph of a random model", () => {
+  it("has the lassos of the definition at a depth limit, and at least these at a state limit", () => {
+    const seen = { early: 0, hidden: 0 }
+    fc.assert(
+      fc.property(smallGraphs, fc.integer({ min: 1, max: 7 }), (model, limit) => {
+        const levels = levelsOf(model)
+        const search = (options: SearchOptions) => finished(new ExplicitSearch(model, { keepGoing: true, ...options }))
+        const expected = violatedWithin(model, levels.slice(0, limit - 1).flat())
+        const deep = search({ maxDepth: limit })
+        expect(lassosIn(model, deep)).toEqual(expected)
+        const known = levels.filter((_, depth) => levels.slice(0, depth + 2).flat().length <= limit)
+        const many = search({ maxStates: limit })
+        expect(lassosIn(model, many)).toEqual(expect.arrayContaining([...violatedWithin(model, known.flat())]))
+        for (const { properties, stopped } of [deep, many]) {
+          const held = properties.filter(({ kind, verdict }) => verdict === "holds" && kind !== "reachable")
+          expect(stopped === undefined ? [] : held).toEqual([])
+        }
+        if (deep.stopped === undefined) return
+        seen.early += expected.length
+        seen.hidden += violatedWithin(model, levels.flat()).length - expected.length
+      }),
+      { numRuns: models(100), ...replay },
+    )
+    expect(Math.min(seen.early, seen.hidden)).toBeGreaterThan(inFull(10))
+  })
+
+  it("ends the search at the first periodic check that has a lasso, whatever the slices", () => {
+    let early = 0
+    fc.assert(
+      fc.property(smallGraphs.map(withoutInvariant), fc.constantFrom(1, 2, 3), (model, first) => {
+        const levels = levelsOf(model)
+        let [expected, stopped]: [ReadonlyArray<string>, Stopped?] = [violatedWithin(model, levels.flat())]
+        for (let [depth, next] = [1, first]; depth < levels.length && stopped === undefined; depth++) {
+          const expanded = levels.slice(0, depth).flat()
+          if (expanded.length <= next) continue
+          while (next < expanded.length) next *= 2
+          const violated = violatedWithin(model, expanded)
+          if (violated.length > 0) [expected, stopped] = [violated, "violation"]
+        }
+        const [report, sliced] = [Infinity, 0].map((slice) =>
+          finished(new ExplicitSearch(model, {}, { cycles: { first } }), slice)
+        ) as [Report, Report]
+        expect([lassosIn(model, report), report.stopped]).toEqual([expected, stopped])
+        expect(timeless(sliced)).toEqual(timeless(report))
+        if (stopped !== undefined) early++
+      }),
+      { numRuns: models(100), ...replay },
+    )
+    expect(early).toBeGreaterThan(inFull(10))
+  })
+
+  it.each([["graphs", paintedGraphs, 20], ["systems", liveSystems, 10]] as const)(
+    "changes no result of a search that continues, and has only real lassos after an interrupt: %s",
+    (_, source, runs) => {
+      let lassos = 0
+      fc.assert(
+        fc.property(source, fc.constantFrom("bfs", "dfs"), fc.nat(100), (model, search, percent) => {
+          const options = { search, keepGoing: true, maxStates: 400 }
+          const whole = finished(new ExplicitSearch(model, options))
+          fc.pre(whole.stopped === undefined)
+          const checked = finished(new ExplicitSearch(model, options, { cycles: { first: 1 } }))
+          expect([lengths(checked), checked.distinct, checked.generated, checked.coverage])
+            .toEqual([lengths(whole), whole.distinct, whole.generated, whole.coverage])
+          const interrupted = new ExplicitSearch(model, options, { cycles: { first: 8 } })
+          while (!interrupted.run(0) && interrupted.progress().generated < (25 + percent) / 100 * whole.generated);
+          interrupted.stop(percent % 2 === 0 ? "interrupted" : "memory")
+          for (const { name, trace, verdict } of finished(interrupted).properties) {
+            expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
+            if (trace?.loop === undefined) continue
+            const alone = { ...model, properties: { [name]: model.properties[name]! } }
+            expect(replayed(alone, trace).violation?.property).toBe(name)
+            lassos++
+          }
+        }),
+        { numRuns: models(runs), ...replay },
+      )
+      expect(lassos).toBeGreaterThan(inFull(2))
+    },
+  )
+})
+
+it.each([["graphs", paintedGraphs, 30], ["systems", liveSystems, 8]] as const)(
+  "the kernel changes nothing in a search with liveness properties: %s",
+  (_, source, runs) => {
+    const build = vi.spyOn(Kernel.prototype, "build")
+    const options = fc.record({ search: fc.constantFrom("bfs", "dfs"), maxStates: fc.integer({ min: 100, max: 800 }) })
+    let built = 0
+    fc.assert(
+      fc.property(source, options, fc.constantFrom(4, 1_000), (model, options, first) => {
+        const [fast, plain] = [0, Infinity].map((kernel) => {
+          const search = new ExplicitSearch(model, { ...options, keepGoing: true }, { kernel, cycles: { first } })
+          const report = timeless(finished(search))
+          const { abstractStates, labels, levels } = search.exploration.liveness!.recorded
+          return { report, abstractStates, levels, labels: labels.chunks.map((chunk) => [...chunk]) }
+        })
+        expect(fast).toEqual(plain)
+        for (const { type, value } of build.mock.results) if (type === "return") built += value.count
+        build.mockClear()
+      }),
+      { numRuns: models(runs), ...replay },
+    )
+    expect(built).toBeGreaterThan(inFull(runs))
+  },
+)
+
+const { action, always, eventually, model } = variables({ job: ["waits", "here", "there", "done"], count: Schema.Int })
+
+/** A job can be passed back and forth forever after one step. Beside that, a counter grows. */
+const endless = (most = Infinity) =>
+  model({
+    name: "endless",
+    initial: { job: "waits", count: 0 },
+    actions: {
+      count: fair(action((s) => s.job === "waits" && s.count < most && { count: s.count + 1 }), "weak"),
+      finish: fair(action((s) => s.job === "waits" && { job: "done" }), "weak"),
+      start: action((s) => s.job === "waits" && s.count === 0 && { job: "here" }),
+      pass: fair(
+        action((s) => (s.job === "here" && { job: "there" }) || (s.job === "there" && { job: "here" })),
+        "weak",
+      ),
+    },
+    properties: { ends: eventually((s) => s.job === "done"), counts: always((s) => s.count >= 0) },
+  })
+
+const LIVELOCK = { ends: ["violated", 4], counts: ["incomplete", undefined] }
+
+describe("a livelock in a search that never ends", () => {
+  it.each<readonly [Stopped, CheckOptions]>([
+    ["max-states", { maxStates: 50 }],
+    ["max-states", { maxStates: 50, search: "dfs" }],
+    ["max-depth", { maxDepth: 9 }],
+    ["max-depth", { maxDepth: 9, search: "dfid" }],
+  ])("is reported at %s, with %o", (stopped, options) => {
+    const report = Effect.runSync(check(endless(), options))
+    expect([report.verdict, report.stopped, lengths(report)]).toEqual(["violated", stopped, LIVELOCK])
+  })
+
+  it("is reported at the time limit", () => {
+    const search = new ExplicitSearch(endless(), { maxSeconds: 1_000 })
+    while (search.progress().distinct < 50) search.run(0)
+    let now = performance.now()
+    vi.spyOn(performance, "now").mockImplementation(() => now += 1e6)
+    const report = finished(search)
+    expect([report.stopped, lengths(report)]).toEqual(["max-seconds", LIVELOCK])
+  })
+
+  it("is reported at the memory limit", () => {
+    const report = finished(new ExplicitSearch(endless(), { memory: 1_000_000 }))
+    expect([report.stopped, lengths(report)]).toEqual(["memory", LIVELOCK])
+  })
+
+  it("is reported by iterative deepening without a limit", () => {
+    expect(lengths(finished(new DeepeningSearch(endless(), {}, 50)))).toEqual(LIVELOCK)
+  })
+
+  slow("is reported without any limit", () => {
+    const { action, eventually, model } = variables({ at: range(0, 2), digits: Schema.Int, low: range(0, 4_095) })
+    const wide = model({
+      name: "wide",
+      initial: { at: 0, digits: 0, low: 0 },
+      actions: {
+        carry: fair(action((s) => s.at === 0 && { digits: s.digits + 1 }), "weak"),
+        double: action({ bit: [0, 1] }, (s, { bit }) => s.at === 0 && s.low < 2_048 && { low: 2 * s.low + bit }),
+        turn: fair(action((s) => s.at > 0 && { at: 3 - s.at }), "weak"),
+        enter: action((s) => s.at === 0 && s.digits === 0 && s.low === 0 && { at: 1 }),
+      },
+      properties: { counts: eventually((s) => s.digits > 0) },
+    })
+    const report = Effect.runSync(check(wide))
+    expect([report.stopped, lengths(report)]).toEqual(["violation", { counts: ["violated", 4] }])
+  })
+})
+
+describe("when only the search for fair cycles is cut short", () => {
+  const stoppedInCycles = (model: Model<any>, why: Stopped) => {
+    const search = new ExplicitSearch(model)
+    const phases = new Set<string>()
+    while (search.progress().phase !== "liveness cycles" && !search.run(0)) {
+      phases.add(progressLine("m", search.progress()).split(" · ")[0] as string)
+    }
+    expect([...phases]).toEqual(["liveness graph", "liveness cycles"])
+    search.stop(why)
+    return finished(search)
+  }
+
+  it.each(["max-seconds", "memory", "interrupted"] as const)("by %s, the invariants keep their verdict", (why) => {
+    const report = stoppedInCycles(endless(30), why)
+    expect([report.stopped, report.vacuous, report.phase]).toEqual([why, [], undefined])
+    expect(lengths(report)).toEqual({ ...LIVELOCK, counts: ["holds", undefined] })
+  })
+
+  it("a liveness property that holds is incomplete", () => {
+    const { start: _, ...actions } = endless(30).actions
+    const report = stoppedInCycles({ ...endless(30), actions }, "max-seconds")
+    expect([report.verdict, report.properties.map(({ verdict }) => verdict)])
+      .toEqual(["incomplete", ["incomplete", "holds"]])
+  })
+
+  it("the view on which these verdicts rest is still audited", () => {
+    const { action, always, eventually, model } = variables({ n: Schema.Int, at: range(0, 1) })
+    const unsound = view(
+      model({
+        name: "unsound",
+        initial: { n: 0, at: 0 },
+        actions: { step: fair(action((s) => ({ n: s.n + 1, at: 1 - s.at })), "weak") },
+        properties: { low: always((s) => s.n !== 77), never: eventually(() => false) },
+      }),
+      { nothing: ["n"] },
+    )
+    const controller = new AbortController()
+    const onProgress: CheckOptions["onProgress"] = ({ phase }) => phase === "liveness cycles" && controller.abort()
+    const { reason } = Effect.runSync(Effect.flip(check(unsound, { slice: 0, signal: controller.signal, onProgress })))
+    expect([controller.signal.aborted, reason._tag]).toEqual([true, "StatesToldApart"])
+  })
+})

@@ -1,0 +1,149 @@
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { PhasedSearch } from "../../../../model-check/engine/explore/phased-search.ts"
+import { safetyModel } from "../../../../model-check/engine/explore/safety-model.ts"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import type { Report } from "../../../../model-check/engine/report.ts"
+import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { Threads } from "../../../../model-check/engine/threads/threads.ts"
+import { type Model, variant } from "../../../../src/index.ts"
+import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
+import { counters } from "./counters.ts"
+import { finished, lengths, symmetricModels, timeless } from "./live-models.ts"
+
+const phased = (model: Model<any>, options: SearchOptions, firstCheck = 2 ** 20) =>
+  new PhasedSearch(model, {
+    liveness: new ExplicitSearch(model, options, { cycles: { first: firstCheck } }),
+    safety: () => new ExplicitSearch(safetyModel(model), options),
+    isSymmetric: true,
+    sizes: { headStart: 2, alone: 0, width: 0, firstCheck },
+  })
+
+it("two phases agree with one search on random symmetric models, and keep the safety verdicts at a limit", () => {
+  const seen = { kept: 0, turns: 0 }
+  fc.assert(
+    fc.property(symmetricModels, fc.constantFrom(2, 8), (model, firstCheck) => {
+      const options = { keepGoing: true, maxStates: 150 }
+      const whole = finished(new ExplicitSearch(model, options))
+      fc.pre(whole.stopped === undefined)
+      const both = finished(phased(model, options, firstCheck))
+      expect([lengths(both), both.distinct, both.generated, both.verdict, both.vacuous])
+        .toEqual([lengths(whole), whole.distinct, whole.generated, whole.verdict, whole.vacuous])
+
+      // Without `keepGoing`, either search may end the check.
+      const [stopping, sliced] = [Infinity, 0].map((slice) => finished(phased(model, {}, firstCheck), slice))
+      expect(timeless(sliced as Report)).toEqual(timeless(stopping as Report))
+      for (const { name, trace, verdict } of stopping?.properties ?? []) {
+        expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
+        if (trace?.loop !== undefined && stopping?.stopped === "violation") seen.turns++
+      }
+
+      const reduced = finished(new ExplicitSearch(safetyModel(model), options))
+      // The limit does not apply to initial states.
+      if (reduced.distinct === whole.distinct || whole.depth === 1) return
+      const limited = finished(phased(model, { keepGoing: true, maxStates: reduced.distinct }))
+      const { advances: _, isFree: __, ...safety } = lengths(whole)
+      expect([limited.stopped, lengths(limited)]).toEqual(["max-states", expect.objectContaining(safety)])
+      expect(limited.verdict).not.toBe("holds")
+      seen.kept++
+    }),
+    { numRuns: models(20), ...replay },
+  )
+  expect(seen.kept).toBeGreaterThan(inFull(3))
+  expect(seen.turns).toBeGreaterThan(inFull(0))
+})
+
+const checked = (model: Model<any>, options: CheckOptions = {}) => {
+  const phases: Array<string> = []
+  const report = Effect.runSync(check(model, {
+    ...options,
+    onProgress: (progress, report) => {
+      if (progress.phase !== undefined && progress.phase !== phases.at(-1)) phases.push(progress.phase)
+      options.onProgress?.(progress, report)
+    },
+  }))
+  return { ...report, phases, verdicts: report.properties.map(({ verdict }) => verdict) }
+}
+
+describe("a symmetric model with a liveness property", () => {
+  // 4⁷ = 16,384 states, in 120 orbits.
+  const model = counters(7, 3)
+  const remarks = ["symmetry reduction applies only to the safety phase, which found 120 states"]
+
+  it("reports the counts of the whole graph, and names its phases", () => {
+    const { phases, ...report } = checked(model, { slice: 0 })
+    expect(report).toMatchObject({ verdict: "holds", distinct: 16_384, remarks })
+    expect([report.symmetric, report.phase]).toEqual([undefined, undefined])
+    expect(phases.slice(0, 3)).toEqual(["liveness graph", "safety", "liveness graph"])
+  })
+
+  it.each([200, 10_000])("keeps the verdict of its invariant at a limit of %d states", (maxStates) => {
+    expect(checked(model, { maxStates }))
+      .toMatchObject({ verdict: "incomplete", stopped: "max-states", verdicts: ["holds", "incomplete"], remarks })
+  })
+
+  it("keeps it if the check is interrupted after the safety phase", () => {
+    const controller = new AbortController()
+    const onProgress: CheckOptions["onProgress"] = ({ distinct }) => distinct > 8_000 && controller.abort()
+    expect(checked(model, { slice: 0, signal: controller.signal, onProgress }))
+      .toMatchObject({ stopped: "interrupted", verdicts: ["holds", "incomplete"], vacuous: [] })
+  })
+
+  it("stops at a violation in the safety phase, with a shortest trace", () => {
+    const broken = variant(model, "broken", ({ always }) => ({
+      properties: {
+        ...model.properties,
+        bounded: always((s: any) => Object.values(s.count).some((count) => count !== 3)),
+      },
+    }))
+    const report = checked(broken)
+    expect(report).toMatchObject({ stopped: "violation", distinct: 120, verdicts: ["violated", "incomplete"] })
+    expect(report.properties[0]?.trace?.steps).toHaveLength(22)
+  })
+
+  it("is not rejected if an invariant is not symmetric", () => {
+    const skewed = variant(model, "skewed", ({ always }) => ({
+      properties: { ...model.properties, bounded: always((s: any) => s.count.c1 < 3 || s.count.c2 < 3) },
+    }))
+    const report = checked(skewed, { keepGoing: true, maxStates: 5_000 })
+    expect(report.verdicts).toEqual(["violated", "incomplete"])
+    expect(report.remarks?.at(-1)).toContain("the safety properties were checked without symmetry reduction: ")
+  })
+
+  it("takes only a violation of a refinement with liveness from the safety phase", () => {
+    const refining = variant(model, "refining", ({ refines }) => ({
+      properties: { same: refines(model, { count: (s) => s.count }, { liveness: true }) },
+    }))
+    expect(checked(refining, { maxStates: 200 })).toMatchObject({ verdicts: ["incomplete"], remarks })
+  })
+
+  it("is searched once without symmetry reduction", () => {
+    expect(checked(counters(3, 3), { symmetry: false, slice: 0 }).phases).not.toContain("safety")
+  })
+})
+
+slow("worker threads load the model with its liveness properties, and join its safety phase", async () => {
+  const model = counters(4, 3)
+  const options = { symmetry: false }
+  const threads = new Threads(1)
+  let parallel: ParallelSearch | undefined
+  const search = new PhasedSearch(model, {
+    liveness: new ExplicitSearch(model, { ...options, maxStates: 100 }, { cycles: { first: 8 } }),
+    safety: () =>
+      parallel = new ParallelSearch(safetyModel(model), options, {
+        threads,
+        source: { module: new URL("counters.ts", import.meta.url).href, model: model.name, given: 4 },
+        sizes: { alone: 0, again: 0, page: 2, gift: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 0, probe: 4 },
+      }),
+    isSymmetric: false,
+    sizes: { headStart: 0, alone: 0, width: 0, firstCheck: 8 },
+  })
+  const { properties, remarks } = finished(search)
+  await threads.end()
+  expect([properties.map(({ verdict }) => verdict), remarks, parallel?.threads])
+    .toEqual([["holds", "incomplete"], undefined, 2])
+})
