@@ -253,4 +253,22 @@ export const livenessMutants = [
     from: "this.#goesOn(state) ? [BEYOND] : []",
     to: "[]",
   },
+  {
+    name: "liveness: each action of a fair group is fair by itself",
+    file: "liveness/obligations.ts",
+    from: "      action: group,\n      actions,\n",
+    to: "      action: group,\n      actions: [action],\n",
+  },
+  {
+    name: "liveness: a fair group ignores its parameters",
+    file: "liveness/obligations.ts",
+    from: "parameters: argumentsOf(each),",
+    to: "parameters: {},",
+  },
+  {
+    name: "liveness: the shorter lasso of leadsToAlways lacks the trigger",
+    file: ESCAPES,
+    from: ", isAlsoVisited: isAsked })",
+    to: " })",
+  },
 ]

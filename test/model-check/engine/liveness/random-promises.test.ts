@@ -263,7 +263,18 @@ const grouped = fc.record({
   groups: groups.filter(({ length }) => length > 0),
   after: places,
   holds: places,
-})
+  inTurns: fc.boolean(),
+}).map(({ inTurns, ...given }) =>
+  // By chance, actions are seldom enabled in turns: let each lead out of its own state of a cycle of the environment.
+  inTurns
+    ? {
+      ...given,
+      steps: given.steps.map((own, index) => [["p", index, 3], ...own.slice(4)]),
+      environment: [[0, 1], ...given.environment.slice(1)],
+      groups: given.groups.map((group) => ({ ...group, members: [0, 1, ...group.members] })),
+    }
+    : given
+)
 type Grouped = typeof grouped extends fc.Arbitrary<infer A> ? A : never
 
 /** The model with its groups; or, if `apart`, with the same fairness for each of their actions instead. */
@@ -330,7 +341,7 @@ it("fair groups are decided as by definition, also where fairness of each action
       if (expected["lasts"] !== expected["follows"]) seen.unlikeLeadsTo++
       if (expected["lasts"] !== expected["settles"]) seen.unlikeEventuallyAlways++
     }),
-    { numRuns: models(120), ...replay },
+    { numRuns: models(80), ...replay },
   )
   const { violated, walked, ...differences } = seen
   expect(Math.min(...Object.values(differences))).toBeGreaterThan(inFull(2))
