@@ -63,6 +63,8 @@ export class WitnessSearch {
   readonly #twin: Int32Array
   /** Those that overwrite the state. */
   readonly #overwriting: Int32Array
+  /** By kind: where in `#overwriting` the last write was found that made its result possible. The next scan starts there. */
+  readonly #rescuer = new Map<number, number>()
   /** By rank: when the first of those from there on was invoked. */
   readonly #earliest: Float64Array
 
@@ -88,7 +90,9 @@ export class WitnessSearch {
   readonly #highBefore: Int32Array
 
   #fewestLeft = Infinity
-  #longest: ReadonlyArray<number> = []
+  readonly #longest: Array<number> = []
+  /** The length of the prefix that the current order shares with the longest. Only the rest is copied at a dead end. */
+  #shared = 0
   #stuck: ReadonlyArray<number> = []
   /** How many operations have been tried. */
   steps = 0
@@ -189,7 +193,7 @@ export class WitnessSearch {
     return Array.from(this.#picked.subarray(0, this.#depth))
   }
 
-  /** The partial order tried so far that explains the most results. */
+  /** The partial order tried so far that explains the most results. It changes as the search continues. */
   get longest(): ReadonlyArray<number> {
     return this.#longest
   }
@@ -285,11 +289,17 @@ export class WitnessSearch {
   /** Whether it is too late for an answer, and nothing is left that would overwrite the state. */
   #isLost(entry: number): boolean {
     const kind = this.#kind[entry] as number
-    return this.#transitions.isTooLate(this.#state, kind) && !this.#overwriting.some((change) => {
-      if (change < (this.#done[this.#thread[change] as number] as number)) return false
-      const overwritten = this.#transitions.after(this.#state, this.#kind[change] as number, 0)
-      return overwritten !== NONE && !this.#transitions.isTooLate(overwritten, kind)
-    })
+    if (!this.#transitions.isTooLate(this.#state, kind)) return false
+    const { length } = this.#overwriting
+    for (let tried = 0, at = this.#rescuer.get(kind) ?? 0; tried < length; tried++, at = at + 1 < length ? at + 1 : 0) {
+      const change = this.#overwriting[at]
+      if (change < this.#done[this.#thread[change]]) continue
+      const overwritten = this.#transitions.after(this.#state, this.#kind[change], 0)
+      if (overwritten === NONE || this.#transitions.isTooLate(overwritten, kind)) continue
+      this.#rescuer.set(kind, at)
+      return false
+    }
+    return true
   }
 
   /** The first of those that may come next, from this one on in the order of return. */
@@ -353,6 +363,7 @@ export class WitnessSearch {
    */
   #undo(): boolean {
     const depth = --this.#depth
+    this.#shared = Math.min(this.#shared, depth)
     const pick = this.#picked[depth] as number
     const thread = this.#thread[pick] as number
     if (this.entries[pick]?.answer !== undefined) {
@@ -417,7 +428,8 @@ export class WitnessSearch {
   /** Notes the longest order that was tried, and what cannot come after it. */
   #note(stuck: ReadonlyArray<number>): void {
     this.#fewestLeft = this.#left
-    this.#longest = this.order
+    this.#longest.length = this.#shared
+    for (; this.#shared < this.#depth; this.#shared++) this.#longest.push(this.#picked[this.#shared])
     this.#stuck = stuck
   }
 }
