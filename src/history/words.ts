@@ -36,22 +36,40 @@ export const wordsOf = (object: object): Words | undefined => wordsOfObjects.get
 const tagOf = (value: unknown): string | undefined =>
   typeof value === "object" && value !== null && "_tag" in value ? String(value._tag) : undefined
 
+const requiredFields = new WeakMap<Schema.Struct.Fields, ReadonlyArray<string>>()
+
+/** The first required field that a value lacks. */
+const missingField = (value: object, fields: Schema.Struct.Fields): string | undefined => {
+  let required = requiredFields.get(fields)
+  if (required === undefined) {
+    required = Object.keys(fields).filter((name) => fields[name]?.ast.context?.isOptional !== true)
+    requiredFields.set(fields, required)
+  }
+  for (const name of required) if (!(name in value)) return name
+  return undefined
+}
+
 /** What is wrong with a value, if it is none of some cases. What it says besides is not looked at. */
 const misnamed = (what: string, value: unknown, cases: Cases): string | undefined => {
   const tag = tagOf(value)
   const fields = tag !== undefined && Object.hasOwn(cases, tag) ? (cases[tag] as Cases[string]).fields : undefined
-  const missing = fields &&
-    Object.keys(fields).find((name) => !(name in (value as object)) && fields[name]?.ast.context?.isOptional !== true)
-  if (fields !== undefined && missing === undefined) return undefined
+  const missing = fields && missingField(value as object, fields)
+  return fields !== undefined && missing === undefined ? undefined : whyMisnamed(what, value, cases, missing)
+}
+
+/** The message for a value that has an unknown tag, or lacks a field. */
+const whyMisnamed = (what: string, value: unknown, cases: Cases, missing: string | undefined): string => {
+  const tag = tagOf(value)
   const tags = Object.keys(cases)
   if (tag === undefined) return `${what} must be an object with a _tag (${tags.join(", ")}), not ${show(value)}`
-  if (fields === undefined || missing === undefined) {
+  if (missing === undefined) {
     const [near] = meant(tag.toLowerCase(), tags.map((known) => known.toLowerCase()))
     const known = tags.find((known) => known.toLowerCase() === near)
     return `unknown tag ${tag}; ${
       known === undefined ? `expected one of: ${tags.join(", ")}` : `did you mean ${known}?`
     }`
   }
+  const { fields } = cases[tag]
   const [near] = nearest(missing, Object.keys(value as object).filter((other) => !Object.hasOwn(fields, other)))
   return `${tag} has no field ${missing}${near === undefined ? "" : ` (it has ${near})`}: ${show(value)}`
 }

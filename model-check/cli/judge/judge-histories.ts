@@ -36,8 +36,9 @@ export interface HistoryJudge {
 
 /** Formats the number of operations and processes. */
 export const sizeOf = (what: string, recorded: ReadonlyArray<{ readonly process: string }>): string => {
-  const processes = new Set(recorded.map(({ process }) => process)).size
-  return `${counted(recorded.length, what)} by ${counted(processes, "process", "processes")}`
+  const processes = new Set<string>()
+  for (const { process } of recorded) processes.add(process)
+  return `${counted(recorded.length, what)} by ${counted(processes.size, "process", "processes")}`
 }
 
 /** No operation of the history was answered. */

@@ -84,8 +84,10 @@ export const objectJudge = Effect.fnUntraced(function*(
     ))
     const seconds = (performance.now() - began) / 1_000
     const { torn } = reader
-    const lines = new Map(operations.map((operation, index) => [operation, reader.lines[index] as number]))
-    const lineOf = (recorded: RecordedOperation): number => lines.get(recorded) as number
+    // Only an explanation needs the lines, and the map is as large as the history.
+    let lines: ReadonlyMap<RecordedOperation, number> | undefined
+    const lineOf = (recorded: RecordedOperation): number =>
+      (lines ??= new Map(operations.values().map((one, index) => [one, reader.lines[index]]))).get(recorded)!
     const slip = verdict.verdict === "inconsistent" ? verdict.slip : undefined
     if (slip !== undefined) {
       return yield* new Refused(`${file}:${lineOf(slip.recorded)}:1: ${slip.reason}`)

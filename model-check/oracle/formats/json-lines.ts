@@ -77,6 +77,9 @@ const outcome = byTag("an outcome", {
   Unknown: outcomes.Unknown,
 }, "ignore")
 
+const OUTCOME_FIELDS = ["_tag", "result", "at"]
+const LINE_FIELDS = ["_tag", "process", "operation", "result", "invoked", "outcome"]
+
 /**
  * Reads the invocation time and the outcome of an operation.
  *
@@ -84,7 +87,7 @@ const outcome = byTag("an outcome", {
  */
 export const outcomeIn = (json: JsonText): Pick<TimedOperation, "invoked" | "outcome"> => {
   json.must(isTime, ["invoked"])
-  json.mustNotMisspell(["_tag", "result", "at"], ["outcome"])
+  json.mustNotMisspell(OUTCOME_FIELDS, ["outcome"])
   json.must(outcome, ["outcome"])
   const { invoked, outcome: { _tag, at, result } } = json.value as any
   if (_tag === "Unknown") return { invoked, outcome: { _tag } }
@@ -100,6 +103,9 @@ const recorded = validator(
 /** Validates an event, independently of the specification. */
 export const eventValidator = (): Validator => byTag("an event", events, "ignore")
 
+const OPERATION = ["operation"]
+const RESULT = ["result"]
+
 /**
  * Parses a JSON value as an event, or as an operation with its times. Unknown fields are ignored.
  *
@@ -109,16 +115,24 @@ export const jsonLine = ({ operations, results }: RecordableObject) => {
   const event = eventValidator()
   const operation = byTag("an operation", operations)
   const result = byTag("a result", results)
+  // Results without fields, such as those of all writes, are shared: a tenth of the memory of a long history.
+  const bare = new Map(
+    Object.entries(results).filter(([, { ast }]) => ast._tag === "Objects" && ast.propertySignatures.length === 1)
+      .map(([_tag]) => [_tag, { _tag }]),
+  )
   return (written: WrittenValue): HistoryEvent | TimedOperation => {
     const json = new JsonText(written)
     const value = json.value as any
-    json.mustNotMisspell(["_tag", "process", "operation", "result", "invoked", "outcome"])
+    json.mustNotMisspell(LINE_FIELDS)
     const isRecorded = typeof value === "object" && value !== null && "invoked" in value
     json.must(isRecorded ? recorded : event)
-    if ("operation" in value) json.must(operation, ["operation"])
-    if ("result" in value) json.must(result, ["result"])
+    if ("operation" in value) json.must(operation, OPERATION)
+    if ("result" in value) {
+      json.must(result, RESULT)
+      value.result = bare.get(value.result._tag) ?? value.result
+    }
     const process = String(value.process)
-    if (!isRecorded) return { ...value, process } as HistoryEvent
+    if (!isRecorded) return (process === value.process ? value : { ...value, process }) as HistoryEvent
     const timed = outcomeIn(json)
     if (timed.outcome._tag === "Ok") json.must(result, ["outcome", "result"])
     return { process, operation: value.operation, ...timed }

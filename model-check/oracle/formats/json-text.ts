@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { findNodeAtLocation, type Node, type ParseErrorCode, parseTree, stripComments, visit } from "jsonc-parser"
 import { meant } from "../../../src/model/nearest.ts"
+import { flatStruct } from "./flat-struct.ts"
 import { placesIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
@@ -22,7 +23,9 @@ export type Validator = (value: unknown) => { readonly path: JsonPath; readonly 
  */
 export const validator = (schema: Schema.Codec<any, any>, others: "error" | "ignore" = "error"): Validator => {
   const { validate } = Schema.toStandardSchemaV1(schema, { parseOptions: { onExcessProperty: others } })["~standard"]
+  const isValid = flatStruct(schema, others)
   return (value) => {
+    if (isValid(value)) return undefined
     const found = validate(value)
     if (found instanceof Promise || found.issues === undefined) return undefined
     const [issue] = found.issues
@@ -83,23 +86,40 @@ const errorIn = (text: string): number => {
   return first
 }
 
+const WHOLE: JsonPath = []
+
+/** Per list of known fields: the one that each unknown name resembles. Every line of a file tends to repeat its names. */
+const resemblances = new WeakMap<ReadonlyArray<string>, Map<string, string | undefined>>()
+const MOST_RESEMBLANCES = 1_000
+
+/** The known field of which an unknown name may be a misspelling. */
+const resembled = (name: string, known: ReadonlyArray<string>): string | undefined => {
+  let byName = resemblances.get(known)
+  if (byName === undefined) resemblances.set(known, byName = new Map())
+  if (byName.has(name)) return byName.get(name)
+  const [other] = meant(name, known)
+  if (byName.size < MOST_RESEMBLANCES) byName.set(name, other)
+  return other
+}
+
 /** A parsed JSON text that knows the position of each part. */
 export class JsonText {
   readonly value: unknown
   readonly #text: string
-  readonly #place: ReturnType<typeof placesIn>
+  readonly #written: WrittenValue
+  #places: ReturnType<typeof placesIn> | undefined
   /** Where everything is; looked for when it is asked for. */
   #tree: Node | undefined
 
   /** @throws {@link UnreadableHistory} */
   constructor(written: WrittenValue) {
     this.#text = written.text
-    this.#place = placesIn(written)
+    this.#written = written
     this.value = this.#parse()
   }
 
   /** @throws {@link UnreadableHistory} if the part at `within` is invalid. */
-  must(validate: Validator, within: JsonPath = []): void {
+  must(validate: Validator, within: JsonPath = WHOLE): void {
     const issue = validate(this.#part(within))
     if (issue === undefined) return
     const path = [...within, ...issue.path]
@@ -120,12 +140,12 @@ export class JsonText {
   }
 
   /** @throws {@link UnreadableHistory} if an unknown field looks like a misspelling of a missing one. */
-  mustNotMisspell(known: ReadonlyArray<string>, within: JsonPath = []): void {
+  mustNotMisspell(known: ReadonlyArray<string>, within: JsonPath = WHOLE): void {
     const part = this.#part(within)
     if (typeof part !== "object" || part === null) return
-    for (const name of Object.keys(part)) {
+    for (const name in part) {
       if (known.includes(name)) continue
-      const [other] = meant(name, known)
+      const other = resembled(name, known)
       if (other !== undefined && !(other in part)) {
         this.refuse([...within, name], `unknown field ${name}; did you mean ${other}?`)
       }
@@ -143,7 +163,13 @@ export class JsonText {
   }
 
   #part(path: JsonPath): unknown {
-    return path.reduce((value: any, key) => value?.[key], this.value)
+    let part: any = this.value
+    for (let at = 0; at < path.length; at++) part = part?.[path[at]]
+    return part
+  }
+
+  #place(offset: number): { readonly line: number; readonly column: number } {
+    return (this.#places ??= placesIn(this.#written))(offset)
   }
 
   #offset(path: JsonPath): number {

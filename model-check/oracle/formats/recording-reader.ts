@@ -21,6 +21,9 @@ export class RecordingReader {
   readonly #recorder = new HistoryRecorder<any, any>()
   /** Those that were written as a whole. */
   readonly #whole: Array<TimedOperation> = []
+  /** The line of each operation. An array of a million numbers is built only if it is needed, for an explanation. */
+  #lineOf = new Uint32Array(64)
+  #count = 0
   readonly #lines: Array<number> = []
   #torn: number | undefined
 
@@ -39,6 +42,7 @@ export class RecordingReader {
 
   /** The line of each operation's invocation, in the order of {@link end}. */
   get lines(): ReadonlyArray<number> {
+    while (this.#lines.length < this.#count) this.#lines.push(this.#lineOf[this.#lines.length])
     return this.#lines
   }
 
@@ -76,18 +80,20 @@ export class RecordingReader {
    */
   end({ allowEmpty = false }: { readonly allowEmpty?: boolean } = {}): ReadonlyArray<RecordedOperation<any, any>> {
     for (const written of this.#values.end()) {
-      const isAfterEvents = this.#lines.length > 0 && this.#whole.length === 0
+      const isAfterEvents = this.#count > 0 && this.#whole.length === 0
       if (isAfterEvents && /^\{("|$)/.test(written.text)) this.#torn = written.line
       else this.#take(written)
     }
-    if (this.#lines.length === 0 && !allowEmpty) {
+    if (this.#count === 0 && !allowEmpty) {
       this.#refuse(this.#values.line, 1, "no operations found; is the file in another format?")
     }
-    const operations = this.#whole.length > 0 ? withNumbers(this.#whole) : this.#recorder.operations
+    // The recorder has already rejected events that are out of order.
+    if (this.#whole.length === 0) return this.#recorder.operations
+    const operations = withNumbers(this.#whole)
     try {
       validateHistory(operations)
     } catch (error) {
-      if (error instanceof InvalidHistory) this.#refuse(this.#lines[error.index] as number, 1, error.reason)
+      if (error instanceof InvalidHistory) this.#refuse(this.#lineOf[error.index], 1, error.reason)
       throw error
     }
     return operations
@@ -98,21 +104,30 @@ export class RecordingReader {
     const read = this.#parse(written)
     if (read === undefined) return
     const isWhole = !("_tag" in read)
-    if (this.#lines.length > 0 && isWhole !== this.#whole.length > 0) {
+    if (this.#count > 0 && isWhole !== this.#whole.length > 0) {
       this.#refuse(line, column, "events and operations cannot be mixed in one file")
     }
     if (isWhole) {
       this.#whole.push(read)
-      this.#lines.push(line)
+      this.#addLine(line)
       return
     }
     try {
-      const place = this.#recorder.record(read)
-      if (read._tag === "Invoked") this.#lines[place] = line
+      this.#recorder.record(read)
+      if (read._tag === "Invoked") this.#addLine(line)
     } catch (error) {
       if (error instanceof InvalidHistory) this.#refuse(line, column, error.reason)
       throw error
     }
+  }
+
+  #addLine(line: number): void {
+    if (this.#count === this.#lineOf.length) {
+      const larger = new Uint32Array(2 * this.#count)
+      larger.set(this.#lineOf)
+      this.#lineOf = larger
+    }
+    this.#lineOf[this.#count++] = line
   }
 
   #refuse(line: number, column: number, reason: string): never {

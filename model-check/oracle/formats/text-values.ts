@@ -43,6 +43,46 @@ const tooLong = (place: { readonly line: number; readonly column: number }, long
     } characters; is a bracket or a quote not closed?`,
   })
 
+const codeOf = (character: string): number => character.charCodeAt(0)
+const QUOTE = codeOf("\"")
+const BACKSLASH = codeOf("\\")
+const NEWLINE = codeOf("\n")
+
+/** What a character outside of strings means to {@link endOnLine}; 0 for most. */
+const OPENS = 1
+const CLOSES = 2
+const QUOTES = 3
+const IS_SPECIAL = 4
+const MEANINGS = new Uint8Array(128)
+for (
+  const [characters, meaning] of [["{[(", OPENS], ["}])", CLOSES], ["\"", QUOTES], ["\n\\/;", IS_SPECIAL]] as const
+) {
+  for (const character of characters) MEANINGS[codeOf(character)] = meaning
+}
+
+/**
+ * The fast path for the usual value: the end of the one that starts with a bracket at `from`, if it ends on the same line
+ * and has no comment. Otherwise -1.
+ */
+const endOnLine = (text: string, from: number): number => {
+  for (let at = from, depth = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at)
+    const meaning = code < MEANINGS.length ? MEANINGS[code] : 0
+    if (meaning === 0) continue
+    if (meaning === QUOTES) {
+      for (let isEscaped = false; ++at < text.length;) {
+        const quoted = text.charCodeAt(at)
+        if (quoted === NEWLINE) return -1
+        if (quoted === QUOTE && !isEscaped) break
+        isEscaped = quoted === BACKSLASH && !isEscaped
+      }
+    } else if (meaning === CLOSES) {
+      if (--depth === 0) return at + 1
+    } else if (meaning === IS_SPECIAL || ++depth > DEEPEST) return -1
+  }
+  return -1
+}
+
 /**
  * Splits JSON or EDN into values, skipping the commas and comments between them. It tracks only brackets, quotes and
  * comments, and leaves validation to the parser.
@@ -149,14 +189,21 @@ export class TextValues {
             break
           case "[":
           case "(":
-          case "{":
+          case "{": {
             if (this.#begun === undefined && this.#list === undefined && character !== "{") {
               this.#list = { line: this.#line, column: at - lineStart + 1, end: character === "[" ? "]" : ")" }
+              break
+            }
+            const end = this.#begun === undefined ? endOnLine(piece, at) : -1
+            if (end >= 0) {
+              found.push({ text: piece.slice(at, end), line: this.#line, column: at - lineStart + 1 })
+              at = end - 1
               break
             }
             begin(at)
             if (++this.#depth > DEEPEST) refuse(at, `this value is nested more than ${DEEPEST} levels deep`)
             break
+          }
           case "]":
           case ")":
           case "}":

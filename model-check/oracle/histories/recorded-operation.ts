@@ -117,11 +117,48 @@ export class OpenOperations<Open> {
   }
 }
 
-/** Operations whose times only count events. */
-const counted = new WeakSet<RecordedOperation>()
+/** Constructs plain objects. V8 leaves room in them for the fields that they get, which it does not in a literal. */
+function Plain(): void {}
+Plain.prototype = Object.prototype
+
+/** Its subclasses add their fields to a plain object, which compares and prints like a literal. */
+class PlainRecord {
+  constructor() {
+    return Reflect.construct(Plain, []) as object
+  }
+}
+
+/** An operation whose times only count events. It is marked by a private field, since a WeakSet of millions is slow. */
+class Counted<Operation, Result> extends PlainRecord implements RecordedOperation<Operation, Result> {
+  readonly #isCounted = true
+  readonly process: string
+  readonly operation: Operation
+  readonly invoked: number
+  readonly outcome: OperationOutcome<Result>
+  declare readonly milliseconds?: NonNullable<RecordedOperation["milliseconds"]>
+
+  constructor(
+    process: string,
+    operation: Operation,
+    invoked: number,
+    outcome: OperationOutcome<Result>,
+    milliseconds: RecordedOperation["milliseconds"],
+  ) {
+    super()
+    this.process = process
+    this.operation = operation
+    this.invoked = invoked
+    this.outcome = outcome
+    if (milliseconds !== undefined) this.milliseconds = milliseconds
+  }
+
+  static is(recorded: RecordedOperation): boolean {
+    return #isCounted in recorded && recorded.#isCounted
+  }
+}
 
 /** Whether the times of an operation are logical (event numbers), rather than clock readings. */
-export const isCounted = (recorded: RecordedOperation): boolean => counted.has(recorded)
+export const isCounted = (recorded: RecordedOperation): boolean => Counted.is(recorded)
 
 /**
  * Records the history of a real system, for linearizability checking. An operation without a response is `Unknown`, and
@@ -181,13 +218,8 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
     if (event._tag === "Invoked") {
       const place = this.#operations.length
       this.#open.invoked(process, place)
-      this.#keep(place, {
-        process,
-        operation: event.operation,
-        invoked: at,
-        outcome: { _tag: "Unknown" },
-        ...(isTimed && { milliseconds: { invoked: time } }),
-      })
+      const milliseconds = isTimed ? { invoked: time } : undefined
+      this.#operations.push(new Counted(process, event.operation, at, { _tag: "Unknown" }, milliseconds))
       return place
     }
     const place = this.#open.told(process, event._tag)
@@ -196,19 +228,10 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
       : event._tag === "Failed"
       ? { _tag: "Failed", at }
       : { _tag: "Unknown" }
-    const invoked = this.#operations[place] as RecordedOperation<Operation, Result>
-    const { milliseconds } = invoked
-    this.#keep(place, {
-      ...invoked,
-      outcome,
-      ...(milliseconds !== undefined && isTimed && { milliseconds: { ...milliseconds, at: time } }),
-    })
+    const { invoked, milliseconds, operation } = this.#operations[place]
+    const times = milliseconds !== undefined && isTimed ? { invoked: milliseconds.invoked, at: time } : milliseconds
+    this.#operations[place] = new Counted(process, operation, invoked, outcome, times)
     return place
-  }
-
-  #keep(place: number, recorded: RecordedOperation<Operation, Result>): void {
-    counted.add(recorded)
-    this.#operations[place] = recorded
   }
 
   /**
@@ -271,6 +294,15 @@ export const overAt = ({ outcome }: RecordedOperation): number => outcome._tag =
 /** Whether an operation completed successfully. */
 export const isAnswered = ({ outcome }: RecordedOperation): boolean => outcome._tag === "Ok"
 
+const isInInvocationOrder = (operations: ReadonlyArray<RecordedOperation>): boolean =>
+  operations.every(({ invoked }, index) => index === 0 || operations[index - 1].invoked <= invoked)
+
+/** The operations, stably sorted by invocation; the same array if it is already sorted. */
+export const inInvocationOrder = <Recorded extends RecordedOperation>(
+  operations: ReadonlyArray<Recorded>,
+): ReadonlyArray<Recorded> =>
+  isInInvocationOrder(operations) ? operations : operations.toSorted((one, other) => one.invoked - other.invoked)
+
 /** @throws {@link InvalidHistory} if the history is malformed. */
 export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): void => {
   const refuse = (index: number, reason: string): never => {
@@ -285,9 +317,14 @@ export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): v
     }
   })
   const last = new Map<string, RecordedOperation>()
-  const inOrder = operations.map((operation, index) => ({ operation, index }))
-    .toSorted((one, other) => one.operation.invoked - other.operation.invoked || one.index - other.index)
-  for (const { index, operation } of inOrder) {
+  const sorted = isInInvocationOrder(operations)
+    ? undefined
+    : [...operations.keys()].toSorted((one, other) =>
+      operations[one].invoked - operations[other].invoked || one - other
+    )
+  for (let at = 0; at < operations.length; at++) {
+    const index = sorted?.[at] ?? at
+    const operation = operations[index]
     const before = last.get(operation.process)
     const isContinued = operation.isContinued === true && before?.invoked === operation.invoked &&
       overAt(before) === overAt(operation)
