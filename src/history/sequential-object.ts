@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { encode } from "../model/encoding.ts"
+import { withRegisters } from "./registers.ts"
 import { withWords } from "./words.ts"
 
 /**
@@ -185,8 +186,8 @@ export type RegisterResult = typeof ReadOk.Type | typeof WriteOk.Type
  *
  * @category Histories
  */
-export const register = (initial: unknown): SequentialObject<unknown, RegisterOperation, RegisterResult> =>
-  withWords({ operations: { Read, Write }, results: { ReadOk, WriteOk } }, {
+export const register = (initial: unknown): SequentialObject<unknown, RegisterOperation, RegisterResult> => {
+  const object: SequentialObject<unknown, RegisterOperation, RegisterResult> = {
     initial,
     isQuery: ({ _tag }) => _tag === "Read",
     overwrites: ({ _tag }) => _tag === "Write",
@@ -195,4 +196,7 @@ export const register = (initial: unknown): SequentialObject<unknown, RegisterOp
       operation._tag === "Read"
         ? [state, { _tag: "ReadOk", value: state }]
         : [operation.value, { _tag: "WriteOk" }],
-  })
+  }
+  withWords({ operations: { Read, Write }, results: { ReadOk, WriteOk } }, object)
+  return withRegisters({ keys: [], read: "Read", write: "Write", initial: () => initial }, object)
+}

@@ -1,7 +1,9 @@
 /**
- * `npm run bench:oracle [-- PORCUPINE]`: how much processor time the oracle takes, for histories that objects have given, and for
- * those in a checkout of Porcupine, `github.com/anishathalye/porcupine`; where Go is installed, side by side with what Porcupine takes for
- * the same. Reading the files is counted for both.
+ * `npm run bench:oracle [-- [--release FOLDER] [--operations N] [--only TEXT] [PORCUPINE]]`: the CPU time of the oracle.
+ *
+ * First come files of a million operations, in turns with a built release if `--release` names one; `--only` selects rows
+ * of that table, and omits the rest. Then come shorter histories in memory, and the files in a checkout of Porcupine
+ * (`github.com/anishathalye/porcupine`). If Go is installed, Porcupine checks those too. Parsing is counted for both.
  *
  * @module
  */
@@ -9,56 +11,33 @@ import { spawnSync } from "node:child_process"
 import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { parseArgs } from "node:util"
 import {
   type Consistency,
   HistoryReader,
   HistoryRecorder,
   judge,
+  operationsOf,
   type ReadingOptions,
   type RecordableName,
   recordableObjects,
   type RecordedOperation,
 } from "../../model-check/oracle/index.ts"
 import type { SequentialObject } from "../../src/index.ts"
+import { below, concurrentEvents } from "./generated-histories.ts"
+import { longHistories } from "./long-histories.ts"
 
-/** Numbers below a limit, the same ones each time. */
-const below = (() => {
-  let seed = 1
-  return (limit: number): number => {
-    seed = (Math.imul(seed, 1_103_515_245) + 12_345) >>> 0
-    return Math.floor(seed / 2 ** 32 * limit)
-  }
-})()
-
-/** What an object answers to several processes at once. */
-const generated = (
-  object: SequentialObject<any, any, any>,
-  count: number,
-  processes: number,
-  operationOf: (index: number) => unknown,
-): ReadonlyArray<RecordedOperation> => {
-  const history = new HistoryRecorder()
-  const open = new Map<string, { readonly operation: unknown; answer?: { readonly result: unknown } }>()
-  let state: unknown = object.initial
-  for (let invoked = 0; invoked < count || open.size > 0;) {
-    const process = `p${below(processes)}`
-    const own = open.get(process)
-    if (own === undefined) {
-      if (invoked === count) continue
-      const operation = operationOf(invoked++)
-      open.set(process, { operation })
-      history.record({ process, _tag: "Invoked", operation })
-    } else if (own.answer === undefined) {
-      const [next, result] = object.apply(state, own.operation)
-      state = next
-      own.answer = { result }
-    } else {
-      open.delete(process)
-      history.record({ process, _tag: "Ok", ...own.answer })
-    }
-  }
-  return history.operations
-}
+const { positionals: [porcupine], values: flags } = parseArgs({
+  allowPositionals: true,
+  options: {
+    release: { type: "string" },
+    operations: { type: "string", default: "1000000" },
+    only: { type: "string" },
+  },
+})
+if (!/^[1-9]\d*$/.test(flags.operations)) throw new Error("--operations must be a positive integer")
+console.log(`${longHistories(Number(flags.operations), flags.release, flags.only)}\n`)
+if (flags.only !== undefined) process.exit()
 
 /** What replicas answer that send their changes to each other, one operation after the other. A change waits for those that were before it. */
 const replicated = (
@@ -142,7 +121,7 @@ for (
   ] as const
 ) {
   if (!("apply" in object)) continue
-  const history = generated(object, count, 100, operationOf)
+  const history = operationsOf(concurrentEvents(object, count, 100, operationOf))
   measured(name, object, () => [history])
 }
 const stores = store.make({})
@@ -157,7 +136,6 @@ const read = (path: string, object: RecordableName, options: ReadingOptions) => 
   return reader.end()
 }
 
-const [, , porcupine] = process.argv
 if (porcupine !== undefined) {
   const folder = mkdtempSync(join(tmpdir(), "porcupine-"))
   const binary = join(folder, "porcupine.test")

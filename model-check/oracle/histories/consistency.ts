@@ -193,7 +193,7 @@ export const criterionOf = (
     return intervals
   }
   /** When the last change was answered. */
-  const quiet = operations.reduce((last, recorded) => {
+  const quiet = (consistency === "convergent" ? operations : []).reduce((last, recorded) => {
     return isQuestion(recorded) || recorded.outcome._tag !== "Ok" ? last : Math.max(last, recorded.outcome.at)
   }, -Infinity)
 

@@ -21,8 +21,16 @@ import {
 import { type Core, coreOf } from "./core.ts"
 import type { Evidence } from "./evidence.ts"
 import { type Held, heldMeanwhile } from "./holder.ts"
+import { LONG_HISTORY, registerWitnesses } from "./long-registers.ts"
 import { quickVerdict } from "./quick-verdict.ts"
-import { InvalidHistory, isAnswered, overAt, type RecordedOperation, validateHistory } from "./recorded-operation.ts"
+import {
+  inInvocationOrder,
+  InvalidHistory,
+  isAnswered,
+  overAt,
+  type RecordedOperation,
+  validateHistory,
+} from "./recorded-operation.ts"
 import { timesOf } from "./recorded-times.ts"
 import { twoHolders } from "./two-holders.ts"
 
@@ -253,25 +261,41 @@ export const judge = <Operation, Result>(
   }
   validateHistory(operations)
   const words = wordsOf(object)
-  for (const [index, { operation }] of words === undefined ? [] : operations.entries()) {
-    const reason = unknownOperation(words as Words, operation)
+  for (let index = 0; words !== undefined && index < operations.length; index++) {
+    const reason = unknownOperation(words, operations[index].operation)
     if (reason !== undefined) throw new InvalidHistory({ what: "operation", index, reason })
   }
   const times = timed && timesOf(operations, timed.unit)
   const end = performance.now() + milliseconds
-  const happened = operations.filter(({ outcome }) => outcome._tag !== "Failed")
-    .toSorted((one, other) => one.invoked - other.invoked)
-  const answers = new Set(happened.filter(isAnswered))
-  const answered = answers.size
+  const hasTime = (): boolean => performance.now() <= end
+  const hasFailed = ({ outcome }: RecordedOperation): boolean => outcome._tag === "Failed"
+  const happened = inInvocationOrder(
+    operations.some(hasFailed) ? operations.filter((one) => !hasFailed(one)) : operations,
+  )
+  const answered = happened.reduce((count, recorded) => count + Number(isAnswered(recorded)), 0)
   const judged = versions > 1 ? withStaleAnswers(object, versions) : object
   const criterion = criterionOf(judged, happened, consistency, time, times)
   if (criterion.isEmpty) return { verdict: "unknown", reached: "end", answered }
+  const confirmed = criterion.isRealTime && time === 0 && happened.length >= LONG_HISTORY
+    ? registerWitnesses(judged, happened, hasTime)
+    : new Map<string | undefined, never>()
+  const orders = [...confirmed.values()].flatMap((witness) => witness === undefined ? [] : [witness.order])
+  if (orders.length > 0 && orders.length === confirmed.size) {
+    return { verdict: "consistent", answered, witnesses: orders }
+  }
   const partOf = ({ operation }: RecordedOperation<Operation, Result>): string | undefined =>
     criterion.byPart ? object.part?.(operation) : undefined
   const parts = object.part === undefined || !criterion.byPart
     ? new Map([[undefined, happened]])
     : Map.groupBy(happened, partOf)
-  const asked = [...parts].flatMap(([part, operations]) =>
+  // The searches of all partitions share the time and the memory, which determines the violation that is found first. So
+  // only confirmed partitions that would need no search are left out.
+  const isSettled = (part: string | undefined): boolean => confirmed.get(part)?.isDistinct === true
+  const unsettled = [...parts].filter(([part]) => !isSettled(part))
+  const answers = new Set(
+    (unsettled.length < parts.size ? unsettled.flatMap(([, own]) => own) : happened).filter(isAnswered),
+  )
+  const asked = unsettled.flatMap(([part, operations]) =>
     criterion.processes.map((process) => ({
       part,
       process,
@@ -283,7 +307,7 @@ export const judge = <Operation, Result>(
     order.map((entry) => recorded[entry] as RecordedOperation<Operation, Result>)
   const searches = asked.map((asked) => {
     const threads = criterion.threadsOf(asked.operations, answers, asked.process)
-    const quick = quickVerdict(criterion, asked.transitions, threads, () => performance.now() <= end)
+    const quick = quickVerdict(criterion, asked.transitions, threads, hasTime)
     const [order, wrong] = quick === undefined ? [] : "order" in quick ? [quick.order] : [undefined, quick.wrong]
     return {
       asked,
@@ -338,7 +362,7 @@ export const judge = <Operation, Result>(
         const impossible = asked.transitions.impossible(threads.flat(), search.steps)
         if (impossible !== undefined) suspects = [impossible]
         else if (patience === PATIENCE) {
-          part.two = twoHolders(criterion, asked.operations, () => performance.now() <= end)
+          part.two = twoHolders(criterion, asked.operations, hasTime)
           suspects = part.two?.map((one) => recorded.indexOf(one as never))
         }
         part.patience = 2 * search.steps
@@ -391,9 +415,11 @@ export const judge = <Operation, Result>(
     open = begin(poor.splice(0, 1))
   }
   if (unsolved.some(({ order }) => order === undefined)) return undecided("memory")
-  return {
-    verdict: "consistent",
-    answered,
-    witnesses: searches.map(({ order = [], threads: { recorded } }) => named(recorded, order)),
-  }
+  const searched = Map.groupBy(searches, ({ asked }) => asked.part)
+  const witnesses = [...parts.keys()].flatMap((part) =>
+    isSettled(part)
+      ? [confirmed.get(part)!.order]
+      : (searched.get(part) ?? []).map(({ order = [], threads: { recorded } }) => named(recorded, order))
+  )
+  return { verdict: "consistent", answered, witnesses }
 }

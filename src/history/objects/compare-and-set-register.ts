@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { encode } from "../../model/encoding.ts"
+import { withRegisters } from "../registers.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
@@ -65,8 +66,8 @@ export type CompareAndSetResult = typeof CompareAndSetResult.Type
  */
 export const compareAndSetRegister = (
   initial: unknown,
-): SequentialObject<unknown, CompareAndSetOperation, CompareAndSetResult> =>
-  withWords({ operations: CompareAndSetOperation.cases, results: CompareAndSetResult.cases }, {
+): SequentialObject<unknown, CompareAndSetOperation, CompareAndSetResult> => {
+  const object: SequentialObject<unknown, CompareAndSetOperation, CompareAndSetResult> = {
     initial,
     isQuery: ({ _tag }) => _tag === "Read",
     overwrites: ({ _tag }) => _tag === "Write",
@@ -82,4 +83,7 @@ export const compareAndSetRegister = (
         }
       }
     },
-  })
+  }
+  withWords({ operations: CompareAndSetOperation.cases, results: CompareAndSetResult.cases }, object)
+  return withRegisters({ keys: [], read: "Read", write: "Write", initial: () => initial }, object)
+}

@@ -4,6 +4,7 @@
  * @module
  */
 import { encode } from "../../model/encoding.ts"
+import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 import { withWords, wordsOf } from "../words.ts"
 
@@ -75,7 +76,7 @@ export const independentObjects = <S, Operation, Result>(
     })
   }
   const { isTooLate, overwrites, queued } = one
-  return withSameWords({
+  const lifted = withSameWords<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({
     ...same,
     ...(queued !== undefined && { queued }),
     ...(overwrites !== undefined && { overwrites }),
@@ -88,4 +89,6 @@ export const independentObjects = <S, Operation, Result>(
       return [withState(states, operation, state), result]
     },
   })
+  const registers = registersOf(one)
+  return registers === undefined ? lifted : withRegisters({ ...registers, keys: [...registers.keys, "object"] }, lifted)
 }

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { keyed } from "../keyed.ts"
+import { withRegisters } from "../registers.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 import { withWords } from "../words.ts"
 
@@ -77,18 +78,19 @@ export type KeyValueState = { readonly [key: string]: unknown }
 export const keyValueStore = (
   initial: KeyValueState = {},
   absent: unknown = null,
-): SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> =>
-  withWords({ operations: KeyValueOperation.cases, results: KeyValueResult.cases }, {
+): SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> => {
+  const valueIn = (state: KeyValueState, key: string): unknown => Object.hasOwn(state, key) ? state[key] : absent
+  const object: SequentialObject<KeyValueState, KeyValueOperation, KeyValueResult> = {
     initial,
     part: ({ key }) => key,
     isQuery: ({ _tag }) => _tag === "Get",
     overwrites: ({ _tag }) => _tag === "Put" || _tag === "Delete",
     isTooLate: (state, { key }, result) =>
       result?._tag === "GetOk" &&
-      !textOf(result.value).startsWith(textOf(Object.hasOwn(state, key) ? state[key] : absent)),
+      !textOf(result.value).startsWith(textOf(valueIn(state, key))),
     apply: keyed<KeyValueState, KeyValueOperation, KeyValueResult>(({ key }) => String(key), (state, operation) => {
       const { key } = operation
-      const value = Object.hasOwn(state, key) ? state[key] : absent
+      const value = valueIn(state, key)
       switch (operation._tag) {
         case "Get":
           return [state, { _tag: "GetOk", value }]
@@ -102,4 +104,13 @@ export const keyValueStore = (
         }
       }
     }),
-  })
+  }
+  withWords({ operations: KeyValueOperation.cases, results: KeyValueResult.cases }, object)
+  return withRegisters({
+    keys: ["key"],
+    read: "Get",
+    write: "Put",
+    clear: { tag: "Delete", value: absent },
+    initial: ({ key }: KeyValueOperation) => valueIn(initial, key),
+  }, object)
+}
