@@ -11,6 +11,7 @@ import { checkpointMutants } from "./checkpoint-mutants.ts"
 import { clusterMutants } from "./cluster-mutants.ts"
 import { kernelMutants } from "./kernel-mutants.ts"
 import { livenessMutants } from "./liveness-mutants.ts"
+import { obsoleteMutants } from "./obsolete-mutants.ts"
 import { symbolicMutants } from "./symbolic-mutants.ts"
 import { symmetryMutants } from "./symmetry-mutants.ts"
 import { threadMutants } from "./thread-mutants.ts"
@@ -35,6 +36,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   ...clusterMutants,
   ...symmetryMutants,
   ...symbolicMutants,
+  ...obsoleteMutants,
   {
     name: "layout: fields that widen are not moved",
     file: "state/layout.ts",

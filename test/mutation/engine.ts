@@ -28,6 +28,8 @@ const KERNEL = ["kernel/kernel"]
 const SYMMETRY = ["reduce/orbits", "reduce/random-symmetry", "reduce/symmetry", "small-thresholds"]
 /** The tests of symbolic search. */
 const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", "symbolic/random-models"]
+/** The tests of the reduction of obsolete messages. */
+const OBSOLETE = ["reduce/random-obsolete.slow", "reduce/obsolete"]
 /** The tests that are asked about all else, most of which try random models: those that notice most come first. */
 const TESTS = [
   "small-thresholds",
@@ -76,6 +78,7 @@ const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string
     symmetry: SYMMETRY,
     kernel: KERNEL,
     symbolic: SYMBOLIC,
+    obsolete: OBSOLETE,
   }[subject as string] ?? TESTS
   for (const name of tests) {
     const said = await checker.ask({ _tag: "Test", tests: [`test/model-check/engine/${name}.test.ts`], change })
