@@ -154,10 +154,10 @@ describe("a fair group", () => {
   it("does not compile with a misspelled action or parameter", () => {
     const base = { name: "workers", initial: { flag: false, done: () => false }, actions }
     // @ts-expect-error
-    expect(() => model({ ...base, fairness: { worker: { actions: ["ifDwn"], strength: "weak" } } })).toThrow()
+    expect(() => model({ ...base, fairness: { worker: { actions: ["ifDwn"], strength: "weak" } } })).toThrow("ifDwn")
     // @ts-expect-error
     expect(() => model({ ...base, fairness: { worker: { actions: ["ifUp"], strength: "weak", each: ["q"] } } }))
-      .toThrow()
+      .toThrow("not a parameter")
   })
 })
 
