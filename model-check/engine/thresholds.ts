@@ -51,6 +51,9 @@ export const GROUP_BITS = 12
 /** … and one of a refinement's steps on so many. */
 export const TABULATED_BITS = 20
 
+/** If a step affects this many state predicates, they are grouped only once their trees are stable. */
+export const MANY_PREDICATES = 128
+
 /** After so many states, a function is made for look-ups that are the same in each. */
 export const WORTH_COMPILING = 512
 

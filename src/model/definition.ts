@@ -25,7 +25,8 @@ export const distinctNames = (
   { named, remedy }: { readonly named: string; readonly remedy: string },
   names: ReadonlyArray<string>,
 ): ReadonlyArray<string> => {
-  const twice = names.find((name, index) => names.indexOf(name) !== index)
+  const seen = new Set<string>()
+  const twice = names.find((name) => seen.size === seen.add(name).size)
   if (twice !== undefined) throw new InvalidDefinition({ reason: `two ${named} are named ${twice}; ${remedy}` })
   return names
 }

@@ -397,14 +397,14 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "gates: moves are ignored",
     file: "step/gates.ts",
-    from: "this.#stale || this.#moves !== this.#layout.moves",
-    to: "this.#stale",
+    from: "this.#added.length > 0 || this.#moves !== this.#layout.moves",
+    to: "this.#added.length > 0",
   },
   {
     name: "predicates: never stale",
     file: "check/predicates.ts",
-    from: "      if (position !== undefined) this.#changed.add(position)\n",
-    to: "",
+    from: "if (this.#byTree.has(tree)) this.#changed.add(tree)",
+    to: "if (false) this.#changed.add(tree)",
   },
   {
     name: "questions: a kept answer is for every unit",
@@ -427,7 +427,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "predicates: those of which nobody knows what they read are asked nowhere",
     file: "check/predicates.ts",
-    from: "if (question.direct || trees.paths(question.tree) === 0) this.#everywhere.add(index)",
+    from: "if (question.direct || trees.paths(tree) === 0) this.#everywhere.add(tree)",
     to: "",
   },
   { name: "steps: moves are ignored", file: "check/step-table.ts", from: "this.#moves !== layout.moves || ", to: "" },
@@ -464,8 +464,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "predicates: a new binding is not indexed",
     file: "check/predicates.ts",
-    from: "this.#watch(question, this.states.length - 1)",
-    to: "this.#indexed === 0 && this.#watch(question, this.states.length - 1)",
+    from: "this.#watch(predicate)",
+    to: "this.#indexed === 0 && this.#watch(predicate)",
   },
   {
     name: "clusters: what is written for the first time is not noticed",

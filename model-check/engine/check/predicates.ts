@@ -24,10 +24,14 @@ import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { GROUP_BITS } from "../thresholds.ts"
+import { GROUP_BITS, MANY_PREDICATES } from "../thresholds.ts"
 
 /** What one group takes besides its table, in bytes. */
 const GROUP = 500
+/** In place of a tree: the constraint, an end predicate or the set of predicates has changed. */
+const OTHER = -1
+/** Grouping predicates costs as much as evaluating them in this many states, so that long a wait precedes it. */
+const GROUPING_COST = 64
 /** The number of sets of written fields whose groups are cached. */
 const MOST_FIELD_SETS = 1_024
 const show = (answer: number): string => (answer === TRUE ? "true" : "false")
@@ -113,15 +117,20 @@ export class Predicates implements KnownByOutcome {
   readonly #outcomes: ReadonlyArray<Written>
   #indexed = 0
   readonly #decided = new Set<string>()
-  /** By their trees: the positions of the state predicates; -1 for the constraint and the end predicates. */
-  readonly #positions = new Map<number, number>()
-  /** The positions of those whose trees have changed shape since they were indexed. */
-  readonly #changed = new Set([-1])
-  #dependents: Array<Set<number>> = []
+  /** The open state predicates, by their trees. */
+  readonly #byTree = new Map<number, Predicate>()
+  /** The trees of those that have changed shape since they were indexed; {@link OTHER} for any other change. */
+  readonly #changed = new Set([OTHER])
+  /** Per field: the trees that read it. Decided predicates may still be among them. */
+  readonly #dependents: Array<Set<number>> = []
   readonly #everywhere = new Set<number>()
   readonly #affected = new ByOutcome<ReadonlyArray<PredicateGroup>>()
   #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
+  /** All state predicates without tables, until {@link #groupAt} states have been expanded without a change. */
+  #ungrouped: ReadonlyArray<PredicateGroup> | undefined
+  #groupAt = Infinity
+  #isStable = false
   /** The same groups, by the written fields on which a predicate depends. */
   readonly #groupsByFields = new Map<string, ReadonlyArray<PredicateGroup>>()
   /** The bytes that these take. */
@@ -176,11 +185,10 @@ export class Predicates implements KnownByOutcome {
           })
       }
     }
-    if (this.constraint !== undefined) this.#positions.set(this.constraint.tree, -1)
-    for (const { question } of this.ends) this.#positions.set(question.tree, -1)
+    const others = new Set([this.constraint?.tree, ...this.ends.map(({ question }) => question.tree)])
     questions.trees.onReshape((tree) => {
-      const position = this.#positions.get(tree)
-      if (position !== undefined) this.#changed.add(position)
+      if (this.#byTree.has(tree)) this.#changed.add(tree)
+      else if (others.has(tree)) this.#changed.add(OTHER)
     })
   }
 
@@ -221,21 +229,17 @@ export class Predicates implements KnownByOutcome {
   decided(property: string): void {
     if (this.#decided.has(property)) return
     this.#decided.add(property)
-    for (const { question } of this.states) this.#positions.delete(question.tree)
+    for (const { property: name, question } of this.states) if (name === property) this.#byTree.delete(question.tree)
     const isOpen = (predicate: Predicate): boolean => predicate.property !== property
     this.states = this.states.filter(isOpen)
     this.steps = this.steps.filter(isOpen)
     this.ends = this.ends.filter(isOpen)
-    this.#dependents = []
-    this.#everywhere.clear()
-    this.#changed.clear()
-    this.#changed.add(-1)
-    this.states.forEach(({ question }, position) => this.#watch(question, position))
+    this.#changed.add(OTHER)
   }
 
   /** Whether what {@link affected} has said holds no longer. */
   get stale(): boolean {
-    return this.#changed.size > 0
+    return this.#changed.size > 0 || this.#questions.states >= this.#groupAt
   }
 
   /** The state predicates whose answer may differ after an outcome. */
@@ -274,7 +278,7 @@ export class Predicates implements KnownByOutcome {
   /** All state predicates. */
   get all(): ReadonlyArray<PredicateGroup> {
     if (this.stale) this.#index()
-    return this.#all ??= this.#group(this.states.keys())
+    return this.#all ??= this.#group(this.#byTree.keys())
   }
 
   #find(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
@@ -283,6 +287,12 @@ export class Predicates implements KnownByOutcome {
     for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]!]) written += `${writes[at]},`
     const known = this.#groupsByFields.get(written)
     if (known !== undefined) return this.#affected.set(outcome, known)
+    let most = this.#everywhere.size
+    for (let at = 0; at < writes.length; at += 2) most += this.#dependents[writes[at] as number]?.size ?? 0
+    if (!this.#isStable && most >= Math.max(MANY_PREDICATES, this.states.length / 4)) {
+      this.#groupAt = Math.min(this.#groupAt, this.#questions.states + GROUPING_COST)
+      return this.#affected.set(outcome, this.#ungrouped ??= [{ predicates: [...this.states], hold: undefined }])
+    }
     const found = new Set(this.#everywhere)
     for (let at = 0; at < writes.length; at += 2) {
       for (const predicate of this.#dependents[writes[at] as number] ?? []) found.add(predicate)
@@ -300,7 +310,8 @@ export class Predicates implements KnownByOutcome {
     const groups: Array<{ readonly fields: Set<number>; readonly predicates: Array<Predicate> }> = []
     const alone: Array<Predicate> = []
     for (const number of found) {
-      const predicate = this.states[number] as Predicate
+      const predicate = this.#byTree.get(number)
+      if (predicate === undefined) continue
       const { direct, tree } = predicate.question
       const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
       if (direct || trees.paths(tree) === 0 || denseBits(layout, fields) > GROUP_BITS) {
@@ -332,23 +343,25 @@ export class Predicates implements KnownByOutcome {
     layout.memory.give(this.#bytes)
     this.#bytes = 0
     this.#affected.clear()
-    this.#all = undefined
+    this.#all = this.#ungrouped = undefined
+    this.#isStable = this.#changed.size === 0
+    this.#groupAt = Infinity
     this.#groups = new Map()
     this.#groupsByFields.clear()
-    for (const index of this.#changed) {
-      if (index < 0) continue
-      const { question } = this.states[index] as Predicate
-      this.#everywhere.delete(index)
-      if (question.direct || trees.paths(question.tree) === 0) this.#everywhere.add(index)
-      for (const read of trees.reads(question.tree)) (this.#dependents[read >> 1] ??= new Set()).add(index)
+    for (const tree of this.#changed) {
+      const question = this.#byTree.get(tree)?.question
+      if (question === undefined) continue
+      this.#everywhere.delete(tree)
+      if (question.direct || trees.paths(tree) === 0) this.#everywhere.add(tree)
+      for (const read of trees.reads(tree)) (this.#dependents[read >> 1] ??= new Set()).add(tree)
     }
     this.#changed.clear()
   }
 
   /** Has a state predicate indexed now, and again whenever its tree changes shape. */
-  #watch({ tree }: Question, position: number): void {
-    this.#positions.set(tree, position)
-    this.#changed.add(position)
+  #watch(predicate: Predicate): void {
+    this.#byTree.set(predicate.question.tree, predicate)
+    this.#changed.add(predicate.question.tree)
   }
 
   #add(name: string, property: StateProperty | StepProperty): void {
@@ -384,8 +397,9 @@ export class Predicates implements KnownByOutcome {
         vacuous: TRUE - decisive,
         isSought: about === "states" && sought === "example",
       })
-      ;(this[about] as Array<Predicate>).push({ property: name, kind, sought, parameters, question, decisive })
-      if (about === "states") this.#watch(question, this.states.length - 1)
+      const predicate = { property: name, kind, sought, parameters, question, decisive }
+      ;(this[about] as Array<Predicate>).push(predicate)
+      if (about === "states") this.#watch(predicate)
     })
     this.#questions.prover?.assertClosed("property", { [name]: property })
   }

@@ -30,7 +30,8 @@ export class Gates {
   #masks: Int32Array<ArrayBuffer>
   /** Per bit of the vector: the field of the gate that it belongs to. */
   #fields: Int32Array<ArrayBuffer>
-  #stale = false
+  /** The gates that are not in these two yet. */
+  #added: Array<number> = []
   #moves = -1
   #open: Int32Array<ArrayBuffer>
   #copies: Int32Array<ArrayBuffer>
@@ -50,8 +51,7 @@ export class Gates {
       this.#copies[this.ungated] = 1
       this.#open[this.ungated++] = instance
     } else {
-      ;(this.#behind[field] ??= []).push(instance)
-      this.#stale = true
+      if ((this.#behind[field] ??= []).push(instance) === 1) this.#added.push(field)
     }
   }
 
@@ -64,7 +64,7 @@ export class Gates {
   clear(): void {
     this.ungated = 0
     this.#behind.length = 0
-    this.#stale = true
+    this.#moves = -1
   }
 
   /**
@@ -118,7 +118,7 @@ export class Gates {
   }
 
   get #isStale(): boolean {
-    return this.#stale || this.#moves !== this.#layout.moves
+    return this.#added.length > 0 || this.#moves !== this.#layout.moves
   }
 
   #grow(): void {
@@ -129,20 +129,22 @@ export class Gates {
 
   #index(): void {
     const { mask, memory, shift, stride, word } = this.#layout
-    memory.free(this.#masks)
-    memory.free(this.#fields)
-    this.#masks = memory.words(this.#behind.length === 0 ? 0 : stride)
-    this.#fields = memory.words(32 * stride)
-    this.#behind.forEach((instances, field) => {
-      if (instances === undefined) return
+    if (this.#moves !== this.#layout.moves || this.#masks.length !== stride) {
+      memory.free(this.#masks)
+      memory.free(this.#fields)
+      this.#masks = memory.words(this.#behind.length === 0 ? 0 : stride)
+      this.#fields = memory.words(32 * stride)
+      this.#added = [...this.#behind.keys()].filter((field) => this.#behind[field] !== undefined)
+    }
+    for (const field of this.#added) {
       const at = word[field] as number
       const bits = (mask[field] as number) << (shift[field] as number)
       this.#masks[at] = (this.#masks[at] as number) | bits
       for (let bit = shift[field] as number; bit < 32 && (bits >>> bit & 1) === 1; bit++) {
         this.#fields[(at << 5) + bit] = field
       }
-    })
-    this.#stale = false
+    }
+    this.#added = []
     this.#moves = this.#layout.moves
   }
 }

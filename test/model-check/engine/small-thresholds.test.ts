@@ -48,6 +48,9 @@ vi.mock("../../../model-check/engine/thresholds.ts", () => ({
   STEP_BITS: 4,
   GROUP_BITS: 4,
   TABULATED_BITS: 8,
+  get MANY_PREDICATES() {
+    return drawn.states === 5 ? 1 : 128
+  },
   get STABLE_LEAST() {
     return drawn.states
   },

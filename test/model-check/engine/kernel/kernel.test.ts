@@ -29,7 +29,6 @@ const drawn = vi.hoisted(() => ({
     REFINEMENT_BYTES: [2 ** 13, 2 ** 26],
     CLUSTER_BITS: [0, 4, 12],
     STABLE_LEAST: [0, 5, 64],
-    GROUPED_INSTANCES: [2, 256, 256],
     STEP_BITS: [4, 12],
     GROUP_BITS: [2, 12],
     REST: [0, 1],
@@ -113,7 +112,11 @@ it.each(sources)(
         fc.constantFrom(Infinity, Infinity, 0),
         fc.boolean(),
         (described, options, now, slice, isTwice) => {
-          drawn.now = now
+          drawn.now = {
+            ...now,
+            ...(now["RECENT"] === 4 && { GROUPED_INSTANCES: 2, SMALLEST_GROUP: 2 }),
+            ...(now["FEW_WHOLES"] === 2 && now["REST"] === 0 && { MANY_PREDICATES: 1 }),
+          }
           const model = isTwice ? withSecondRound(make(described)) : make(described)
           expect(said(model, options, 0, slice)).toEqual(said(model, options, Infinity))
           for (const { type, value } of built.mock.results) if (type === "return") states += value.count

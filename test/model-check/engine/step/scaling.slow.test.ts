@@ -59,6 +59,13 @@ it("sweeps the entries of all trees only a few times while many trees are abando
   expect(sweep.mock.calls.length).toBeLessThan(30)
 })
 
+it("does not regroup all properties whenever one of them learns or is decided", () => {
+  const reads = vi.spyOn(DecisionTrees.prototype, "reads")
+  const { properties } = report(modelOf("reachability properties", 400), 300)
+  expect(properties.filter(({ verdict }) => verdict === "holds").length).toBeGreaterThan(100)
+  expect(reads.mock.calls.length).toBeLessThan(100 * 400)
+})
+
 it.each(["variables with invariants", "set elements with invariants"])(
   "looks again only at the trees that have changed, for %s",
   (name) => {
