@@ -70,6 +70,9 @@ export const LISTED_HI = 3
 /** The words per listed successor. */
 export const LISTED = 4
 
+/** The words per step that changes nothing, where states are listed again: the record, the instance and the outcome. */
+export const RELISTED = 3
+
 /** Offsets in a run of adjacent bits: its word, shift and mask in the vector, and its position once gathered. */
 export const RUN_WORD = 0
 export const RUN_SHIFT = 1
@@ -108,6 +111,8 @@ export const STRUCTS = {
     generated: "i32",
     stuttering: "i32",
     outside: "i32",
+    /** Of records that are listed again: the words that their stuttering steps take. */
+    stutters: "i32",
   },
   /** `state/layout.ts`. */
   Layout: { word: "Words", shift: "Words", mask: "Words", keyBase: "Words", keyLo: "Words", keyHi: "Words" },

@@ -244,7 +244,7 @@ export const livenessMutants = [
   {
     name: "liveness: pending obligations are not owed",
     file: "liveness/expander.ts",
-    from: "if (pending !== NO_ROLE) follow(state, pending, NOWHERE)",
+    from: "if (pending !== NO_ROLE) this.#inner.push(before, state, pending, NOWHERE)",
     to: "",
   },
   {

@@ -19,6 +19,9 @@ import { type Assignment, type Instruction, type Publication, Share } from "./pu
 /** Milliseconds that a worker has to end by itself, once it should. */
 const GRACE = 300
 
+/** A check of liveness has this share of the time limit in addition, to look for a lasso among the explored states. */
+const LAST_CYCLE_CHECK = 1 / 10
+
 /** A function that has not returned for so many milliseconds, once the worker should have ended, hangs. */
 const HANGING = 50
 
@@ -50,6 +53,8 @@ export class CheckWorker implements PoolWorker {
   #maxSeconds = Infinity
   #hasCheckpoints = false
   #isInterrupted = false
+  /** When the current check started, until its progress shows that it has liveness properties. */
+  #began: number | undefined
   #timer: NodeJS.Timeout | undefined
   #exited: Promise<unknown> | undefined
 
@@ -99,6 +104,7 @@ export class CheckWorker implements PoolWorker {
         break
       case "Begun":
         this.current = publication.outcome
+        this.#began = performance.now()
         this.#limit(GRACE)
         break
       case "Found":
@@ -115,6 +121,10 @@ export class CheckWorker implements PoolWorker {
   #found({ properties, ...report }: RenderedReport<unknown, unknown>): void {
     const { current } = this
     if (current === undefined) return
+    if (report.phase !== undefined && this.#began !== undefined) {
+      this.#limit(GRACE + 1000 * LAST_CYCLE_CHECK * this.#maxSeconds - (performance.now() - this.#began))
+      this.#began = undefined
+    }
     const known = new Map(current.report.properties.map((property) => [property.name, property]))
     const found = properties.map((property) => ({ ...known.get(property.name), ...property }))
     this.current = { ...current, report: { ...report, properties: found } }

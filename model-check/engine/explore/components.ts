@@ -8,14 +8,12 @@ import type { Trace } from "../../../src/model/trace.ts"
 import { Checks, type Found } from "../check/checks.ts"
 import { Followers } from "../check/followers.ts"
 import { Accelerator } from "../kernel/accelerator.ts"
-import { Expander } from "../liveness/expander.ts"
-import { LivenessChecker, type Scope } from "../liveness/liveness.ts"
-import type { Obligations } from "../liveness/obligations.ts"
+import { LivenessChecker } from "../liveness/liveness.ts"
 import { Memory } from "../memory.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { permutedTrace } from "../reduce/permuted-trace.ts"
 import { byOrbit, symmetricNamesOf } from "../reduce/symmetry.ts"
-import { type Frontier, PagedFrontier } from "../state/frontier.ts"
+import type { Frontier } from "../state/frontier.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import type { TraceStore } from "../state/trace-store.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
@@ -33,7 +31,6 @@ import { Levels } from "./levels.ts"
 import { PartialExpansion } from "./partial-expansion.ts"
 import { inMemory, type Parts, type Reduction } from "./parts.ts"
 import { Paths } from "./paths.ts"
-import { representSuccessors } from "./representatives.ts"
 import { represented } from "./represented-set.ts"
 import { withoutLiveness } from "./safety-model.ts"
 import { needsStates, type SearchOptions } from "./search-options.ts"
@@ -107,20 +104,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
 
   const followers = new Followers(model, transitions)
   // A walk does not know the other steps of its states, so each would look like the fair end of a behaviour.
-  const liveness: LivenessChecker = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, {
-    get steps() {
-      return counts.generated
-    },
-    expander: (obligations, scope) => expanderOf(components, obligations, scope, listerOf(scope)),
-  })
-  // The frontier and the batch of an unfinished exploration are in use, so a check of a partial graph gets its own.
-  const listers = new WeakMap<Scope, Lister>()
-  const listerOf = (scope: Scope): Lister => {
-    if (scope.isWhole) return components
-    const lister = listers.get(scope) ?? spareLister(transitions, liveness.countsStutters)
-    listers.set(scope, lister)
-    return lister
-  }
+  const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
   const isLive = !liveness.isEmpty
   const judges = [followers, liveness].filter(({ isEmpty }) => !isEmpty)
   const audience = new Audience(observe === undefined ? judges : [...judges, observe(transitions)], transitions)
@@ -185,33 +169,6 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   }
   return components
 }
-
-/** A frontier, and the batch for the successors of its states. */
-type Lister = Pick<Components, "frontier" | "successors">
-
-const spareLister = (transitions: Transitions, stutters: boolean): Lister => {
-  const frontier = new PagedFrontier(transitions.layout, "bfs")
-  return { frontier, successors: new Successors(transitions, frontier, { stutters }) }
-}
-
-/** Lists the steps out of expanded states again. */
-const expanderOf = (
-  { paths, transitions, visited }: Components,
-  obligations: Obligations,
-  { states }: Scope,
-  { frontier, successors }: Lister,
-): Expander =>
-  new Expander({
-    transitions,
-    frontier,
-    successors,
-    states,
-    vector: (state) => paths.vector(state),
-    lookUp: (batch) => {
-      representSuccessors(transitions, batch)
-      visited.insert(batch, (index) => batch.vector(index))
-    },
-  }, obligations)
 
 /** The behaviour that decides a property. */
 const traceOf = (model: Model<any>, { names, paths, store }: Components, found: Found): Trace => {

@@ -14,6 +14,7 @@ import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { Stopped } from "../report.ts"
 import type { Components } from "./components.ts"
+import { Expanders } from "./expanders.ts"
 import type { CycleSchedule } from "./parts.ts"
 
 /** The first check follows the level that contains this state. A smaller search ends soon enough without one. */
@@ -39,6 +40,7 @@ export class CycleChecks {
 
   readonly #components: Components
   readonly #liveness: LivenessChecker
+  readonly #expanders: Expanders
   readonly #schedule: CycleSchedule
   readonly #keepsGoing: boolean
   /** The number of expanded states that the last periodic check has seen. */
@@ -49,6 +51,7 @@ export class CycleChecks {
   constructor(components: Components, liveness: LivenessChecker, schedule: CycleSchedule, keepsGoing: boolean) {
     this.#components = components
     this.#liveness = liveness
+    this.#expanders = new Expanders(components)
     this.#schedule = schedule
     this.#keepsGoing = keepsGoing
     this.next = schedule.first ?? FIRST_CHECK
@@ -67,7 +70,7 @@ export class CycleChecks {
   /** Checks the complete graph. */
   *whole(): CycleCheck {
     this.#schedule.before?.()
-    yield* this.#components.findings.judge()
+    yield* this.#components.findings.judge(this.#expanders.whole(this.#liveness.states))
   }
 
   /**
@@ -80,7 +83,9 @@ export class CycleChecks {
     this.#schedule.before?.()
     // Without room for the check, the memory is better spent on states.
     const { hasRoom } = this.#liveness
-    const isViolated = hasRoom && (yield* findings.findLassos(counts.distinct))
+    this.#expanders.park()
+    const isViolated = hasRoom && (yield* findings.findLassos(this.#expanders.partial(counts.distinct)))
+    this.#expanders.unpark()
     if (hasRoom) this.#checked = expanded
     if (visited.count !== counts.distinct) {
       throw new InvalidDefinition({
@@ -96,12 +101,13 @@ export class CycleChecks {
    * The check that follows a stop, if any. It replaces the one in progress.
    *
    * @param grace - the milliseconds that it may take, if the search is out of time.
+   * @param isBetweenPages - whether the exploration has stopped by itself, and so left its batch empty.
    */
-  after(why: Stopped, grace: number): CycleCheck | undefined {
+  after(why: Stopped, grace: number, isBetweenPages: boolean): CycleCheck | undefined {
     if (why === "max-depth" && this.#schedule.isDeepened === true) return undefined
     if (this.#liveness.states === 0) return undefined
-    if (COUNTED.has(why)) return this.#all()
-    if (!HURRIED.has(why)) return undefined
+    if (COUNTED.has(why) && isBetweenPages) return this.#all()
+    if (!COUNTED.has(why) && !HURRIED.has(why)) return undefined
     this.#isHurried = true
     this.hurry(why, grace)
     return this.#prefixes(why === "memory")
@@ -113,7 +119,7 @@ export class CycleChecks {
   }
 
   *#all(): CycleCheck {
-    yield* this.#components.findings.findLassos(this.#liveness.states)
+    yield* this.#components.findings.findLassos(this.#expanders.partial(this.#liveness.states))
   }
 
   /** Checks growing prefixes of the states, until a lasso is found or time or memory runs out. */
@@ -127,7 +133,7 @@ export class CycleChecks {
       memory.limit = limit
     }
     for (let states = Math.max(FIRST_PREFIX, 2 * this.#checked);; states *= GROWTH) {
-      const check = findings.findLassos(Math.min(states, this.#liveness.states))
+      const check = findings.findLassos(this.#expanders.apart(Math.min(states, this.#liveness.states)))
       let turn = check.next()
       for (; turn.done !== true; turn = check.next()) {
         if (states > FIRST_PREFIX && performance.now() > this.#deadline) return

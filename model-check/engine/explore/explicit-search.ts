@@ -24,7 +24,7 @@ import type { Search } from "./search.ts"
 /** The milliseconds for the last cycle check of a search that is interrupted, and at least for one that is out of time. */
 const GRACE = 150
 /** A search that is out of time has this share of its seconds for that check. */
-export const GRACE_SHARE = 1 / 10
+const GRACE_SHARE = 1 / 10
 
 /** One search of a model. */
 export class ExplicitSearch implements Search {
@@ -35,7 +35,7 @@ export class ExplicitSearch implements Search {
   #check: CycleCheck | undefined
   /** Whether the search is over after that check. */
   #isLastCheck = false
-  /** The states that waited when the search stopped. */
+  /** The states that waited when that check started: it borrows the frontier. */
   #queue: number | undefined
   #reached = 0
   #over = false
@@ -116,18 +116,19 @@ export class ExplicitSearch implements Search {
         else if (isDone) {
           this.#check = undefined
           this.#over = this.#isLastCheck
+          if (!this.#over) this.#queue = undefined
           return
         }
       } else {
         const hasMore = exploration.next()
         const due = hasMore ? exploration.dueCheck : undefined
         if (counts.stopped !== undefined) this.stop(counts.stopped)
-        else if (due !== undefined) this.#check = cycles?.periodic(due)
+        else if (due !== undefined) this.#start(cycles?.periodic(due))
         else if (hasMore) {
           this.#reached = counts.distinct
           if (counts.distinct >= states) return
         } else {
-          this.#check = cycles?.whole() ?? findings.judge()
+          this.#start(cycles?.whole() ?? findings.judge())
           this.#isLastCheck = true
           continue
         }
@@ -139,13 +140,18 @@ export class ExplicitSearch implements Search {
   /** Ends the search where it stands. At a limit, a search with liveness properties still checks its partial graph. */
   stop(why: Stopped): void {
     const { counts, cycles } = this.#exploration
+    const isBetweenPages = counts.stopped === why && this.#check === undefined
     counts.stopped ??= why
     if (this.#over) return
     if (cycles?.isHurried === true && why !== "error") return cycles.hurry(why, this.#graceAfter(why))
-    this.#check = cycles?.after(why, this.#graceAfter(why))
-    if (this.#check !== undefined) this.#queue ??= this.#exploration.progress().queue
+    this.#start(cycles?.after(why, this.#graceAfter(why), isBetweenPages))
     this.#isLastCheck = true
     this.#over = this.#check === undefined
+  }
+
+  #start(check: CycleCheck | undefined): void {
+    this.#check = check
+    if (this.#exploration.cycles !== undefined) this.#queue ??= this.#exploration.progress().queue
   }
 
   #graceAfter(why: Stopped): number {

@@ -10,7 +10,7 @@ import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
 import type { Followers } from "../check/followers.ts"
 import { type Cut, isLasso } from "../liveness/escapes.ts"
-import type { Broken, LivenessChecker } from "../liveness/liveness.ts"
+import type { Broken, LivenessChecker, Scope } from "../liveness/liveness.ts"
 import type { ActionCoverage, PropertyResult, Report, Vacuous, Verdict } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { evaluator } from "../step/evaluator.ts"
@@ -187,33 +187,33 @@ export class Findings {
   /**
    * Everything is explored: judges the properties of the whole state graph, in turns.
    *
+   * @param scope - absent without liveness properties.
    * @throws a ModelError.
    */
-  *judge(): Generator<undefined, void> {
+  *judge(scope?: Scope): Generator<undefined, void> {
     for (const [name, state] of this.#followers.violated()) {
       this.#checks.found.set(name, { parameters: {}, state, instance: -1 })
     }
     this.#hasFollowed = true
-    if (this.#liveness.isEmpty) return
+    if (scope === undefined) return
     // The verdicts of the other properties can be reported from here on.
     yield
     // A lasso of a partial graph is looked for again, because the whole graph may have a shorter one.
     const isWanted = (property: string) => !this.#checks.found.has(property)
-    const scope = { states: this.#liveness.states, isWhole: true }
     yield* this.#liveness.judge(scope, isWanted, (broken) => this.#note(broken))
   }
 
   /**
-   * Searches the expanded ones among the first states for lassos, in turns.
+   * Searches a partial graph for lassos, in turns.
    *
    * @returns whether it has found one for a property that had none.
    * @throws a ModelError.
    */
-  *findLassos(states: number): Generator<undefined, boolean> {
+  *findLassos(scope: Scope): Generator<undefined, boolean> {
     const known = new Set([...this.#checks.found.keys(), ...this.#lassos.keys()])
     const { size } = this.#lassos
     const isWanted = (property: string) => !known.has(property)
-    yield* this.#liveness.judge({ states, isWhole: false }, isWanted, (broken) => this.#note(broken))
+    yield* this.#liveness.judge(scope, isWanted, (broken) => this.#note(broken))
     return this.#lassos.size > size
   }
 

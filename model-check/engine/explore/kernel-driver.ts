@@ -7,7 +7,7 @@
  */
 import { DEPTH, FRESH, NUMBER, UNEXPANDED } from "../abi.ts"
 import type { Accelerator } from "../kernel/accelerator.ts"
-import type { Built } from "../kernel/kernel.ts"
+import type { Built, Relisted } from "../kernel/kernel.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { Recent } from "../step/recent.ts"
 import { BackOff } from "./back-off.ts"
@@ -53,6 +53,16 @@ export class KernelDriver {
       }
     }
     return listed.end
+  }
+
+  /** Lists the successors of expanded records again, starting at `from`; nothing if it lists none. */
+  relist(from: number, notesStutters: boolean): Relisted | undefined {
+    const { batch, successors } = this.#components
+    if (!this.isOn || successors.steady <= 0 || this.#expanding.skips()) return undefined
+    const listed = this.#accelerator.run((kernel) => kernel.relist(from, batch, notesStutters))
+    const hasAdvanced = listed !== undefined && listed.end > from
+    this.#expanding.attempted(hasAdvanced)
+    return hasAdvanced ? listed : undefined
   }
 
   /** Drops the successors that were listed recently. Returns how many are left, or nothing if the heap is full. */

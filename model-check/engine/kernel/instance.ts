@@ -8,7 +8,7 @@ import { BINARY } from "./binary.ts"
 
 /** The functions of `assembly/index.ts`. They are described there. */
 export type Functions = {
-  readonly [name in "list" | "firstUnknownStep" | "firstUnknownRefined" | "dropRecent" | "build"]: (
+  readonly [name in "list" | "relist" | "firstUnknownStep" | "firstUnknownRefined" | "dropRecent" | "build"]: (
     search: Address,
     ...others: ReadonlyArray<number>
   ) => number

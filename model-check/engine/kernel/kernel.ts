@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { NUMBER, offsetsOf, OWED } from "../abi.ts"
+import { NUMBER, offsetsOf, OWED, RELISTED } from "../abi.ts"
 import type { Question } from "../ask/question.ts"
 import type { Checks, Lookout } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
@@ -40,6 +40,14 @@ export interface Listed {
   readonly outside: number
   /** Per record of the page: the kinds of its steps, or `UNEXPANDED`. */
   readonly kinds: Int32Array
+}
+
+/** Records that were listed again. */
+export interface Relisted {
+  /** The record before which that has ended. */
+  readonly end: number
+  /** Their steps that change nothing: see `RELISTED`. */
+  readonly stutters: ArrayLike<number>
 }
 
 /** New states. */
@@ -82,6 +90,7 @@ export class Kernel implements Lookout {
   /** The roots of the labeller's trees, after their number. */
   #roots = new Int32Array(0)
   #answers = new Int32Array(0)
+  #stutters = new Int32Array(0)
 
   constructor({ functions, heap }: { readonly functions: Functions; readonly heap: Heap }, searching: Searching) {
     const { checks, frontier, labeller, successors, transitions: { instances, layout, questions } } = searching
@@ -148,6 +157,27 @@ export class Kernel implements Lookout {
       outside: of(RESULTS.outside),
       kinds: this.#kinds,
     }
+  }
+
+  /** Lists the successors of expanded records again, and counts nothing. The layout must have settled. */
+  relist(from: number, enough: number, notesStutters: boolean): Relisted {
+    const { frontier, successors, transitions } = this.#searching
+    const { joint, loose, version } = successors.table
+    const results = this.#heap.words
+    const search = this.#current()
+    const tables = [this.#table.at(version + transitions.layout.memory.released), joint.root(loose)]
+    const outcomes = this.#imagesOf(transitions)
+    if (notesStutters) {
+      this.#stutters = this.#atLeast(this.#stutters, RELISTED * (enough + transitions.instances.length))
+    }
+    const idle = notesStutters ? this.#stutters.byteOffset : NONE
+    let end: number
+    do {
+      results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
+      end = this.#functions.relist(search, ...tables, outcomes.address, idle, from, frontier.current.count, enough)
+    } while (end === from && this.#added(outcomes))
+    successors.count = results[RESULTS.count] as number
+    return { end, stutters: this.#stutters.subarray(0, results[RESULTS.stutters]) }
   }
 
   firstUnknownStep(table: StepTable, from: number): number {

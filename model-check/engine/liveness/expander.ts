@@ -6,17 +6,26 @@
  *
  * @module
  */
-import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
+import { DEPTH, HEADER, HI, LO, NUMBER, RELISTED } from "../abi.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { BATCH } from "../thresholds.ts"
 import { NO_ROLE, type Obligations } from "./obligations.ts"
 
-/** What a search lends, of which the frontier is empty. */
-interface Lent {
+/** What a search lends. */
+export interface Lent {
   readonly transitions: Transitions
-  readonly frontier: Frontier
+  /** The states that wait to be expanded again. It is empty at first. */
+  readonly queue: Pick<Frontier, "push" | "stride">
+  /** Makes the next page of the queue the current page of `frontier`; false if there is none. */
+  readonly take: () => boolean
+  readonly frontier: Pick<Frontier, "current" | "stride">
+  /** Lets the kernel list records of that page, starting at `from`; nothing if it lists none. */
+  readonly relist: (
+    from: number,
+    notesStutters: boolean,
+  ) => { readonly end: number; readonly stutters: ArrayLike<number> } | undefined
   readonly successors: Successors
   /** Only states with lower numbers count as known. */
   readonly states: number
@@ -37,6 +46,9 @@ export const NOWHERE = -1
 /** A successor that is not among the known states. */
 export const UNKNOWN = -2
 
+/** The words per step without a successor: see `Expander`. */
+const INNER = 4
+
 /** Expands states of a search again. */
 export class Expander {
   readonly #lent: Lent
@@ -44,6 +56,8 @@ export class Expander {
   /** Per successor in the batch: its role, and its outcome before the view is applied. */
   readonly #roles: Array<number> = []
   readonly #outcomes: Array<number> = []
+  /** Per stutter or pending obligation: the position in the batch before which it is reported, then the step. */
+  readonly #inner: Array<number> = []
 
   constructor(lent: Lent, obligations: Obligations) {
     this.#lent = lent
@@ -52,12 +66,12 @@ export class Expander {
 
   /** Puts a state on the list of those that are to be expanded. */
   add(state: number): void {
-    const { frontier, transitions: { layout }, vector } = this.#lent
+    const { queue, transitions: { layout }, vector } = this.#lent
     const words = vector(state)
     const fingerprint = new Int32Array(2)
     layout.fingerprint(words, 0, fingerprint)
-    const page = frontier.push()
-    const at = (page.count - 1) * frontier.stride
+    const page = queue.push()
+    const at = (page.count - 1) * queue.stride
     page.words.set([...fingerprint, state, 1], at)
     page.words.set(words, at + HEADER)
   }
@@ -68,42 +82,56 @@ export class Expander {
    * @param follow - receives the steps that change something or keep an obligation, those out of one state together.
    */
   *run(follow: Follow): Generator<undefined, void> {
-    const { frontier, successors, transitions } = this.#lent
-    const { layout, questions: { slice } } = transitions
-    // Stutters are reported immediately, so the other steps out of their state must not wait for a full batch.
-    const batch = this.#obligations.countsStutters ? 1 : BATCH
-    while (frontier.take()) {
-      for (let record = 0; record < frontier.current.count; record++) {
-        if (successors.count >= batch) this.#flush(follow)
+    const { frontier, relist, successors, take, transitions: { layout } } = this.#lent
+    const { countsStutters } = this.#obligations
+    while (take()) {
+      for (let record = 0; record < frontier.current.count;) {
+        if (successors.count >= BATCH || this.#inner.length >= INNER * BATCH) this.#flush(follow)
         layout.settle()
-        this.#list(record, follow)
-        slice.done(transitions.instances.length)
+        const first = successors.count
+        const { end, stutters } = relist(record, countsStutters) ?? this.#list(record)
+        this.#assignRoles(record, end, first, stutters)
+        record = end
       }
       this.#flush(follow)
       yield
     }
   }
 
-  /** Lists the successors of a record with their roles, and reports its stutters and pending obligations. */
-  #list(record: number, follow: Follow): void {
-    const { frontier, successors } = this.#lent
-    const obligations = this.#obligations
-    const first = successors.count
+  /** Lists the successors of one record, as the kernel would. */
+  #list(record: number): NonNullable<ReturnType<Lent["relist"]>> {
+    const { successors } = this.#lent
     successors.list(record, 0)
-    const { current: { words }, stride } = frontier
-    const [state, base] = [words[record * stride + NUMBER] as number, record * stride + HEADER]
-    for (let index = first; index < successors.count; index++) {
-      const outcome = this.#outcomes[index] = successors.outcomes[index] as number
-      this.#roles[index] = obligations.roleOf(successors.instances[index] as number, outcome, true, words, base)
+    const stutters: Array<number> = []
+    for (let at = 0; at < successors.stutters.length; at += 2) {
+      stutters.push(record, successors.stutters[at] as number, successors.stutters[at + 1] as number)
     }
-    if (!obligations.countsStutters) return
-    const { stutters } = successors
-    for (let at = 0; at < stutters.length; at += 2) {
-      const role = obligations.roleOf(stutters[at] as number, stutters[at + 1] as number, false, words, base)
-      if (role !== NO_ROLE) follow(state, role, state)
+    return { end: record + 1, stutters }
+  }
+
+  /** Finds the roles of the steps of some records, whose successors start at `first`, and their pending obligations. */
+  #assignRoles(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
+    const { frontier, successors, transitions: { instances, layout, questions: { slice } } } = this.#lent
+    const obligations = this.#obligations
+    for (let record = from, index = first, at = 0; record < end; record++) {
+      // The rules may have read fields that are new.
+      if (record > from) layout.settle()
+      const { current: { words }, stride } = frontier
+      const [state, base, before] = [words[record * stride + NUMBER] as number, record * stride + HEADER, index]
+      for (; index < successors.count && successors.parents[index] === record; index++) {
+        const outcome = this.#outcomes[index] = successors.outcomes[index] as number
+        this.#roles[index] = obligations.roleOf(successors.instances[index] as number, outcome, true, words, base)
+      }
+      if (obligations.countsStutters) {
+        for (; at < stutters.length && stutters[at] === record; at += RELISTED) {
+          const role = obligations.roleOf(stutters[at + 1] as number, stutters[at + 2] as number, false, words, base)
+          if (role !== NO_ROLE) this.#inner.push(before, state, role, state)
+        }
+        const pending = obligations.pendingIn(words, base)
+        if (pending !== NO_ROLE) this.#inner.push(before, state, pending, NOWHERE)
+      }
+      slice.done(instances.length)
     }
-    const pending = obligations.pendingIn(words, base)
-    if (pending !== NO_ROLE) follow(state, pending, NOWHERE)
   }
 
   /** The role of a successor that has been looked up, and so replaced by its representative. */
@@ -122,18 +150,23 @@ export class Expander {
 
   /** Looks the batch up, and reports the steps. */
   #flush(follow: Follow): void {
-    const { frontier, lookUp, states, successors, transitions } = this.#lent
+    const { frontier, lookUp, queue, states, successors, transitions } = this.#lent
     // The rules may have read fields that are new.
     transitions.layout.settle()
     lookUp(successors)
     const { current, stride } = frontier
-    for (let index = 0; index < successors.count; index++) {
+    const inner = this.#inner
+    for (let index = 0, next = 0; index <= successors.count; index++) {
+      for (; next < inner.length && inner[next] === index; next += INNER) {
+        follow(inner[next + 1] as number, inner[next + 2] as number, inner[next + 3] as number)
+      }
+      if (index === successors.count) break
       const parentAt = (successors.parents[index] as number) * stride
       const from = current.words[parentAt + NUMBER] as number
       const outcome = successors.outcomes[index] as number
       const to = successors.found[index] as number
       if (!follow(from, this.#roleOf(index), to < 0 || to >= states ? UNKNOWN : to)) continue
-      const { count, words } = frontier.push()
+      const { count, words } = queue.push()
       const at = (count - 1) * stride
       words[at + LO] = successors.lo[index] as number
       words[at + HI] = successors.hi[index] as number
@@ -141,6 +174,6 @@ export class Expander {
       for (let word = DEPTH; word < stride; word++) words[at + word] = current.words[parentAt + word] as number
       transitions.apply(outcome, words, at + HEADER)
     }
-    successors.count = 0
+    successors.count = inner.length = 0
   }
 }

@@ -52,13 +52,7 @@ export interface Scope {
   readonly states: number
   /** Whether they are all reachable states, and the exploration is over. */
   readonly isWhole: boolean
-}
-
-/** What the checker needs from its search. */
-interface Searching {
-  /** The number of steps that it has generated. */
-  readonly steps: number
-  readonly expander: (obligations: Obligations, scope: Scope) => Expander
+  readonly expander: (obligations: Obligations) => Expander
 }
 
 /** What labels say besides the answers: nothing, which is never true; whether the state was expanded; whether a step out of it is owed. */
@@ -91,24 +85,24 @@ export class LivenessChecker implements Observer, Labeller {
   readonly countsStutters: boolean
 
   readonly #obligations: Obligations
-  readonly #search: Searching
+  readonly #counts: { readonly generated: number }
   /** What refinements carry over of liveness, and per state of the search, the numbers of their abstract states. */
   readonly #abstract: ReadonlyArray<AbstractPromises>
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
   /**
    * @param order - that in which states are found.
-   * @param search - gives the steps out of them again.
+   * @param counts - the running totals of the search.
    * @throws a ModelError.
    */
   constructor(
     model: Model<any>,
     transitions: Transitions,
     order: "bfs" | "dfs",
-    search: Searching,
+    counts: { readonly generated: number },
   ) {
     this.#transitions = transitions
-    this.#search = search
+    this.#counts = counts
     this.#isLevelled = order === "bfs"
     for (const [name, property] of Object.entries(model.properties)) {
       if (property.about === "cycles") this.#promise(name, property)
@@ -137,7 +131,7 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** Whether the memory suffices to search all states for fair cycles. */
   get hasRoom(): boolean {
-    return this.#transitions.layout.memory.fits(bytesFor(this.states, this.#search.steps))
+    return this.#transitions.layout.memory.fits(bytesFor(this.states, this.#counts.generated))
   }
 
   /** The depth of a state in a breadth-first search. Infinite in any other, and if the state is not found yet. */
@@ -320,8 +314,8 @@ export class LivenessChecker implements Observer, Labeller {
     const [labels, { states }] = [this.#labels, scope]
     return new Escapes(this.#obligations, this.#transitions, {
       states,
-      steps: this.#search.steps * states / labels.states,
-      expander: (obligations) => this.#search.expander(obligations, scope),
+      steps: this.#counts.generated * states / labels.states,
+      expander: scope.expander,
       isExpanded: (state) => labels.is(state, EXPANDED),
       isCutOff: (state) => this.#isCutOff(state),
       isPartial: (state) => labels.is(state, this.#isPartial),

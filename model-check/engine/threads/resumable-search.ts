@@ -244,6 +244,8 @@ export class ResumableSearch implements LivenessSearch {
     } finally {
       part.close()
     }
+    // Only the search for fair cycles is left. It counts no states, so it would abandon trees and never start the kernel.
+    if (search.frontier.size === 0) search.exploration.questions.states = part.header.states
     this.safety = part.header.liveness?.safety
     this.#before = part.header.counts.seconds
     this.loading = (performance.now() - began) / 1000

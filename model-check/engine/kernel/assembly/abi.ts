@@ -34,6 +34,7 @@ export const LO = 0
 export const NOTHING = 1
 export const NUMBER = 2
 export const OWED = 16
+export const RELISTED = 3
 export const RUN = 4
 export const RUN_MASK = 2
 export const RUN_POSITION = 3
@@ -68,6 +69,7 @@ export class Results {
   generated: i32
   stuttering: i32
   outside: i32
+  stutters: i32
 }
 
 @unmanaged

@@ -5,4 +5,4 @@
  */
 export { build } from "./states"
 export { dropRecent, firstUnknownRefined, firstUnknownStep } from "./steps"
-export { list } from "./successors"
+export { list, relist } from "./successors"

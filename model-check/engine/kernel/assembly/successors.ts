@@ -30,6 +30,7 @@ import {
   NOTHING,
   Outcome,
   OWED,
+  RELISTED,
   Search,
   STUTTER,
   TransitionTable,
@@ -131,6 +132,16 @@ let enabled = 0
 let kinds = 0
 /** Per instance: `OWED` if its action is fair, else 0. Absent without liveness properties. */
 let owed = changetype<Words>(NONE)
+/** Where steps that change nothing are noted, if they are, and the words that are used there. */
+let stutters = changetype<Words>(NONE)
+let noted = 0
+
+function noteStutter(number: i32, instance: i32, outcome: i32): void {
+  stutters[noted] = number
+  stutters[noted + 1] = instance
+  stutters[noted + 2] = outcome
+  noted += RELISTED
+}
 
 /** Lists what the clusters say; false if one of them does not know. */
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
@@ -197,7 +208,10 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
       hi ^= keyHi[keys + before] ^ keyHi[keys + after]
     }
     kinds |= (changed == 0 ? STUTTER : CHANGE) << (FAULTY * outcome.isFault)
-    if (changed == 0) continue
+    if (changed == 0) {
+      if (changetype<usize>(stutters) != NONE) noteStutter(number, steps[step], steps[step + 1])
+      continue
+    }
     if (changetype<usize>(owed) != NONE && outcome.isFault == 0) kinds |= owed[steps[step]] & OWED
     search.instances[next] = steps[step]
     search.outcomes[next] = steps[step + 1]
@@ -270,10 +284,64 @@ export function list(
   tooDeep: i32,
 ): i32 {
   owed = fair
+  stutters = changetype<Words>(NONE)
   let number = from
   while (
     number < to && results.count < enough && recordOf(search, number)[DEPTH] < tooDeep &&
     listRecord(search, table, root, ends, outcomes, number)
+  ) number++
+  return number
+}
+
+/** Lists the steps of a record that was expanded before; false if that cannot be done here. Nothing is counted. */
+function relistRecord(
+  search: Search,
+  table: TransitionTable,
+  root: i32,
+  outcomes: ByOutcome<Outcome>,
+  number: i32,
+): bool {
+  const vector = recordOf(search, number).from(HEADER)
+  if (!listClusters(search, table.clusters, number)) return false
+  noted = results.stutters
+  for (let index = 0; changetype<usize>(stutters) != NONE && index < table.clusters.length; index++) {
+    const cluster = table.clusters[index]
+    if (cluster.list == EMPTY) continue
+    // In a list, pairs of instance and outcome follow the steps that change something.
+    const list = cluster.lists.from(cluster.list)
+    const pairs = list.from(FIRST + LISTED * list[CHANGING])
+    for (let at = 0; at < 2 * (list[ENABLED] - list[CHANGING]); at += 2) noteStutter(number, pairs[at], pairs[at + 1])
+  }
+  let steps = changetype<usize>(table.joint) == NONE ? 0 : noteUngated(search, table, root, vector)
+  if (steps != UNKNOWN && changetype<usize>(table.gates) != NONE) steps = noteGated(search, table, steps, vector)
+  if (steps == UNKNOWN || (steps > 0 && !listNoted(search, table.steps, steps, outcomes, number))) return false
+  results.count = next
+  results.stutters = noted
+  return true
+}
+
+/**
+ * Lists the steps of expanded records again for `liveness/expander.ts`, until there are enough or something is not known.
+ *
+ * @param idle - where the steps that change nothing are noted; absent if they do not matter.
+ * @returns the record before which it has ended.
+ */
+export function relist(
+  search: Search,
+  table: TransitionTable,
+  root: i32,
+  outcomes: ByOutcome<Outcome>,
+  idle: Words,
+  from: i32,
+  to: i32,
+  enough: i32,
+): i32 {
+  owed = changetype<Words>(NONE)
+  stutters = idle
+  let number = from
+  while (
+    number < to && results.count < enough && results.stutters < RELISTED * enough &&
+    relistRecord(search, table, root, outcomes, number)
   ) number++
   return number
 }

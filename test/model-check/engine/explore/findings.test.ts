@@ -22,11 +22,7 @@ const findings = (decided: ReadonlyArray<string>, violated: ReturnType<Followers
   const checks = { found, predicates: { vacuity: (name: string) => name === "low" ? "it says nothing" : undefined } }
   let traces = 0
   const followers = { violated: () => violated } as Followers
-  const liveness = {
-    *judge() {
-      yield
-    },
-  } as unknown as LivenessChecker
+  const liveness = {} as LivenessChecker
   const told = new Findings(counting, checks as unknown as Checks, followers, liveness, {
     trace: () => ({ steps: Array.from({ length: ++traces }, () => ({ action: "go", parameters: {}, state: {} })) }),
     prepare: () => {},
@@ -75,8 +71,6 @@ it("what was never put to the test is told: properties, actions and milestones",
 
 it("a property of the whole state graph is violated where its follower says so", () => {
   const { told } = findings([], [["low", 5]])
-  const judging = told.judge()
-  expect([judging.next().done, told.hasFollowed]).toEqual([false, true])
-  expect([...judging]).toHaveLength(1)
+  expect([told.hasFollowed, [...told.judge()], told.hasFollowed]).toEqual([false, [], true])
   expect(told.verdicts("complete", 0).properties[0]).toMatchObject({ name: "low", verdict: "violated" })
 })

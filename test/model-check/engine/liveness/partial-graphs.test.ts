@@ -6,6 +6,7 @@ import { DeepeningSearch } from "../../../../model-check/engine/explore/deepenin
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
+import { StepGraph } from "../../../../model-check/engine/liveness/step-graph.ts"
 import type { Report, Stopped } from "../../../../model-check/engine/report.ts"
 import { progressLine } from "../../../../model-check/report/text.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
@@ -41,6 +42,8 @@ const lassosIn = (model: Model<any>, { properties }: Report): ReadonlyArray<stri
   expect(lassos.flatMap((result) => naiveLasso(model, result) ?? [])).toEqual([])
   return lassos.map(({ name }) => name)
 }
+
+const enabled = ({ coverage }: Report) => coverage.map(({ enabled }) => enabled)
 
 const withoutInvariant = (model: Model<any>): Model<any> => {
   const { avoids: _, ...properties } = model.properties
@@ -108,8 +111,8 @@ describe("a partial graph of a random model", () => {
           const whole = finished(new ExplicitSearch(model, options))
           fc.pre(whole.stopped === undefined)
           const checked = finished(new ExplicitSearch(model, options, { cycles: { first: 1 } }))
-          expect([lengths(checked), checked.distinct, checked.generated, checked.coverage])
-            .toEqual([lengths(whole), whole.distinct, whole.generated, whole.coverage])
+          expect([lengths(checked), checked.distinct, checked.generated, enabled(checked)])
+            .toEqual([lengths(whole), whole.distinct, whole.generated, enabled(whole)])
           const interrupted = new ExplicitSearch(model, options, { cycles: { first: 8 } })
           while (!interrupted.run(0) && interrupted.progress().generated < (25 + percent) / 100 * whole.generated);
           interrupted.stop(percent % 2 === 0 ? "interrupted" : "memory")
@@ -132,23 +135,29 @@ it.each([["graphs", paintedGraphs, 30], ["systems", liveSystems, 8]] as const)(
   "the kernel changes nothing in a search with liveness properties: %s",
   (_, source, runs) => {
     const build = vi.spyOn(Kernel.prototype, "build")
+    const relist = vi.spyOn(Kernel.prototype, "relist")
+    const step = vi.spyOn(StepGraph.prototype, "step")
     const options = fc.record({ search: fc.constantFrom("bfs", "dfs"), maxStates: fc.integer({ min: 100, max: 800 }) })
-    let built = 0
+    let [built, relisted] = [0, 0]
     fc.assert(
       fc.property(source, options, fc.constantFrom(4, 1_000), (model, options, first) => {
         const [fast, plain] = [0, Infinity].map((kernel) => {
           const search = new ExplicitSearch(model, { ...options, keepGoing: true }, { kernel, cycles: { first } })
           const report = timeless(finished(search))
           const { abstractStates, labels, levels } = search.exploration.liveness!.recorded
-          return { report, abstractStates, levels, labels: labels.chunks.map((chunk) => [...chunk]) }
+          const steps = step.mock.calls.splice(0).join(";")
+          return { report, steps, abstractStates, levels, labels: labels.chunks.map((chunk) => [...chunk]) }
         })
         expect(fast).toEqual(plain)
         for (const { type, value } of build.mock.results) if (type === "return") built += value.count
-        build.mockClear()
+        relist.mock.results.forEach(({ type, value }, at) => {
+          if (type === "return") relisted += value.end - relist.mock.calls[at]![0]
+        })
+        vi.clearAllMocks()
       }),
       { numRuns: models(runs), ...replay },
     )
-    expect(built).toBeGreaterThan(inFull(runs))
+    expect(Math.min(built, relisted)).toBeGreaterThan(inFull(runs))
   },
 )
 

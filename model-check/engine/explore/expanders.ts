@@ -1,0 +1,105 @@
+/**
+ * Lends the parts of an exploration to the expanders of its cycle checks.
+ *
+ * The tables and the kernel list the successors of the frontier's current page. So an expander uses that page, even if
+ * its states wait in a queue of their own because the frontier is not empty yet.
+ *
+ * @module
+ */
+import { Expander, type Lent } from "../liveness/expander.ts"
+import type { Scope } from "../liveness/liveness.ts"
+import { type Frontier, PagedFrontier } from "../state/frontier.ts"
+import { Successors } from "../step/successors.ts"
+import type { Components } from "./components.ts"
+import { KernelDriver } from "./kernel-driver.ts"
+import { representSuccessors } from "./representatives.ts"
+
+/** How an expander lists successors. */
+type Listing = Pick<Lent, "frontier" | "queue" | "relist" | "successors" | "take">
+
+/** The scopes of the cycle checks of one exploration. */
+export class Expanders {
+  readonly #components: Components
+  /** These are created on first use, because most searches end before their first check of a partial graph. */
+  #queue: Frontier | undefined
+  #parked: Frontier | undefined
+  #apart: Listing | undefined
+
+  constructor(components: Components) {
+    this.#components = components
+  }
+
+  /** The complete graph. The frontier is empty, and serves as the queue. */
+  whole(states: number): Scope {
+    const { accelerator, frontier } = this.#components
+    const take = (): boolean => {
+      const hasPage = frontier.take()
+      accelerator?.turn()
+      return hasPage
+    }
+    return this.#scope(states, true, this.#borrowing(frontier, take))
+  }
+
+  /** A partial graph. The batch must be empty, and the current page is overwritten. */
+  partial(states: number): Scope {
+    const queue = this.#queue ??= this.#spare()
+    return this.#scope(states, false, this.#borrowing(queue, () => this.#takeFrom(queue)))
+  }
+
+  /** The same for an exploration that was stopped at an arbitrary point, whose batch and tables may be half updated. */
+  apart(states: number): Scope {
+    if (this.#apart === undefined) {
+      const { liveness, transitions } = this.#components
+      const queue = this.#spare()
+      const successors = new Successors(transitions, queue, { stutters: liveness?.countsStutters === true })
+      this.#apart = { frontier: queue, queue, successors, relist: () => undefined, take: () => queue.take() }
+    }
+    return this.#scope(states, false, this.#apart)
+  }
+
+  /** Sets the current page aside, in a frontier, where it follows the layout. */
+  park(): void {
+    const { count, words } = this.#components.frontier.current
+    ;(this.#parked ??= this.#spare()).pushAll(words, count)
+  }
+
+  /** Makes that page the current one again. */
+  unpark(): void {
+    this.#takeFrom(this.#parked as Frontier)
+  }
+
+  #spare(): Frontier {
+    const { frontier: { current, stride }, transitions: { layout } } = this.#components
+    return new PagedFrontier(layout, "bfs", current.words.length / stride)
+  }
+
+  #takeFrom(queue: Frontier): boolean {
+    const { accelerator, frontier: { current } } = this.#components
+    if (!queue.take()) return false
+    current.count = queue.current.count
+    current.words.set(queue.current.words.subarray(0, current.count * queue.stride))
+    accelerator?.turn()
+    return true
+  }
+
+  #borrowing(queue: Frontier, take: () => boolean): Listing {
+    const { accelerator, frontier, successors } = this.#components
+    const kernel = accelerator && new KernelDriver(this.#components, accelerator)
+    return { frontier, queue, successors, take, relist: (from, notesStutters) => kernel?.relist(from, notesStutters) }
+  }
+
+  #scope(states: number, isWhole: boolean, listing: Listing): Scope {
+    const { paths, transitions, visited } = this.#components
+    const lent: Lent = {
+      ...listing,
+      transitions,
+      states,
+      vector: (state) => paths.vector(state),
+      lookUp: (batch) => {
+        representSuccessors(transitions, batch)
+        visited.insert(batch, (index) => batch.vector(index))
+      },
+    }
+    return { states, isWhole, expander: (obligations) => new Expander(lent, obligations) }
+  }
+}
