@@ -24,27 +24,33 @@ export class NumberLists {
   /** The lists, each as `[number, length, item₁, …]`. */
   #lists: Int32Array<ArrayBuffer>
   #used = 1
-  /** Where they begin; 0 where there is none. */
+  /** Per slot: where a list begins. The last fifth of the array holds the tags. */
   #table: Int32Array<ArrayBuffer>
+  /** Per slot: a byte of the list's hash, or 0 if it is empty. A probe thus rarely leaves this small array. */
+  #tags: Uint8Array
   #count = 0
 
   constructor(memory: Pick<NumberStore, "words" | "grown" | "free">) {
     this.#memory = memory
     this.#lists = memory.words(SMALLEST_TABLE)
-    this.#table = memory.words(SMALLEST_TABLE)
+    ;[this.#table, this.#tags] = this.#allocate(SMALLEST_TABLE)
   }
 
   /** The ID of the list of the first `length` items. A new list gets the ID `next`. */
   number(items: ReadonlyArray<number>, length: number, next: number): number {
     // What may find no room comes before anything is changed.
-    if (2 * this.#count > this.#table.length) this.#grow()
-    const mask = this.#table.length - 1
-    let slot = hashOf(items, 0, length) & mask
-    for (let list = this.#table[slot] as number; list !== 0; list = this.#table[slot] as number) {
+    if (2 * this.#count > this.#tags.length) this.#grow()
+    const tags = this.#tags
+    const mask = tags.length - 1
+    const hash = hashOf(items, 0, length)
+    const tag = tagOf(hash)
+    let slot = hash & mask
+    for (; tags[slot] !== 0; slot = (slot + 1) & mask) {
+      if (tags[slot] !== tag) continue
+      const list = this.#table[slot] as number
       let at = 0
       while (at < length && this.#lists[list + 2 + at] === items[at]) at++
       if (at === length && this.#lists[list + 1] === length) return this.#lists[list] as number
-      slot = (slot + 1) & mask
     }
     const list = this.#used
     this.#lists = this.#memory.grown(this.#lists, list + 2 + length)
@@ -53,24 +59,35 @@ export class NumberLists {
     for (let at = 0; at < length; at++) this.#lists[list + 2 + at] = items[at] as number
     this.#used += 2 + length
     this.#table[slot] = list
+    tags[slot] = tag
     this.#count++
     return next
   }
 
+  #allocate(slots: number): readonly [table: Int32Array<ArrayBuffer>, tags: Uint8Array] {
+    const table = this.#memory.words(slots + slots / 4)
+    return [table, new Uint8Array(table.buffer, table.byteOffset + 4 * slots, slots)]
+  }
+
   #grow(): void {
-    const table = this.#memory.words(2 * this.#table.length)
-    const mask = table.length - 1
+    const [table, tags] = this.#allocate(2 * this.#tags.length)
+    const mask = tags.length - 1
     for (let list = 1; list < this.#used;) {
       const length = this.#lists[list + 1] as number
-      let slot = hashOf(this.#lists, list + 2, length) & mask
-      while (table[slot] !== 0) slot = (slot + 1) & mask
+      const hash = hashOf(this.#lists, list + 2, length)
+      let slot = hash & mask
+      while (tags[slot] !== 0) slot = (slot + 1) & mask
       table[slot] = list
+      tags[slot] = tagOf(hash)
       list += 2 + length
     }
     this.#memory.free(this.#table)
     this.#table = table
+    this.#tags = tags
   }
 }
+
+const tagOf = (hash: number): number => (hash >>> 24) || 1
 
 const hashOf = (items: ArrayLike<number>, from: number, length: number): number => {
   let hash = length

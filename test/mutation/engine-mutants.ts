@@ -7,6 +7,7 @@
  * @module
  */
 
+import { callMutants } from "./call-mutants.ts"
 import { checkpointMutants } from "./checkpoint-mutants.ts"
 import { clusterMutants } from "./cluster-mutants.ts"
 import { kernelMutants } from "./kernel-mutants.ts"
@@ -32,6 +33,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   ...livenessMutants,
   ...threadMutants,
   ...kernelMutants,
+  ...callMutants,
   ...checkpointMutants,
   ...clusterMutants,
   ...symmetryMutants,

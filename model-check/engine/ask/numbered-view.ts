@@ -38,11 +38,17 @@ const copier = (getters: Getters, path: Path): () => View => {
     set: refuseChange,
     setPrototypeOf: refuseChange,
   }
-  const numbered = Array.from(getters, ([key, get]) => [Number(key), get] as const)
+  const numbered = Array.from(getters, ([key, get]) => ({ key: Number(key), get }))
+  const filled = (copy: { [key: number]: unknown }): object => {
+    for (const { get, key } of numbered) copy[key] = get()
+    return copy
+  }
+  let copy: {} | undefined
   return () => {
-    const copy: { [key: number]: unknown } = {}
-    for (const [key, get] of numbered) copy[key] = get()
-    Object.setPrototypeOf(copy, guard)
+    // Setting a prototype is slow, so one copy is overwritten for each state, unless it had to be frozen.
+    copy = copy !== undefined && Object.isExtensible(copy)
+      ? filled(copy)
+      : Object.setPrototypeOf(filled({}), guard) as {}
     return viewOf(copy, handler)
   }
 }
@@ -54,14 +60,14 @@ const copier = (getters: Getters, path: Path): () => View => {
  */
 export const numberedView = (getters: Getters, path: Path, unnoted: () => number): View => {
   const copy = copier(getters, path)
-  /** Whether the record was ever read more often in one state than a copy would read it. */
+  /** Whether it was ever read more than half as often in one state as it has keys. Copying a key costs less than reading it. */
   let isWorthIt = false
   let [counted, reads] = [-1, 0]
   const counting = (get: () => unknown) => () => {
     const state = unnoted()
     reads = state === counted ? reads + 1 : 1
     counted = state
-    isWorthIt ||= state >= 0 && reads > getters.size
+    isWorthIt ||= state >= 0 && 2 * reads > getters.size
     return get()
   }
   const asking = recordView(new Map(Array.from(getters, ([key, get]) => [key, counting(get)])), path)

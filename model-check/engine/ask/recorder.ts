@@ -140,6 +140,8 @@ export class Recorder {
   readonly #states: [number, number] = [0, 0]
   #run = 0
   #isRecorded = true
+  /** While a run is observed: its reads of what is {@link shown}, which bypass the log. */
+  #shownReads: Set<number> | undefined
   readonly #searchNumbers = new Map<string, number>()
   /** Per slot: the number of the search for all its elements. */
   readonly #searchesForAll: Array<number | undefined> = []
@@ -200,16 +202,18 @@ export class Recorder {
    */
   observe(): () => { readonly fields: number; readonly slots: ReadonlySet<Slot> } {
     const [from, wasRecorded] = [this.log.length, this.#isRecorded]
+    const shownReads = this.#shownReads = new Set<number>()
     this.#isRecorded = true
     return () => {
-      const reads = this.log.filter((_, at) => at >= from && at % 2 === 0)
+      const reads = [...this.log.filter((_, at) => at >= from && at % 2 === 0), ...shownReads]
       const slots = reads.map((read) =>
         read < 0 ? this.searches[(-1 - read) >> 1]!.slot : this.#layout.slotOf[read >> 1]!
       )
       this.#isRecorded = wasRecorded
+      this.#shownReads = undefined
       if (!wasRecorded) this.log.length = from
       return {
-        fields: reads.filter((read) => read >= 0).length,
+        fields: new Set(reads.filter((read) => read >= 0)).size,
         slots: new Set(slots.map((slot) => this.#layout.slots[slot]!)),
       }
     }
@@ -233,7 +237,10 @@ export class Recorder {
   }
 
   #readBefore(side: Side, field: number): number {
-    if (this.shown !== undefined) return this.shown.read(side, field)
+    if (this.shown !== undefined) {
+      this.#shownReads?.add(2 * field + side)
+      return this.shown.read(side, field)
+    }
     if (this.#isRecorded && this.#read[side][field] !== this.#run) {
       this.beforeRead?.(field)
       this.#read[side][field] = this.#run
@@ -305,12 +312,13 @@ export class Recorder {
     const known = isKept ? this.#known[side][number] : undefined
     if (known?.state === state) return known
     this.shown?.search(side, number)
-    const reading = read ?? ((field: number) => this.read(side, field))
-    const found: Members = {
-      state,
-      fields: (this.searches[number] as Search).fields.filter((field) => reading(field) > 0),
-      values: undefined,
+    const candidates = (this.searches[number] as Search).fields
+    const fields: Array<number> = []
+    for (let at = 0, { length } = candidates; at < length; at++) {
+      const field = candidates[at]!
+      if ((read === undefined ? this.read(side, field) : read(field)) > 0) fields.push(field)
     }
+    const found: Members = { state, fields, values: undefined }
     this.mark(side, number)
     if (isKept) this.#known[side][number] = found
     return found
@@ -318,6 +326,7 @@ export class Recorder {
 
   /** Records that a search has looked at all known elements that match it. */
   mark(side: Side, number: number): void {
+    this.#shownReads?.add(-1 - (2 * number + side))
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
     this.#marked[side][number] = this.#run
     this.log.push(-1 - (2 * number + side), 0)

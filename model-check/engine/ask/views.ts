@@ -75,9 +75,15 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
  */
 export const collectionView = (methods: object, path: Path, compared: () => never): View => {
   Object.freeze(methods)
+  const own: { readonly [key: string | symbol]: unknown } = methods as { readonly [key: string]: unknown }
   const handler: ProxyHandler<object> = {
     getPrototypeOf: compared,
-    get: (_, key) => KIND.has(key) ? compared() : declared(methods, path, key),
+    get: (_, key) => {
+      // Nearly every access is one of these, which need no test.
+      if (key === "has") return own["has"]
+      if (key === "size") return own["size"]
+      return KIND.has(key) ? compared() : declared(methods, path, key)
+    },
   }
   return viewOf(methods, handler)
 }

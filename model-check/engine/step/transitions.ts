@@ -34,7 +34,7 @@ export interface Instance {
   readonly question: Question
   /** The fields of the elements that its parameters range over: where one of these is absent, it is not enabled. */
   readonly members: ReadonlyArray<number>
-  /** The fields that its outcomes write. */
+  /** The fields that its outcomes write, until it is evaluated directly. */
   readonly writes: ReadonlySet<number>
   /** The position of its action among the model's. */
   readonly action: number
@@ -283,6 +283,8 @@ export class Transitions implements KnownByOutcome {
       asked,
       () => this.outcomeOfUpdate(action, asked, this.call(action, asked.parameters)),
     )
+    // No table is built for a direct instance, so its writes are of no use.
+    if (instance.question.direct) return outcome
     const written = this.outcomes[outcome] as Written
     if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
     for (let at = 0; at < written.length; at += 2) instance.writes.add(written[at] as number)

@@ -51,6 +51,7 @@ const isIterable = (value: unknown): value is Iterable<unknown> => isObject(valu
 
 /** No copies of any element. */
 const NONE: ReadonlyMap<number, number> = new Map()
+const NO_ELEMENTS: ReadonlyArray<unknown> = []
 
 /** Writes the updates and the initial states of one model. */
 export class Updates {
@@ -170,12 +171,26 @@ export class Updates {
     const unknown = Object.getOwnPropertyNames(update).find((key) => key !== "add" && key !== "remove") ??
       Object.getOwnPropertySymbols(update)[0]
     if (unknown !== undefined) throw this.#unknown(asked, `${name}.${String(unknown)}`, ["add", "remove"])
+    if (this.#isSet(slot) && this.#changeSet(slot, update, writes)) return
     const removed = Object.hasOwn(update, "remove") ? this.copies(slot, update["remove"], update) : NONE
     const added = Object.hasOwn(update, "add") ? this.copies(slot, update["add"], update) : NONE
     const change = (element: number, less: number, more: number): void =>
       writes.set(element, this.#isSet(slot) ? more : this.#countAfter(element, less, more, writes))
     for (const [element, less] of removed) change(element, less, added.get(element) ?? 0)
     for (const [element, more] of added) if (!removed.has(element)) change(element, 0, more)
+  }
+
+  /**
+   * Writes a change of a set without counting copies. Returns false unless its lists are arrays: another iterable may be
+   * a view of this very set, which must not see the writes.
+   */
+  #changeSet(slot: number, change: { readonly [key: string]: unknown }, writes: Writes): boolean {
+    const removed = Object.hasOwn(change, "remove") ? change["remove"] : NO_ELEMENTS
+    const added = Object.hasOwn(change, "add") ? change["add"] : NO_ELEMENTS
+    if (!Array.isArray(removed) || !Array.isArray(added)) return false
+    for (const element of removed) writes.set(this.#layout.element(slot, element), 0)
+    for (const element of added) writes.set(this.#layout.element(slot, element), 1)
+    return true
   }
 
   #isSet(slot: number): boolean {

@@ -19,6 +19,7 @@ import {
   range,
   record,
   set,
+  symmetric,
   system,
   unordered,
   variables,
@@ -108,6 +109,17 @@ describe("a profile", () => {
     const { profile = [] } = checked(TwoPhase({ rms: 2 }), options)
     const kinds = profile.filter(({ reads }) => reads.length > 0).map(({ kind }) => kind)
     expect(new Set(kinds)).toEqual(new Set(["action", "property", "mapping", "abstract action"]))
+  })
+
+  it("has the reads of calls that symmetry reduction makes", () => {
+    const { action, model } = variables({ n: Schema.Int, late: [0], on: record(symmetric(["a", "b"]), [0]) })
+    // The first calls are purity checks, which are made without the reduction.
+    const step = action((s) => s.n < 40 ? { n: s.n + 1 } : s.late === 0 && {})
+    const counter = model({ name: "counter", initial: { n: 0, late: 0, on: () => 0 }, actions: { step } })
+    expect(checked(counter, { profile: true })).toMatchObject({
+      symmetric: [["a", "b"]],
+      profile: [{ reads: ["n", "late"] }],
+    })
   })
 
   it("changes nothing else in a report", () => {

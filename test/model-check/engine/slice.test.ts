@@ -32,6 +32,24 @@ describe("a slice", () => {
     expect(() => slice.beforeCall()).toThrow(Paused)
   })
 
+  it("reads the clock before every eighth call only after many short ones, and not once they take longer", () => {
+    const slice = new Slice()
+    const clock = vi.mocked(performance.now)
+    const looks = (calls: number): number => {
+      clock.mockClear()
+      for (let call = 0; call < calls; call++) slice.beforeCall()
+      return clock.mock.calls.length
+    }
+    slice.begin(1_000)
+    expect(looks(50)).toBe(49)
+    looks(50)
+    expect(looks(80)).toBe(10)
+    let now = 10
+    clock.mockImplementation(() => ++now)
+    looks(8)
+    expect(looks(20)).toBe(20)
+  })
+
   it("without an end is not cut, since nobody looks between two", () => {
     const slice = new Slice()
     slice.begin(Infinity)

@@ -6,6 +6,7 @@ import { range, set } from "../../../src/index.ts"
 import { slots } from "../../../src/model/slot.ts"
 import { agree, choices } from "../../agreement.ts"
 import { isRefused } from "../../orbits.ts"
+import { gridDescription, randomGrid } from "../../random-grid.ts"
 import { modelDescription, randomModel } from "../../random-model.ts"
 import { processesOf, symmetricDescription, symmetricModel } from "../../random-symmetry.ts"
 import { randomSystem, systemDescription } from "../../random-system.ts"
@@ -93,6 +94,7 @@ it("is as narrow as can be", () => {
 it.each([
   { what: "models", described: fc.tuple(modelDescription).map(([of]) => () => randomModel(of)) },
   { what: "models of rich values", described: valueModelDescription.map((of) => () => randomValueModel(of)) },
+  { what: "grids", described: gridDescription.map((of) => () => randomGrid(of)) },
   { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
 ])(
   "agrees with the naive twin on random $what though all that grows does so all the time",

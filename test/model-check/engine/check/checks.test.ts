@@ -2,7 +2,7 @@ import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { walks } from "../../../../model-check/engine/walk/walk.ts"
-import { names, range, set, variables } from "../../../../src/index.ts"
+import { names, range, record, set, variables } from "../../../../src/index.ts"
 
 const { action, always, each, model, reachable, step } = variables({ n: range(0, 4), sent: set(Schema.String) })
 // What is sent last comes first by its name.
@@ -32,6 +32,24 @@ it.each([0, Infinity])(
       ])
   },
 )
+
+it("checks a step property once for actions that make the same change, and blames the first", () => {
+  const calls = (actions: number) => {
+    const { action, model, step } = variables({ n: Schema.Int, wide: record(range(1, 70), [0]) })
+    const up = action((s) => s.n < 100 && { n: s.n + 1 })
+    let times = 0
+    const search = new ExplicitSearch(model({
+      name: "equal steps",
+      initial: { n: 0, wide: () => 0 },
+      actions: Object.fromEntries(names("up", actions).map((name) => [name, up])),
+      // A path of over 64 reads is abandoned early.
+      properties: { small: step((_, after) => (times++, Object.values(after.wide).length > 0 && after.n < 100)) },
+    }))
+    while (!search.run(Infinity));
+    return [times, search.report().properties[0]?.trace?.steps.at(-1)?.action]
+  }
+  expect(calls(3)).toEqual(calls(1))
+})
 
 it("decides the same on every walk, and says of a step what it says of no state", () => {
   const walk = walks(sending)
