@@ -46,7 +46,7 @@ const TOO_MUCH = 2 ** 26
 const TOO_LARGE_A_PART = 1 / 8
 /** With many trees, the first of these limits is this many bytes per tree instead. */
 const TREE_ALLOWANCE = 2 ** 13
-/** A tree with at most this many paths is too young to judge, and costs no more than its question. */
+/** A tree within that allowance is too young to judge while it has at most this many paths. */
 const YOUNG_PATHS = 8
 /** The answers that are asked for twice at once, per function. */
 const ASKED_TWICE = 8
@@ -454,7 +454,7 @@ export class Questions {
     const paths = this.trees.paths(tree)
     if (paths <= WORTHWHILE * this.states) return false
     if (bytes > FEW_BYTES || (paths > LONG_PATHS && this.recorder.log.length > 2 * LONG_PATH)) return true
-    if (paths <= YOUNG_PATHS) return false
+    if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
     const allowed = Math.max(TOO_MUCH, TREE_ALLOWANCE * this.trees.count)
     const most = Math.min(allowed, TOO_LARGE_A_PART * this.layout.memory.limit)
     return this.trees.bytes > most && bytes * this.trees.count > most
