@@ -48,6 +48,12 @@ export interface ThreadOptions {
    * @internal
    */
   readonly available?: () => number
+  /**
+   * The first module of each worker thread, in place of the engine's own.
+   *
+   * @internal
+   */
+  readonly entry?: URL
 }
 
 /**
@@ -86,8 +92,9 @@ export interface CheckOptions
   readonly search?: "bfs" | "dfs" | "dfid" | "symbolic" | "walk"
   /**
    * Searches a large state space on several threads, with the same verdicts, counts and trace lengths as one thread.
-   * The first 500,000 states are explored on one thread. A counterexample found later is searched for again on one
-   * thread, to make it deterministic, unless there are more than 50 million states. The search stays single-threaded if
+   * The first 500,000 states are explored on one thread. A counterexample found later is the same in every run, but
+   * may differ from that of a single thread; with symmetry reduction, a view, `keepGoing` or checkpoints, one thread
+   * searches for it again, unless there are more than 50 million states. The search stays single-threaded if
    * `search` is not `bfs`, with `exact`, and for properties of the whole state graph. If the model has liveness
    * properties and a large state space, the threads check its safety properties first, and one thread checks liveness.
    */
@@ -179,11 +186,11 @@ const NOT_OF_WALKS = ["maxDepth", "maxStates", "exact"] as const
 const parallelSearch = (
   model: Model<any>,
   options: SearchOptions,
-  { available, count, given, module }: ThreadOptions,
+  { available, count, entry, given, module }: ThreadOptions,
   checkpoint: CheckpointOptions | undefined,
 ): ParallelSearch =>
   new ParallelSearch(model, options, {
-    threads: new Threads(count - 1),
+    threads: new Threads(count - 1, undefined, entry),
     available,
     source: { module: String(module), model: model.name, given },
     ...(checkpoint && { folder: openFolder(checkpoint.folder, storedIdentityOf(model, options, checkpoint.given)) }),

@@ -35,11 +35,10 @@ import { console, isFirst, nextPosition, publish, Publisher, shareOf, stopping }
 import { threadsFor, workersFor } from "./thread-count.ts"
 import type { Position } from "./thread-model.ts"
 
-/** From where other threads load what is checked. */
-const THREAD_MODEL = new URL(
-  import.meta.url.endsWith(".ts") ? "./thread-model.ts" : "./thread-model.js",
-  import.meta.url,
-)
+/** The module with which other search threads start, and that from which they load what is checked. */
+const [THREAD_ENTRY, THREAD_MODEL] = import.meta.url.endsWith(".ts")
+  ? [new URL("./thread-entry.ts", import.meta.url), new URL("./thread-model.ts", import.meta.url)]
+  : [new URL("./thread-entry.js", import.meta.url), new URL("./thread-model.js", import.meta.url)]
 
 /** The flags that are only for walks, and those that are for none. */
 const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay", scheduler: "scheduler" } as const
@@ -297,6 +296,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
         ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
         threads: {
           count,
+          entry: THREAD_ENTRY,
           module: THREAD_MODEL,
           given,
           ...(Option.isNone(flags.threads) && planned.length > 1 && { available: availableThreads(count) }),

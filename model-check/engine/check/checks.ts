@@ -71,6 +71,11 @@ export class Checks {
   readonly found = new Map<string, Found>()
   /** States at this depth need not be expanded: something as shallow is wrong. */
   stopDepth = Infinity
+  /**
+   * Once this is set, a violated property is checked until the search stops, and all states that violate it are listed
+   * here. A violating step counts for the state that it leaves.
+   */
+  violators: Map<string, Array<number>> | undefined
   readonly predicates: Predicates
 
   readonly #options: CheckOptions
@@ -217,7 +222,7 @@ export class Checks {
     }
     while (this.#refinementsDone < this.#refinements.length) {
       const refinement = this.#refinements[this.#refinementsDone] as Refinement
-      if (!this.found.has(refinement.property)) this.#checkRefinement(refinement, lookout)
+      if (!this.#isSettled(refinement.property)) this.#checkRefinement(refinement, lookout)
       this.#refinementsDone++
       this.#stepsDone = 0
     }
@@ -336,7 +341,8 @@ export class Checks {
       this.#questions.about(state, instance)
       this.#stepsDone = index
       if (!refinement.allows(this.#successors.outcomes[index] as number, words, at + HEADER, false)) {
-        return this.#decide(refinement, { parameters: {} }, state, instance, depth)
+        this.#decide(refinement, { parameters: {} }, state, instance, depth)
+        if (this.violators === undefined) return
       }
       this.#stepsDone = index + 1
       this.#questions.slice.done(1)
@@ -354,6 +360,7 @@ export class Checks {
     instance: number,
     depth: number,
   ): void {
+    if (this.violators !== undefined && sought === "counterexample") this.#list(this.violators, property, state)
     const known = this.found.get(property)
     const found = { ...deciding, state, instance }
     if (known !== undefined) {
@@ -369,10 +376,23 @@ export class Checks {
     this.stopDepth = this.#options.search === "dfs" ? 0 : Math.min(this.stopDepth, Math.max(depth, 1))
   }
 
+  #list(violators: Map<string, Array<number>>, property: string, state: number): void {
+    const states = violators.get(property) ?? []
+    violators.set(property, states)
+    if (states.at(-1) === state) return
+    this.#questions.layout.memory.take(8)
+    states.push(state)
+  }
+
+  /** Whether a property needs no more checking. */
+  #isSettled(property: string): boolean {
+    return this.found.has(property) && this.violators?.has(property) !== true
+  }
+
   /** Everything was asked about a state, or a step: nobody asks any more for what is decided. */
   #conclude(): void {
     if (!this.#isDecided || this.#options.repeats === true) return
-    for (const property of this.found.keys()) this.predicates.decided(property)
+    for (const property of this.found.keys()) if (this.#isSettled(property)) this.predicates.decided(property)
     this.#isDecided = false
   }
 }

@@ -61,6 +61,15 @@ export class ChunkedTraceStore implements TraceStore {
     return [chunk[at] as number, chunk[at + 1] as number]
   }
 
+  /** The parent and the instance of each of the first `count` states, in one array. None may have been spilled. */
+  steps(count: number): Int32Array<ArrayBuffer> {
+    const steps = new Int32Array(2 * count)
+    for (let at = 0; at < count; at += CHUNK) {
+      steps.set((this.#chunks[at >> LOG2] as Int32Array).subarray(0, 2 * (count - at)), 2 * at)
+    }
+    return steps
+  }
+
   /** Where memory is short, gives up the steps to the first so many states, which can be read elsewhere. They are no longer {@link set}. */
   spill(states: number, elsewhere: (state: number) => Step): void {
     // The visited set must still be able to double.

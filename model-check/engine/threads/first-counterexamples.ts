@@ -1,28 +1,35 @@
 /**
- * Deterministic counterexamples: among the shortest, finds those that a single-threaded search finds first, so that
- * repeated checks report the same trace.
+ * Deterministic counterexamples. Threads may find any of the shortest, so a single-threaded search finds the ones that
+ * are reported: along the canonical paths where there are some, and otherwise among all states.
  *
  * @module
  */
 import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
+import { LimitReached } from "../memory.ts"
 import type { Report, Stopped } from "../report.ts"
 
 /** Looks with one thread for what several have found. Whatever ends that takes nothing from what they have. */
 export class FirstCounterexamples {
   readonly #properties: ReadonlyArray<string>
-  readonly #search: ExplicitSearch | undefined
+  /** Creates the search; absent once it has, or has been stopped. */
+  #preparing: Iterator<undefined, ExplicitSearch | undefined> | undefined
+  #search: ExplicitSearch | undefined
   /** Whether it has them all. */
   #isDone = false
 
-  /** @param search - of the same model, not begun yet; none where that would take too long. */
-  constructor(properties: ReadonlyArray<string>, search: ExplicitSearch | undefined) {
+  /** @param preparing - returns a search of these properties that has not started, or none if that would take too long. */
+  constructor(properties: ReadonlyArray<string>, preparing: Iterator<undefined, ExplicitSearch | undefined>) {
     this.#properties = properties
-    this.#search = search
+    this.#preparing = preparing
   }
 
   /** As {@link ExplicitSearch.run}. */
   run(milliseconds: number): boolean {
+    if (this.#preparing !== undefined) {
+      this.#prepare(this.#preparing, performance.now() + milliseconds)
+      return false
+    }
     const search = this.#search
     if (search === undefined || this.#isDone) return true
     const hasAll = () => this.#properties.every((property) => search.found.has(property))
@@ -33,8 +40,22 @@ export class FirstCounterexamples {
     return isOver || this.#isDone
   }
 
+  #prepare(preparing: Iterator<undefined, ExplicitSearch | undefined>, deadline: number): void {
+    try {
+      let next = preparing.next()
+      while (next.done !== true && performance.now() < deadline) next = preparing.next()
+      if (next.done !== true) return
+      this.#search = next.value
+    } catch (error) {
+      if (!(error instanceof LimitReached)) throw error
+    }
+    this.#preparing = undefined
+  }
+
   /** As {@link ExplicitSearch.stop}. */
   stop(why: Stopped): void {
+    this.#preparing?.return?.()
+    this.#preparing = undefined
     this.#search?.stop(why)
   }
 
@@ -48,7 +69,9 @@ export class FirstCounterexamples {
     const { properties } = (this.#search as ExplicitSearch).report()
     return {
       ...report,
-      properties: report.properties.map((one, at) => this.#properties.includes(one.name) ? properties[at] ?? one : one),
+      properties: report.properties.map((one) =>
+        this.#properties.includes(one.name) ? properties.find(({ name }) => name === one.name) ?? one : one
+      ),
     }
   }
 

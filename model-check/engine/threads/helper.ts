@@ -45,6 +45,11 @@ port.on("message", async (request: Request) => {
     if (searchThread !== undefined) answer({ path: searchThread.path(request.state) })
     return
   }
+  if ("tree" in request) {
+    const tree = searchThread?.tree()
+    if (tree !== undefined) port.postMessage({ tree } satisfies Answer, [tree.steps.buffer, tree.origins.buffer])
+    return
+  }
   const { identity, options, search, shared, source, thread } = request
   searchThread = undefined
   try {

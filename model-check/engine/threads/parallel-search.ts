@@ -3,7 +3,7 @@
  *
  * Each thread stores the states that it finds, under its own numbering; only the visited set is shared. Each level ends
  * in a barrier, so counts, depths, verdicts and trace lengths do not depend on the number of threads. The threads may
- * find any of several shortest counterexamples, so one thread searches for it again at the end.
+ * find any of several shortest counterexamples, so one is chosen at the end: see `first-counterexamples.ts`.
  *
  * @module
  */
@@ -11,10 +11,12 @@ import type { Model } from "../../../src/model/model.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
+import { inMemory } from "../explore/parts.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { Memory } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
+import { CanonicalPaths, confinedTo } from "./canonical-paths.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
 import { CheckpointFailed } from "./checkpoint.ts"
 import { FirstCounterexamples } from "./first-counterexamples.ts"
@@ -24,6 +26,7 @@ import type { PortableTrace } from "./portable-trace.ts"
 import { revived } from "./portable.ts"
 import { probe } from "./probe.ts"
 import { SearchThread } from "./search-thread.ts"
+import { NO_TREE } from "./search-tree.ts"
 import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } from "./shared-memory.ts"
 import { isSuspension } from "./suspension.ts"
 import type { ModelSource, Task, Threads } from "./threads.ts"
@@ -57,6 +60,7 @@ export interface Help {
 /** The table holds as many states as that of one thread. */
 const SIZES: Sizes = {
   alone: 500_000,
+  canonical: true,
   again: 50_000_000,
   page: 1_024,
   gift: 16,
@@ -90,6 +94,8 @@ export class ParallelSearch implements Search {
   #failed: CheckpointFailed | undefined
   /** Why nobody has helped, if that should not be. */
   #refusal: string | undefined
+  /** The most bytes that finding the canonical paths has taken. */
+  #pathBytes = 0
   #isOver = false
   #seconds = 0
 
@@ -110,7 +116,10 @@ export class ParallelSearch implements Search {
   run(milliseconds: number): boolean {
     const began = performance.now()
     try {
-      if (this.#first !== undefined) return this.#first.run(milliseconds)
+      if (this.#first !== undefined) {
+        if (this.#seconds >= (this.#options.maxSeconds ?? Infinity)) this.#first.stop("max-seconds")
+        return this.#first.run(milliseconds)
+      }
       this.#isOver ||= this.#alone?.run(milliseconds) ?? this.#run(this.#limitTime(milliseconds))
       return this.#isOver && this.#first === undefined
     } finally {
@@ -131,11 +140,9 @@ export class ParallelSearch implements Search {
   #run(milliseconds: number): boolean {
     const { barrier, search } = this.#main
     const { threads } = this.#help
-    const { distinct, queue } = search.progress()
-    const { alone, gift, page } = this.#shared.sizes
-    // To start them takes about as long as to find the other half.
-    const isDue = alone === 0 || (distinct >= alone / 2 && queue >= gift * page)
-    if (this.#asked < threads.count && isDue) this.#ask()
+    const { distinct } = search.progress()
+    const { alone } = this.#shared.sizes
+    if (this.#asked < threads.count && this.#isDue) this.#ask()
     this.#shared.room[0] = Memory.neighbours?.room() ?? Infinity
     if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
     try {
@@ -149,7 +156,9 @@ export class ParallelSearch implements Search {
         this.#failed = error
       } else {
         barrier.end("error")
-        if (this.#helpers.length === 0) throw error
+        // One thread stops checking a violated property, and so may not reach the error.
+        const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
+        if (this.#helpers.length === 0 && !hasViolators) throw error
       }
     }
     if (search.stopped !== undefined) barrier.end(search.stopped === "memory" ? "memory" : "stopped")
@@ -168,11 +177,22 @@ export class ParallelSearch implements Search {
     return this.#isOver
   }
 
+  /** Whether the search is likely to be large. Threads should have loaded the model by the time that they may join. */
+  get #isDue(): boolean {
+    const { distinct, queue } = this.#main.search.progress()
+    const { alone, gift, page } = this.#shared.sizes
+    if (alone === 0 || (this.#options.expectedStates ?? 0) >= 4 * alone) return true
+    // While half of the states are still to be expanded, each level is at least twice as wide as the last.
+    return queue >= gift * page && (distinct >= alone / 2 || 2 * queue >= distinct)
+  }
+
   /** Asks as many threads to help as are available. */
   #ask(): void {
     const { available = () => Infinity, source, threads } = this.#help
     const wanted = threads.numbers.slice(this.#asked, available() - 1)
     if (wanted.length === 0) return
+    // They load the engine while this thread probes the model.
+    threads.start(wanted)
     if (this.#task === undefined) {
       const { maxSeconds: _, maxStates: __, onCall: ___, ...options } = this.#options
       const identity = {
@@ -218,18 +238,49 @@ export class ParallelSearch implements Search {
     const decidedAlone = new Set(search.found.keys().take(this.#main.decidedAlone))
     enterFound(exploration, this.#main.traces, found)
     for (const partial of this.#others) enter(exploration, partial)
-    const byChance = [...search.found.keys()].filter((name) =>
-      this.#helpers.length > 0 && this.#model.properties[name]?.sought === "counterexample" &&
-      !decidedAlone.has(name)
+    const violated = [...search.found.keys()].filter((name) =>
+      this.#model.properties[name]?.sought === "counterexample"
     )
-    if (byChance.length > 0) {
+    const byChance = violated.filter((name) => this.#helpers.length > 0 && !decidedAlone.has(name))
+    if (isWhole && violated.length > 0 && exploration.checks.violators !== undefined) {
+      this.#first = new FirstCounterexamples(violated, this.#alongCanonicalPaths(violated))
+    } else if (byChance.length > 0) {
       const isWorthIt = isWhole && exploration.counts.distinct <= this.#shared.sizes.again
-      this.#first = new FirstCounterexamples(
-        byChance,
-        isWorthIt ? new ExplicitSearch(this.#model, this.#left) : undefined,
-      )
+      this.#first = new FirstCounterexamples(byChance, this.#again(isWorthIt))
     }
     return true
+  }
+
+  /** Prepares a search that is confined to the canonical paths to the violations of some properties. */
+  *#alongCanonicalPaths(violated: ReadonlyArray<string>): Generator<undefined, ExplicitSearch | undefined> {
+    const { exploration } = this.#main.search
+    const { threads } = this.#help
+    const memory = new Memory()
+    memory.limit = this.#left.memory ?? Infinity
+    // The copies of the search trees.
+    memory.take(8 * exploration.counts.distinct)
+    const trees = [this.#main.tree()]
+    for (const thread of threads.numbers) {
+      yield
+      const tree = this.#helpers.includes(thread) ? threads.tree(thread) : NO_TREE
+      if (tree === undefined) return undefined
+      trees.push(tree)
+    }
+    const paths = yield* new CanonicalPaths(exploration, trees, memory).find(violated)
+    this.#pathBytes = memory.peak
+    const properties = Object.entries(this.#model.properties).filter(([name]) => violated.includes(name))
+    const visited = () => confinedTo(paths, this.#model.initial.length)
+    return new ExplicitSearch({ ...this.#model, properties: Object.fromEntries(properties) }, this.#left, {
+      stores: { ...inMemory, visited },
+    })
+  }
+
+  /** Prepares a repetition of the whole search on one thread. */
+  *#again(isWorthIt: boolean): Generator<undefined, ExplicitSearch | undefined> {
+    yield
+    // With the number of states, its table need not grow step by step.
+    const { distinct: expectedStates } = this.#main.search.exploration.counts
+    return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#left, expectedStates }) : undefined
   }
 
   /** The options of a search that begins now, with the time and the memory that are left. */
@@ -352,7 +403,7 @@ export class ParallelSearch implements Search {
       ...(stopped !== undefined && { stopped }),
       peakMemoryBytes: this.#others.reduce(
         (sum, partial) => sum + partial.peakMemoryBytes,
-        report.peakMemoryBytes + tableBytes(this.#shared),
+        report.peakMemoryBytes + tableBytes(this.#shared) + this.#pathBytes,
       ),
     }
   }

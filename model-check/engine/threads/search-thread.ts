@@ -19,6 +19,7 @@ import { LevelBarrier } from "./level-barrier.ts"
 import { countsOf, type PartialReport, partialReportOf } from "./partial-report.ts"
 import { type PortableTrace, portableTraceTo } from "./portable-trace.ts"
 import { resume, samplesOf, verifyPath } from "./resume.ts"
+import { type SearchTree, searchTreeOf } from "./search-tree.ts"
 import { SharedDecisions } from "./shared-decisions.ts"
 import { SharedFrontier } from "./shared-frontier.ts"
 import { clock, type SharedMemory, tableBytes, tell, told, Word } from "./shared-memory.ts"
@@ -40,6 +41,8 @@ export class SearchThread {
   readonly #thread: number
   readonly #initial: number
   readonly #set: SharedSet
+  /** Whether its counterexamples can be made canonical: see `canonical-paths.ts`. */
+  readonly #isCanonical: boolean
   #hasBegun = false
   /** The bytes that it has last told the others of. */
   #held = -1
@@ -114,8 +117,10 @@ export class SearchThread {
           }, shared.sizes),
       },
     })
+    const { names, transitions } = this.search.exploration
+    this.#isCanonical = shared.sizes.canonical === true && options.keepGoing !== true && writer === undefined &&
+      names === undefined && !transitions.hasView
     // By these, fingerprints are what they were.
-    const { names } = this.search.exploration
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
     for (const [key, areSets] of folder?.parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
       names?.areSets.set(key, areSets)
@@ -142,6 +147,10 @@ export class SearchThread {
     if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
     this.#hasBegun = true
     if (this.#writer !== undefined) this.#betweenPages(this.#writer)
+    // From the first level that others could join, whether they do or not: that depends on timing.
+    if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
+      this.search.exploration.checks.violators ??= new Map()
+    }
     const isAlone = this.#shared.words[Word.helpers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
     // Where levels are narrow, to tell takes longer than to search. Until somebody helps, only the memory matters.
@@ -224,6 +233,11 @@ export class SearchThread {
   /** A path as other threads understand it. */
   path(state: number): PortableTrace {
     return portableTraceTo(this.search.exploration, this.traces, state)
+  }
+
+  /** The states that it has found. */
+  tree(): SearchTree {
+    return searchTreeOf(this.search.exploration, this.traces, this.#set.count)
   }
 
   /** What it has found out. */

@@ -101,7 +101,9 @@ export interface Sizes {
    * The states that one thread finds before others join it, so that a short search is as fast as ever. Where this is 0, the search begins when all have come.
    */
   readonly alone: number
-  /** Where there are no more states than this, one thread looks again for a counterexample that several have found. */
+  /** Whether a violation after the first `alone` states gets a canonical counterexample, where there is one. */
+  readonly canonical?: boolean
+  /** Otherwise, up to this many states, one thread looks again for a counterexample that several have found. */
   readonly again: number
   /** The states on a page of a frontier: a thread gives whole pages away. */
   readonly page: number

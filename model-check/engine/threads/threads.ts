@@ -8,6 +8,7 @@ import type { SearchOptions } from "../explore/search-options.ts"
 import type { Searched } from "./identity.ts"
 import type { PartialReport } from "./partial-report.ts"
 import type { PortableTrace } from "./portable-trace.ts"
+import type { SearchTree } from "./search-tree.ts"
 import type { SharedMemory } from "./shared-memory.ts"
 
 /** Where a thread finds its model: a module exports it under any name, or exports a function `load` that makes it of what is given. */
@@ -28,10 +29,11 @@ export interface Task {
   readonly shared: SharedMemory
 }
 
-/** What a thread is asked to do: to search, or to say how a state was reached. */
+/** What a thread is asked to do: to search, to say how a state was reached, or to send its search tree. */
 export type Request =
   | Task & { readonly search: number; readonly thread: number }
   | { readonly state: number }
+  | { readonly tree: true }
 
 /** What a thread says of a search: what it has found out, or why it could not help, if that should not be. */
 export interface Result {
@@ -41,7 +43,7 @@ export interface Result {
 }
 
 /** What it answers. */
-export type Answer = Result | { readonly path: PortableTrace }
+export type Answer = Result | { readonly path: PortableTrace } | { readonly tree: SearchTree }
 
 /** Node's threads, which this module does not import: it is loaded in browsers too. */
 const node = () => globalThis.process.getBuiltinModule("node:worker_threads")
@@ -66,11 +68,16 @@ export class Threads {
   #search = 0
   #task: Task | undefined
   readonly #patience: number
+  readonly #entry: URL | undefined
 
-  /** @param patience - milliseconds after which a thread that does not answer a question counts as lost. */
-  constructor(count: number, patience = 60_000) {
+  /**
+   * @param patience - milliseconds after which a thread that does not answer a question counts as lost.
+   * @param entry - a module that prepares a thread and then imports `helper.ts`, if it is not to start with that.
+   */
+  constructor(count: number, patience = 60_000, entry?: URL) {
     this.count = count
     this.#patience = patience
+    this.#entry = entry
   }
 
   /** Their numbers. That of this thread is 0. */
@@ -82,9 +89,14 @@ export class Threads {
   help(task: Task, numbers = this.numbers): void {
     if (task !== this.#task) this.#search++
     this.#task = task
+    this.start(numbers)
+    for (const thread of numbers) this.#send(thread, { ...task, search: this.#search, thread })
+  }
+
+  /** Starts those of the threads that are not running, so that they load the engine. */
+  start(numbers: ReadonlyArray<number>): void {
     for (const thread of numbers) {
-      if (this.#threads[thread - 1]?.isLost !== false) this.#threads[thread - 1] = start()
-      this.#send(thread, { ...task, search: this.#search, thread })
+      if (this.#threads[thread - 1]?.isLost !== false) this.#threads[thread - 1] = start(this.#entry)
     }
   }
 
@@ -111,13 +123,24 @@ export class Threads {
     }
   }
 
-  /** Asks a thread, whose search is over, how a state was reached; nothing if it is lost. While this waits, Node cannot say that it has ended. */
+  /** Asks a thread, whose search is over, how a state was reached; nothing if it is lost. */
   path(thread: number, state: number): PortableTrace | undefined {
-    this.#send(thread, { state })
+    return this.#query(thread, { state }, (answer) => "path" in answer ? answer.path : undefined)
+  }
+
+  /** Asks a thread, whose search is over, for its search tree; nothing if it is lost. */
+  tree(thread: number): SearchTree | undefined {
+    return this.#query(thread, { tree: true }, (answer) => "tree" in answer ? answer.tree : undefined)
+  }
+
+  /** Sends a request and blocks until its response arrives. Meanwhile Node cannot report that the thread has ended. */
+  #query<A>(thread: number, request: Request, read: (answer: Answer) => A | undefined): A | undefined {
+    this.#send(thread, request)
     const pause = new Int32Array(new SharedArrayBuffer(4))
     for (let waited = 0; waited < this.#patience; waited += LOOK_EVERY) {
       const answer = this.#receive(thread)
-      if (answer !== undefined && "path" in answer) return answer.path
+      const response = answer && read(answer)
+      if (response !== undefined) return response
       Atomics.wait(pause, 0, 0, LOOK_EVERY)
     }
     // An answer that came later would be taken for that of another question.
@@ -133,7 +156,7 @@ export class Threads {
   }
 }
 
-const start = (): Thread => {
+const start = (entry: URL | undefined): Thread => {
   const { MessageChannel, Worker } = node()
   const { port1, port2 } = new MessageChannel()
   const file = import.meta.url.endsWith(".ts") ? "./helper.ts" : "./helper.js"
@@ -141,7 +164,7 @@ const start = (): Thread => {
   const output = { stdout: true, stderr: true }
   // A model may depend on them.
   const argv = globalThis.process.argv.slice(2)
-  const worker = new Worker(new URL(file, import.meta.url), {
+  const worker = new Worker(entry ?? new URL(file, import.meta.url), {
     argv,
     workerData: port2,
     transferList: [port2],

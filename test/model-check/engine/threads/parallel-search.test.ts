@@ -1,4 +1,5 @@
 import * as fc from "fast-check"
+import { isDeepStrictEqual } from "node:util"
 import { afterAll, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
@@ -6,7 +7,7 @@ import { type Help, onlyAlone, ParallelSearch } from "../../../../model-check/en
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import type { Model } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
-import { replay } from "../../../replay.ts"
+import { inFull, replay } from "../../../replay.ts"
 import { everyKind, load, options } from "./random-source.ts"
 import { ended, outcome, verdicts } from "./said.ts"
 
@@ -78,6 +79,43 @@ it.each(everyKind({ graphs: 150, models: 15, "symmetric models": 20 }))(
       ),
       { numRuns: runs, ...replay },
     )
+  },
+  7_200_000,
+)
+
+it.each(everyKind({ grids: 30, graphs: 4, models: 4, "models of rich values": 1, "symmetric models": 1, systems: 1 }))(
+  "reports the same shortest counterexamples with 1, 2 and 3 threads, in $runs random $kind",
+  ({ described, kind, runs }) => {
+    let chosen = 0
+    fc.assert(
+      fc.property(described, options, fc.constantFrom(0, 0, 3), (described, given, alone) => {
+        const options = { ...given, keepGoing: false, symmetry: false }
+        const source = { kind, described }
+        const model: Model<any> = load(source)
+        fc.pre(onlyAlone(model, options) === undefined)
+        const single = new ExplicitSearch(model, { ...options, maxStates: MOST })
+        const one = outcome(single)
+        fc.pre(single.stopped !== "max-states")
+        const [first, ...others] = [new Threads(0), ...helpers].map((threads) => {
+          const { sizes, ...rest } = help(threads, model, source)
+          const search = new ParallelSearch(model, options, { ...rest, sizes: { ...sizes!, alone, canonical: true } })
+          expect(outcome(search)).toEqual(one)
+          return typeof one === "string" ? [] : counterexamples(model, search.report())
+        })
+        expect(others).toEqual([first, first])
+        // The twin does not stop at a violation, so it needs a model that is small and valid beyond it.
+        const whole = outcome(new ExplicitSearch(model, { keepGoing: true, symmetry: false, maxStates: MOST }))
+        const twin = typeof whole !== "string" && whole.stopped === undefined ? naiveTwin(model) : undefined
+        for (const { name, parameters, trace } of first ?? []) {
+          expect(naiveReplay(model, trace!, name, parameters)).toBeUndefined()
+          if (twin) expect(twin.properties[name]).toEqual({ verdict: "violated", steps: trace!.steps.length - 1 })
+        }
+        if (typeof one !== "string" && !isDeepStrictEqual(first, counterexamples(model, single.report()))) chosen++
+      }),
+      { numRuns: runs, ...replay },
+    )
+    // These counterexamples are not the first ones that a search finds.
+    if (kind === "grids") expect(chosen).toBeGreaterThan(inFull(5))
   },
   7_200_000,
 )

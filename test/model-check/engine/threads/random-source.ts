@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
-import { implies, type Model, variables } from "../../../../src/index.ts"
+import { add, bag, implies, type Model, variables } from "../../../../src/index.ts"
 import { constrained } from "../../../random-constraint.ts"
 import { modelDescription, randomModel } from "../../../random-model.ts"
 import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
@@ -54,7 +54,57 @@ const graphModel = ({ bad, edges, goal }: typeof graphDescription extends fc.Arb
   })
 }
 
+/** The bound of each counter, the steps that are blocked, and which kind of property is violated at which sum. */
+const gridDescription = fc.record({
+  bounds: fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 3, maxLength: 3 }),
+  blocked: fc.array(fc.nat(63), { maxLength: 8 }),
+  sum: fc.integer({ min: 2, max: 6 }),
+  violated: fc.subarray(["state", "step", "end", "refinement"] as const, { minLength: 1 }),
+  isConstrained: fc.boolean(),
+})
+
+/** Counters that advance independently, so that many states of one level violate a property, each by many paths. */
+const gridModel = (
+  { blocked, bounds, isConstrained, sum, violated }: typeof gridDescription extends fc.Arbitrary<infer A> ? A : never,
+) => {
+  const names = ["x", "y", "z"] as const
+  type Point = { readonly [name in (typeof names)[number]]: number }
+  const total = ({ x, y, z }: Point): number => x + y + z
+  const abstract = variables({ n: Schema.Int })
+  const counter = abstract.model({
+    name: "counter",
+    initial: { n: 0 },
+    actions: { count: abstract.action((s) => s.n + 1 < sum && { n: s.n + 1 }) },
+  })
+  const { action, always, deadlockFree, model, refines, step } = variables({
+    x: Schema.Int,
+    y: Schema.Int,
+    z: Schema.Int,
+    tokens: bag(Schema.Int),
+  })
+  const properties = {
+    state: always((s) => total(s) < sum),
+    step: step((_, after) => total(after) < sum),
+    end: deadlockFree(),
+    refinement: refines(counter, { n: total }),
+  }
+  return model({
+    name: "grid",
+    initial: { x: 0, y: 0, z: 0, tokens: [] },
+    actions: {
+      advance: action({ name: names }, (s, { name }) => {
+        const isOpen = !blocked.includes(16 * s.x + 4 * s.y + s.z) || total(s) === 0 || name === "y"
+        const isFree = s[name] < (bounds[names.indexOf(name)] as number) && total(s) < sum
+        return isOpen && isFree && { [name]: s[name] + 1, ...(name === "z" && { tokens: add(s.x % 2) }) }
+      }),
+    },
+    properties: Object.fromEntries(violated.map((name) => [name, properties[name]])),
+    ...(isConstrained && { constraint: (s: Point) => s.x !== 1 || s.y !== 1 }),
+  })
+}
+
 const kinds = {
+  grids: gridModel,
   graphs: graphModel,
   models: randomModel,
   "models with a constraint": ([description, choice]: [Parameters<typeof randomModel>[0], number]) =>
@@ -66,6 +116,7 @@ const kinds = {
 export type Kind = keyof typeof kinds
 
 const descriptions: { readonly [kind in Kind]: fc.Arbitrary<unknown> } = {
+  grids: gridDescription,
   graphs: graphDescription,
   models: modelDescription,
   "models with a constraint": fc.tuple(modelDescription, fc.nat()),
@@ -74,9 +125,9 @@ const descriptions: { readonly [kind in Kind]: fc.Arbitrary<unknown> } = {
   "symmetric models": symmetricDescription,
 }
 
-/** Each kind with its descriptions, and how many of them are tried: five, unless it is said. */
+/** Each kind with its descriptions, and how many of them are tried: five, unless it is said; grids only if it is. */
 export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
-  (Object.keys(kinds) as Array<Kind>).map((kind) => ({
+  (Object.keys(kinds) as Array<Kind>).filter((kind) => kind !== "grids" || kind in runs).map((kind) => ({
     kind,
     described: descriptions[kind],
     runs: models(runs[kind] ?? 5),

@@ -1,0 +1,289 @@
+/**
+ * Canonical counterexamples: shortest paths that do not depend on which thread found which state first.
+ *
+ * The states of each level are the same in every run; only the tree that connects them varies. So the path ends in the
+ * violating state with the least fingerprint, and goes backwards: the predecessor of a state is, among all that it has
+ * in the previous level, the one that differs from it in the fewest fields, and then has the least fingerprint.
+ *
+ * This costs a fraction of a search. The levels are rebuilt from the tree, with one step per state and no look-up. The
+ * parent in the tree bounds the distance of the canonical predecessor, so few states of a level need to be expanded.
+ *
+ * Under symmetry reduction or a view, a run stores any member of an equivalence class, so this does not apply.
+ *
+ * @module
+ */
+import { DISABLED, FRESH } from "../abi.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import type { Memory } from "../memory.ts"
+import type { Layout } from "../state/layout.ts"
+import { KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { after, type Written } from "../step/outcomes.ts"
+import { nameOf, NoSuchStep } from "./portable-trace.ts"
+import { identify, parentOf, type SearchTree, type StateId } from "./search-tree.ts"
+import { VectorStore } from "./vector-store.ts"
+
+/** Work that yields regularly, so that it can be done in time slices. */
+type Task<A = void> = Generator<undefined, A>
+
+/** The states that are rebuilt or scanned between two yields. */
+const RUN = 1_024
+
+/** The vectors of the scratch store: the state whose predecessor is sought, and a successor of a candidate. */
+const [TARGET, TRIAL] = [0, 1]
+
+/** A state, with the key by which the least is chosen. */
+interface Ranked extends StateId {
+  readonly distance: number
+  readonly lo: number
+  readonly hi: number
+}
+
+const precedes = (one: Ranked, other: Ranked): boolean =>
+  (one.distance - other.distance || one.hi - other.hi || one.lo - other.lo) < 0
+
+const keyOf = (lo: number, hi: number): string => `${lo} ${hi}`
+
+/** A visited set to which only the `initial` states, which are looked up first, and the states on some paths are new. */
+export const confinedTo = (paths: ReadonlySet<string>, initial: number): VisitedSet => {
+  const seen = new Set<string>()
+  let asked = 0
+  return {
+    get count() {
+      return seen.size
+    },
+    insert: ({ count, found, hi, lo }) => {
+      for (let index = 0; index < count; index++) {
+        const key = keyOf(lo[index] as number, hi[index] as number)
+        const isNew = (asked++ < initial || paths.has(key)) && !seen.has(key)
+        if (isNew) seen.add(key)
+        found[index] = isNew ? FRESH : KNOWN
+      }
+    },
+  }
+}
+
+/** Counts the fields in which two vectors differ, a word at a time. */
+class Distance {
+  /** Per word: the top bit of each field, and all its other bits. */
+  readonly #top: Int32Array
+  readonly #rest: Int32Array
+
+  constructor({ fieldCount, mask, shift, stride, word }: Layout) {
+    this.#top = new Int32Array(stride)
+    this.#rest = new Int32Array(stride)
+    for (let field = 0; field < fieldCount; field++) {
+      const [at, bits, by] = [word[field] as number, mask[field] as number, shift[field] as number]
+      ;(this.#top[at] as number) |= (bits ^ (bits >>> 1)) << by
+      ;(this.#rest[at] as number) |= (bits >>> 1) << by
+    }
+  }
+
+  /** The distance, or any number above `most` if it is greater. */
+  between(one: Int32Array, oneBase: number, other: Int32Array, otherBase: number, most: number): number {
+    let distance = 0
+    for (let at = 0; at < this.#top.length && distance <= most; at++) {
+      const differing = (one[oneBase + at] as number) ^ (other[otherBase + at] as number)
+      const rest = this.#rest[at] as number
+      // The addition carries into the top bit of each field that differs in another bit.
+      let fields = (((differing & rest) + rest) | differing) & (this.#top[at] as number)
+      for (; fields !== 0; fields &= fields - 1) distance++
+    }
+    return distance
+  }
+}
+
+/** Finds the canonical path to a violation of each property, with the compiled model of one of the threads. */
+export class CanonicalPaths {
+  readonly #exploration: Exploration
+  readonly #layout: Layout
+  readonly #trees: ReadonlyArray<SearchTree>
+  /** Per thread: the vectors of its states, and the numbers that its instances have here, once they are known. */
+  readonly #vectors: ReadonlyArray<VectorStore>
+  readonly #instances: ReadonlyArray<Int32Array>
+  readonly #scratch: VectorStore
+  readonly #numbers = new Map<string, number>()
+  #named = 0
+  /** Per depth, from 0: how many states each thread has up to that depth. */
+  readonly #ends: Array<ReadonlyArray<number>>
+  readonly #fingerprint = new Int32Array(2)
+  #distance: { readonly settled: number; readonly metric: Distance } | undefined
+
+  /** @param trees - by thread. */
+  constructor(exploration: Exploration, trees: ReadonlyArray<SearchTree>, memory: Memory) {
+    const { layout } = exploration.transitions
+    this.#exploration = exploration
+    this.#layout = layout
+    this.#trees = trees
+    this.#vectors = trees.map(() => new VectorStore(layout, memory))
+    this.#instances = trees.map(({ names }) => new Int32Array(names.length).fill(-1))
+    this.#scratch = new VectorStore(layout, memory)
+    this.#ends = [trees.map(() => 0)]
+  }
+
+  /**
+   * @returns the fingerprints of the states on the paths, for {@link confinedTo}.
+   * @throws LimitReached
+   */
+  *find(properties: ReadonlyArray<string>): Task<ReadonlySet<string>> {
+    const keys = new Set<string>()
+    try {
+      for (const property of properties) {
+        const violators = this.#trees.flatMap(({ violators }, thread) =>
+          (violators.get(property) ?? []).map((state) => identify(this.#trees, thread, state))
+        )
+        let depth = 0
+        for (let at: StateId | undefined = violators[0]; at !== undefined; at = parentOf(this.#trees, at)) depth++
+        while (this.#ends.length < depth) yield* this.#rebuildLevel()
+        for (let at = yield* this.#least(violators); at !== undefined; at = yield* this.#predecessor(at, --depth)) {
+          keys.add(keyOf(at.lo, at.hi))
+        }
+      }
+      return keys
+    } finally {
+      for (const store of [...this.#vectors, this.#scratch]) store.clear()
+    }
+  }
+
+  *#rebuildLevel(): Task {
+    const before = this.#ends.at(-1) as ReadonlyArray<number>
+    const ends = [...before]
+    for (const thread of ends.keys()) {
+      for (let from = -1; from < (ends[thread] as number); yield) {
+        from = ends[thread] as number
+        ends[thread] = this.#rebuildRun(thread, from, before)
+      }
+    }
+    this.#ends.push(ends)
+  }
+
+  /** Rebuilds some states of a thread whose parents are among the first `known`, and returns the next one. */
+  #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
+    const end = Math.min(from + RUN, (this.#trees[thread] as SearchTree).steps.length / 2)
+    const store = this.#vectors[thread] as VectorStore
+    for (let state = from; state < end; state++) {
+      const parent = parentOf(this.#trees, { thread, state })
+      if (parent !== undefined && parent.state >= (known[parent.thread] as number)) return state
+      this.#rebuild(thread, state, parent, store, state)
+    }
+    return end
+  }
+
+  /** Computes the vector of a state from that of its parent. */
+  #rebuild(thread: number, state: number, parent: StateId | undefined, store: VectorStore, vector: number): void {
+    const taken = (this.#trees[thread] as SearchTree).steps[2 * state + 1] as number
+    if (parent === undefined) store.chunk(vector).set(this.#exploration.initial.vector(taken), store.base(vector))
+    else if (!this.#step(parent, this.#instanceOf(thread, taken), store, vector)) {
+      throw new NoSuchStep("internal error: a thread took a step that is not enabled")
+    }
+  }
+
+  /** The number here of an instance of a thread. It exists once a state in which it is enabled has been rebuilt. */
+  #instanceOf(thread: number, there: number): number {
+    const known = this.#instances[thread] as Int32Array
+    if (thread === 0) return there
+    if (known[there] === -1) {
+      for (; this.#named < this.#exploration.transitions.instances.length; this.#named++) {
+        this.#numbers.set(nameOf(this.#exploration, this.#named), this.#named)
+      }
+      const here = this.#numbers.get((this.#trees[thread] as SearchTree).names[there] as string)
+      if (here === undefined) throw new NoSuchStep("internal error: a thread took a step that does not exist")
+      known[there] = here
+    }
+    return known[there] as number
+  }
+
+  /** Writes the successor of a rebuilt state to a vector, unless the instance is disabled. The layout settles. */
+  #step({ state, thread }: StateId, instance: number, store: VectorStore, vector: number): boolean {
+    const { questions, transitions } = this.#exploration
+    const layout = this.#layout
+    const source = this.#vectors[thread] as VectorStore
+    // A function without a tree keeps its result until the unit of work is done.
+    questions.slice.done(0)
+    const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
+    layout.settle()
+    if (outcome === DISABLED) return false
+    const writes = transitions.outcomes[outcome] as Written
+    for (let at = 0; at < writes.length; at += 2) {
+      const field = writes[at] as number
+      const number = writes[at + 1] as number
+      // A count in a bag may need another bit.
+      if (number < 0) layout.count(field, after(layout.get(source.chunk(state), source.base(state), field), number))
+    }
+    layout.settle()
+    const from = source.chunk(state)
+    const fromBase = source.base(state)
+    const to = store.chunk(vector)
+    const base = store.base(vector)
+    for (let word = 0; word < layout.stride; word++) to[base + word] = from[fromBase + word] as number
+    transitions.apply(outcome, to, base)
+    return true
+  }
+
+  #ranked({ state, thread }: StateId, distance: number, store: VectorStore, vector: number): Ranked {
+    this.#layout.fingerprint(store.chunk(vector), store.base(vector), this.#fingerprint)
+    return { thread, state, distance, lo: this.#fingerprint[0] as number, hi: this.#fingerprint[1] as number }
+  }
+
+  /** The state with the least fingerprint. Only the parents of the states need to have been rebuilt. */
+  *#least(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
+    let least: Ranked | undefined
+    for (const [index, id] of states.entries()) {
+      this.#rebuild(id.thread, id.state, parentOf(this.#trees, id), this.#scratch, TRIAL)
+      const ranked = this.#ranked(id, 0, this.#scratch, TRIAL)
+      if (least === undefined || precedes(ranked, least)) least = ranked
+      if (index % RUN === 0) yield
+    }
+    return least
+  }
+
+  /** The canonical predecessor of a state among those at a depth, unless it is an initial state. */
+  *#predecessor(target: StateId, depth: number): Task<Ranked | undefined> {
+    const parent = parentOf(this.#trees, target)
+    if (parent === undefined) return undefined
+    this.#rebuild(target.thread, target.state, parent, this.#scratch, TARGET)
+    let best = this.#nextCandidate(parent.thread, parent.state, parent.state + 1, Infinity) as Ranked
+    for (const [thread, end] of (this.#ends[depth] as ReadonlyArray<number>).entries()) {
+      for (let from = this.#ends[depth - 1]?.[thread] as number; from < end; yield) {
+        const to = Math.min(end, from + 16 * RUN)
+        const candidate = this.#nextCandidate(thread, from, to, best.distance)
+        from = candidate === undefined ? to : candidate.state + 1
+        if (candidate !== undefined && precedes(candidate, best) && this.#leadsToTarget(candidate)) best = candidate
+      }
+    }
+    return best
+  }
+
+  /** The metric for the layout as it is now. */
+  get #metric(): Distance {
+    const { settled } = this.#layout
+    if (this.#distance?.settled !== settled) this.#distance = { settled, metric: new Distance(this.#layout) }
+    return this.#distance.metric
+  }
+
+  /** The first state in a range of a thread that is within a distance of the target. */
+  #nextCandidate(thread: number, from: number, to: number, most: number): Ranked | undefined {
+    const [store, metric, target] = [this.#vectors[thread] as VectorStore, this.#metric, this.#scratch.chunk(TARGET)]
+    const base = this.#scratch.base(TARGET)
+    for (let state = from; state < to; state++) {
+      const distance = metric.between(store.chunk(state), store.base(state), target, base, most)
+      if (distance <= most) return this.#ranked({ thread, state }, distance, store, state)
+    }
+    return undefined
+  }
+
+  #leadsToTarget(id: StateId): boolean {
+    const { checks: { predicates }, questions, transitions } = this.#exploration
+    const [store, scratch] = [this.#vectors[id.thread] as VectorStore, this.#scratch]
+    questions.slice.done(0)
+    // The search has not expanded a state outside the constraint.
+    if (predicates.constraint !== undefined && !predicates.isWithin(store.chunk(id.state), store.base(id.state))) {
+      return false
+    }
+    for (let instance = 0; instance < transitions.instances.length; instance++) {
+      if (!this.#step(id, instance, scratch, TRIAL)) continue
+      const words = scratch.chunk(TARGET)
+      if (this.#metric.between(words, scratch.base(TRIAL), words, scratch.base(TARGET), 0) === 0) return true
+    }
+    return false
+  }
+}

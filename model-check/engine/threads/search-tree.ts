@@ -1,0 +1,58 @@
+/**
+ * The part of the breadth-first search tree that one thread has found, in a form that can be sent to another thread.
+ *
+ * @module
+ */
+import type { Exploration } from "../explore/exploration.ts"
+import { FAR, type FarTraces } from "./far-traces.ts"
+import { nameOf } from "./portable-trace.ts"
+
+/** The states of one thread, in the order in which it found them, and so by level. */
+export interface SearchTree {
+  /** Per state: its parent and the instance taken there; for an initial state, -1 and its index. */
+  readonly steps: Int32Array<ArrayBuffer>
+  /** As {@link FarTraces.origins}. */
+  readonly origins: Int32Array<ArrayBuffer>
+  /** Per instance: its portable name. */
+  readonly names: ReadonlyArray<string>
+  /** As `Checks.violators`. */
+  readonly violators: ReadonlyMap<string, ReadonlyArray<number>>
+}
+
+/** A state, by the thread that has found it and its number there. */
+export interface StateId {
+  readonly thread: number
+  readonly state: number
+}
+
+/** The tree of a thread that has found `count` states. */
+export const searchTreeOf = (exploration: Exploration, traces: FarTraces, count: number): SearchTree => ({
+  steps: traces.steps(count),
+  origins: Int32Array.from(traces.origins),
+  names: exploration.transitions.instances.map((_, instance) => nameOf(exploration, instance)),
+  violators: exploration.checks.violators ?? new Map(),
+})
+
+/** The state that a thread knows by a number, which may stand for a state that it was given. */
+export const identify = (trees: ReadonlyArray<SearchTree>, thread: number, state: number): StateId => {
+  while (state >= FAR) {
+    const { origins } = trees[thread] as SearchTree
+    thread = origins[2 * (state - FAR)] as number
+    state = origins[2 * (state - FAR) + 1] as number
+  }
+  return { thread, state }
+}
+
+/** The parent of a state, unless it is an initial state. */
+export const parentOf = (trees: ReadonlyArray<SearchTree>, { state, thread }: StateId): StateId | undefined => {
+  const parent = (trees[thread] as SearchTree).steps[2 * state] as number
+  return parent < 0 ? undefined : identify(trees, thread, parent)
+}
+
+/** The tree of a thread that has not helped. */
+export const NO_TREE: SearchTree = {
+  steps: new Int32Array(0),
+  origins: new Int32Array(0),
+  names: [],
+  violators: new Map(),
+}

@@ -1,0 +1,65 @@
+/**
+ * A growing array of state vectors, which follows the layout when its fields move.
+ *
+ * @module
+ */
+import { LimitReached, type Memory } from "../memory.ts"
+import type { Layout } from "../state/layout.ts"
+
+/** The vectors in a chunk, as a power of two. */
+const LOG2 = 12
+const CHUNK = 1 << LOG2
+
+/** Vectors by number. A chunk, and a position in it, are valid until the layout settles. */
+export class VectorStore {
+  readonly #layout: Layout
+  readonly #memory: Memory
+  #chunks: Array<Int32Array<ArrayBuffer>> = []
+  #stride: number
+  /** Whether the vectors were dropped, because there was no memory to move them. */
+  #isLost = false
+
+  constructor(layout: Layout, memory: Memory) {
+    this.#layout = layout
+    this.#memory = memory
+    this.#stride = layout.stride
+    layout.onRelocate((relocate) => {
+      const [before, stride] = [this.#stride, layout.stride]
+      this.#stride = stride
+      try {
+        this.#chunks.forEach((chunk, index) => {
+          const moved = this.#chunks[index] = memory.words(CHUNK * stride)
+          for (let at = 0; at < CHUNK; at++) relocate(chunk, at * before, moved, at * stride)
+          memory.free(chunk)
+        })
+      } catch (error) {
+        // The other holders of vectors must still be moved, so the error waits for the next access.
+        if (!(error instanceof LimitReached)) throw error
+        this.clear()
+      }
+    })
+  }
+
+  /**
+   * The chunk of a vector. Vectors are first accessed in the order of their numbers.
+   *
+   * @throws LimitReached
+   */
+  chunk(vector: number): Int32Array {
+    const chunk = this.#chunks[vector >> LOG2]
+    if (chunk !== undefined) return chunk
+    if (this.#isLost) throw new LimitReached()
+    return this.#chunks[vector >> LOG2] = this.#memory.words(CHUNK * this.#layout.stride)
+  }
+
+  /** The position of a vector in its chunk. */
+  base(vector: number): number {
+    return (vector & (CHUNK - 1)) * this.#stride
+  }
+
+  /** Frees all vectors, for good. */
+  clear(): void {
+    for (const chunk of this.#chunks.splice(0)) this.#memory.free(chunk)
+    this.#isLost = true
+  }
+}
