@@ -5,11 +5,12 @@
  */
 import { isSuite } from "../../model-check/suite-definition/suite.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
-import type { Model } from "../../src/index.ts"
+import { type Model, variables } from "../../src/index.ts"
 
 /** The largest configurations of the suites, and a model whose steps are quickly made. */
 export const names = [
   "TwoPhase, 9 RMs",
+  "TwoPhase, 9 RMs, violated late",
   "commit/paxos-commit/participant-stops-3-F1",
   "consensus/multi-paxos/two-entries-asked-of-all",
   "replication/abd-register/two-readers-3",
@@ -18,6 +19,12 @@ export const names = [
 /** Makes the model of that name. */
 export const load = async (name: string): Promise<Model<any>> => {
   if (name === names[0]) return TwoPhase({ rms: 9 })
+  if (name === names[1]) {
+    const model: Model<any> = TwoPhase({ rms: 9 })
+    const { always } = variables(model.variables)
+    const commitsOnce = always((s: any) => s.rmState.rm3 !== "committed" || s.rmState.rm5 !== "committed")
+    return { ...model, properties: { ...model.properties, commitsOnce } }
+  }
   const [family, protocol, wanted] = name.split("/")
   const exported = await import(`../../model-check/suites/${family}/${protocol}.ts`) as object
   const configurations = Object.values(exported).filter(isSuite).flatMap(({ configurations }) => configurations)

@@ -5,6 +5,7 @@
  */
 
 const BARRIER = "threads/level-barrier.ts"
+const CANONICAL = "threads/canonical-paths.ts"
 const SET = "threads/shared-set.ts"
 const TRANSFER = "threads/state-transfer.ts"
 const FRONTIER = "threads/shared-frontier.ts"
@@ -14,6 +15,24 @@ const PARTIAL_REPORT = "threads/partial-report.ts"
 
 /** The mistakes. */
 export const threadMutants = [
+  {
+    name: "threads: the canonical path keeps the parent that was found first",
+    file: CANONICAL,
+    from: "this.#leadsToTarget(candidate)) best = candidate",
+    to: "false) best = candidate",
+  },
+  {
+    name: "threads: the canonical path ends in any violating state",
+    file: CANONICAL,
+    from: "least === undefined || precedes(ranked, least)",
+    to: "least === undefined",
+  },
+  {
+    name: "threads: the canonical path leaves the constraint",
+    file: CANONICAL,
+    from: "predicates.constraint !== undefined && ",
+    to: "false && ",
+  },
   {
     name: "threads: one that is fed still counts among those who rest",
     file: BARRIER,
