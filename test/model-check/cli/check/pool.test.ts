@@ -95,15 +95,15 @@ const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0,
     print: ({ text }) => void lines.push(String(text)),
     show: ({ configuration, report }) => void lines.push(`${configuration}: ${report.stopped ?? "holds"}`),
   }, { cores: 4, seconds: () => clock })
-  let status: number | undefined
-  void pool.run().then((ended) => status = ended)
-  for (let step = 0; status === undefined; step++) {
+  const run: { status?: number } = {}
+  void pool.run().then((status) => run.status = status)
+  for (let step = 0; run.status === undefined; step++) {
     if (step === 100_000) throw new Error("the pool does not end")
     if (step === interrupt) pool.interrupt() // Once the schedule is used up, the workers take turns.
     ;[...alive][(schedule[step] ?? step) % alive.size]?.step()
     await Promise.resolve()
   }
-  return { lines, status, left: members.size, ...seen }
+  return { lines, status: run.status, left: members.size, ...seen }
 }
 
 const scenario = fc.record({
@@ -151,8 +151,9 @@ const twenty = Array.from({ length: 20 }, () => "holds" as const)
 const DEFAULT = { most: 4, isGiven: false }
 
 it("starts more workers only as far as the run is long", async () => {
-  const started = (seconds: number) => simulate({ kinds: twenty, workers: DEFAULT, seconds }).then((run) => run.started)
-  expect([await started(0.3), await started(0.8), await started(10)]).toEqual([1, 2, 4])
+  const workersFor = (seconds: number) =>
+    simulate({ kinds: twenty, workers: DEFAULT, seconds }).then(({ started }) => started)
+  expect([await workersFor(0.3), await workersFor(0.8), await workersFor(10)]).toEqual([1, 2, 4])
 })
 
 it("gives a large search the cores that no other configuration needs", async () => {
