@@ -7,7 +7,7 @@ import { type Help, onlyAlone, ParallelSearch } from "../../../../model-check/en
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import type { Model } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
-import { inFull, replay } from "../../../replay.ts"
+import { inFull, isSlice, replay } from "../../../replay.ts"
 import { everyKind, load, options } from "./random-source.ts"
 import { ended, outcome, verdicts } from "./said.ts"
 
@@ -83,7 +83,9 @@ it.each(everyKind({ graphs: 150, models: 15, "symmetric models": 20 }))(
   7_200_000,
 )
 
-it.each(everyKind({ grids: 30, graphs: 4, models: 4, "models of rich values": 1, "symmetric models": 1, systems: 1 }))(
+const RUNS = { grids: 30, graphs: 4, models: 4, "models of rich values": 1, "symmetric models": 1, systems: 1 }
+
+it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
   "reports the same shortest counterexamples with 1, 2 and 3 threads, in $runs random $kind",
   ({ described, kind, runs }) => {
     let chosen = 0
@@ -108,14 +110,15 @@ it.each(everyKind({ grids: 30, graphs: 4, models: 4, "models of rich values": 1,
         const twin = typeof whole !== "string" && whole.stopped === undefined ? naiveTwin(model) : undefined
         for (const { name, parameters, trace } of first ?? []) {
           expect(naiveReplay(model, trace!, name, parameters)).toBeUndefined()
-          if (twin) expect(twin.properties[name]).toEqual({ verdict: "violated", steps: trace!.steps.length - 1 })
+          const found = { verdict: "violated", steps: trace!.steps.length - 1 }
+          expect(found).toEqual(twin === undefined ? found : twin.properties[name])
         }
         if (typeof one !== "string" && !isDeepStrictEqual(first, counterexamples(model, single.report()))) chosen++
       }),
       { numRuns: runs, ...replay },
     )
     // These counterexamples are not the first ones that a search finds.
-    if (kind === "grids") expect(chosen).toBeGreaterThan(inFull(5))
+    expect(chosen).toBeGreaterThan(kind === "grids" ? inFull(5) : -1)
   },
   7_200_000,
 )
