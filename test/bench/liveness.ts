@@ -1,8 +1,8 @@
 /**
- * `npm run bench:liveness [-- NAME…]`: what it costs to decide what must happen in the end, beside a search for safety alone.
+ * `npm run bench:liveness [-- NAME…]`: the cost of checking liveness, compared with a search for safety alone.
  *
- * Both searches run in one process, in turns, so that whatever else the machine does hits them alike. The figures are the median of the
- * ratios of their processor times, and the bytes that the engine holds at most, per state.
+ * The searches run in one process, in turns, so that other load affects them alike. Times are medians of CPU time, or of
+ * its ratios. Bytes are the engine's peak per state, without the kernel, whose heap has a fixed size.
  *
  * @module
  */
@@ -124,9 +124,8 @@ const EWD840 = (nodes: number): Promised => {
   }
 }
 
-const measure = (model: Model<any>): { readonly report: Report; readonly seconds: number } => {
-  // What must happen in the end has no kernel, whose heap would hide the bytes that it takes.
-  const search = new ExplicitSearch(model, {}, { kernel: Infinity })
+const measure = (model: Model<any>, kernel?: number): { readonly report: Report; readonly seconds: number } => {
+  const search = new ExplicitSearch(model, { keepGoing: true }, { kernel })
   const before = process.cpuUsage()
   while (!search.run(Infinity));
   const { system, user } = process.cpuUsage(before)
@@ -140,8 +139,11 @@ const ROUNDS = 9
 
 const row = ({ model, name, promise }: Promised): ReadonlyArray<string> => {
   const promising = variant(model, model.name, () => ({ properties: { ...model.properties, ...promise } }))
-  const rounds = Array.from({ length: ROUNDS }, () => [measure(model), measure(promising)] as const)
-  const [safe, live] = rounds[0] as (typeof rounds)[0]
+  const rounds = Array.from(
+    { length: ROUNDS },
+    () => [measure(model), measure(promising), measure(promising, Infinity)] as const,
+  )
+  const [safe, live] = [measure(model, Infinity), rounds[0]![2]]
   const { distinct } = safe.report
   return [
     name,
@@ -149,6 +151,7 @@ const row = ({ model, name, promise }: Promised): ReadonlyArray<string> => {
     distinct.toLocaleString("en"),
     median(rounds.map(([{ seconds }]) => seconds)).toFixed(2),
     median(rounds.map(([safe, live]) => live.seconds / safe.seconds)).toFixed(2),
+    median(rounds.map(([safe, , plain]) => plain.seconds / safe.seconds)).toFixed(2),
     (safe.report.peakMemoryBytes / distinct).toFixed(1),
     ((live.report.peakMemoryBytes - safe.report.peakMemoryBytes) / distinct).toFixed(1),
   ]
@@ -159,6 +162,15 @@ const rows = [twoPhase, paxos, () => EWD840(6)].map((make) => make())
   .filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))
   .map(row)
 console.log(columns(
-  ["model", "verdict", "distinct", "safety, cpu s", "with liveness", "bytes/state", "more with liveness"],
+  [
+    "model",
+    "verdict",
+    "distinct",
+    "safety, cpu s",
+    "with liveness",
+    "without the kernel",
+    "bytes/state",
+    "more with liveness",
+  ],
   rows,
 ))

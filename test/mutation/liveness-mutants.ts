@@ -14,6 +14,42 @@ const GRAPH = "liveness/step-graph.ts"
 /** The mistakes. */
 export const livenessMutants = [
   {
+    name: "liveness: the kernel takes every action for fair",
+    file: "kernel/kernel.ts",
+    from: "isFair ? OWED : 0",
+    to: "OWED",
+  },
+  {
+    name: "liveness: the kernel reports no returns",
+    file: "explore/kernel-driver.ts",
+    from: "if (found[index] !== FRESH) liveness.leads(parent, found[index] as number)",
+    to: "if (found[index] !== FRESH) continue",
+  },
+  {
+    name: "liveness: a successor beyond a partial graph is in it",
+    file: "liveness/expander.ts",
+    from: "to < 0 || to >= states ?",
+    to: "to < 0 ?",
+  },
+  {
+    name: "liveness: a cycle check loses the current page",
+    file: "explore/cycle-checks.ts",
+    from: "    this.#expanders.unpark()\n",
+    to: "",
+  },
+  {
+    name: "liveness: a checkpoint before a cycle check lacks the current page",
+    file: "threads/resumable-search.ts",
+    from: "frontier.isHeldBack = isBeforeCheck",
+    to: "frontier.isHeldBack = false",
+  },
+  {
+    name: "liveness: a refinement holds if its safety part does",
+    file: "explore/phased-search.ts",
+    from: "isLiveness(property) ? result : other",
+    to: "isLiveness(property) ? other : other",
+  },
+  {
     name: "liveness: a behaviour may stop wherever it likes",
     file: COMPONENTS,
     from: "if (isVisited(state) && this.mayStop(state))",

@@ -102,7 +102,7 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
   threads: natural("threads").pipe(
     Flag.filter((value) => value <= MOST_THREADS, (value) => `at most ${MOST_THREADS}, not ${value}`),
     Flag.withDescription(
-      "number of threads for large state spaces (default: one per core, up to 8); liveness checking, --exact and searches other than bfs use one thread",
+      "number of threads for large state spaces (default: one per core, up to 8); liveness properties, --exact and searches other than bfs use one thread",
     ),
     Flag.optional,
   ),
