@@ -8,6 +8,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
 import { StepGraph } from "../../../../model-check/engine/liveness/step-graph.ts"
 import type { Report, Stopped } from "../../../../model-check/engine/report.ts"
+import { FingerprintSet } from "../../../../model-check/engine/state/visited-set.ts"
 import { progressLine } from "../../../../model-check/report/text.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Model, range, variables, view } from "../../../../src/index.ts"
@@ -205,6 +206,16 @@ describe("a livelock in a search that never ends", () => {
   it("is reported at the memory limit", () => {
     const report = finished(new ExplicitSearch(endless(), { memory: 1_000_000 }))
     expect([report.stopped, lengths(report)]).toEqual(["memory", LIVELOCK])
+  })
+
+  it("is not looked for in a graph whose steps change when they are listed again", () => {
+    const search = new ExplicitSearch(endless(), {}, { cycles: { first: 8 } })
+    const { insert } = FingerprintSet.prototype
+    vi.spyOn(FingerprintSet.prototype, "insert").mockImplementation(function(this: FingerprintSet, batch) {
+      if (search.isCheckingCycles) batch.lo[0]! ^= 1
+      insert.call(this, batch)
+    })
+    expect(() => finished(search)).toThrow("a state had different successors when it was expanded again")
   })
 
   it("is reported by iterative deepening without a limit", () => {
