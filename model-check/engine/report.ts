@@ -109,7 +109,10 @@ export interface Growing {
   readonly variable: string
   /** Whether it gains elements, gets longer, or is a number that moves away from 0. */
   readonly how: "more" | "longer" | "higher" | "lower"
-  /** Its average size or value at half the depth; `to` is the same at the deepest level. */
+  /**
+   * Its average size or value at half the depth; `to` is the same at the deepest level. For a number of which only the
+   * extremes grow, those.
+   */
   readonly from: number
   readonly to: number
   /** The kind of element that accounts for most of the growth, if any does. */

@@ -98,9 +98,57 @@ const mostly = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string
     .find((kind) => of(after, kind) - of(before, kind) > all / 2)
 }
 
+/** What the values that a search has discovered say about the parts of a state. They are not a sample, unlike its states. */
+interface Evidence {
+  /** Whether the part's variable has had no new value, or element of a set, in the last quarter of the depth. */
+  readonly isSaturated: (name: string) => boolean
+  /** Whether the part has been no larger in the second half of the depth than in the first. */
+  readonly isLevel: (name: string) => boolean
+  /** The largest magnitudes of a part at half the depth and at the end, if it has set new records all along. */
+  readonly records: (name: string) => readonly [from: number, to: number] | undefined
+}
+
+const evidenceIn = (
+  model: Model<any>,
+  domain: PartDomain,
+  samples: ReadonlyArray<Sample>,
+  deepest: number,
+): Evidence => {
+  const levels = [...new Map(samples.map(({ depth, discovered }) => [depth, discovered]))]
+    .toSorted(([one], [other]) => one - other)
+  const upTo = (share: number) => levels.filter(([depth]) => depth <= share * deepest).map(([, found]) => found)
+  const slots = shownSlots(model, (samples[0] as Sample).state).filter(({ kind }) => kind !== "bag")
+  const recordsBy = (share: number): ReadonlyMap<string, number> => {
+    const records = new Map<string, number>()
+    for (const { name, path } of slots) {
+      const ofSlot = path.reduce((whole, key) => whole.of(String(key)), domain)
+      for (const value of new Set(upTo(share).flatMap((found) => found?.get(name)?.newest ?? []))) {
+        for (const [part, { size }] of sizesOf(name, value, ofSlot)) {
+          if (Math.abs(size) > Math.abs(records.get(part) ?? 0)) records.set(part, size)
+        }
+      }
+    }
+    return records
+  }
+  const records = [1 / 4, 1 / 2, 3 / 4, 1].map(recordsBy)
+  return {
+    isSaturated: (part) => {
+      const slot = slots.find(({ name }) => part === name || part.startsWith(`${name}.`))
+      const [before, after] = [3 / 4, 1].map((share) => slot && upTo(share).at(-1)?.get(slot.name)?.count)
+      return after !== undefined && before === after
+    },
+    isLevel: (part) => records[1]?.has(part) === true && records[1].get(part) === records[3]?.get(part),
+    records: (part) => {
+      const [early = 0, from = 0, late = 0, to = 0] = records.map((all) => all.get(part) ?? 0)
+      return Math.abs(early) < Math.abs(from) && Math.abs(late) < Math.abs(to) ? [from, to] : undefined
+    },
+  }
+}
+
 /**
  * The variables that grow with depth: their average size increases from a quarter of the depth to half of it, and again
- * to the deepest level, without levelling off.
+ * to the deepest level, without levelling off. A number also grows if its largest value does, as when either of two
+ * counters may be ahead. A variable that has stopped taking new values does not.
  *
  * @param samples - states sampled from several levels.
  */
@@ -113,15 +161,22 @@ export const growingIn = (model: Model<any>, samples: ReadonlyArray<Sample>): Re
   })
   if (levels.some(({ length }) => length === 0)) return []
   const names = new Set(levels.flat().flatMap((sizes) => [...sizes.keys()]))
-  return Array.from(names, (name) => {
+  const { isLevel, isSaturated, records } = evidenceIn(model, domain, samples, deepest)
+  return Array.from(names, (name): Growing | undefined => {
+    if (isSaturated(name)) return undefined
     const found = levels.map((states) => states.map((sizes) => sizes.get(name) ?? NOTHING))
     const [early = 0, from = 0, to = 0] = found.map((sizes) => average(sizes.map(({ size }) => size)))
     const grows = Math.abs(from) > Math.abs(early) && Math.abs(to) - Math.abs(from) >= Math.abs(from - early) / 2
     const [, before = [], after = []] = found
-    if (!grows) return undefined
-    const { how } = after.find((size) => size !== NOTHING) ?? NOTHING
-    // A text that only takes a longer one of the same few values more often does not grow.
-    if (how === "longer" && largest(after) <= largest(before)) return undefined
+    const { how } = found.flat().findLast((size) => size !== NOTHING) ?? NOTHING
+    if (!grows) {
+      const [from, to] = (how === "number" ? records(name) : undefined) ?? []
+      return from === undefined || to === undefined
+        ? undefined
+        : { variable: name, how: to > from ? "higher" : "lower", from, to }
+    }
+    // A part that only takes the larger of the same few sizes more often does not grow.
+    if ((how === "longer" || isLevel(name)) && largest(after) <= largest(before)) return undefined
     const most = mostly(before, after)
     const word = how !== "number" ? how : to > from ? "higher" : "lower"
     return { variable: name, how: word, from, to, ...(most !== undefined && { mostly: most }) } satisfies Growing

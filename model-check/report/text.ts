@@ -140,9 +140,15 @@ const LIVENESS: ReadonlySet<string> = new Set<LivenessKind>([
 ])
 
 /** Why a search may have found no end, and what to do where that leaves open what must happen. */
-const growingLines = ({ growing = [], properties }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
+const growingLines = (
+  { assumptions, growing = [], properties }: ReportInWords,
+  paint: Paint,
+): ReadonlyArray<string> => {
   const open = properties.find(({ kind, verdict }) => verdict === "incomplete" && LIVENESS.has(kind))
-  const remedy = open === undefined || !growing.some(({ how }) => how === "higher")
+  const isCounting = growing.some(({ how }) => how === "higher")
+  const remedy = isCounting && assumptions?.some(({ kind }) => kind === "view") === true
+    ? ["the view leaves these numbers unbounded; if each process counts on its own, list the processes under per"]
+    : open === undefined || !isCounting
     ? []
     : [
       `no fair cycle that violates ${open.name} was found, and growing numbers can hide one; ` +

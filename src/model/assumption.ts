@@ -4,9 +4,9 @@
  * @module
  */
 import type { Action } from "./action.ts"
+import type { Numbers } from "./counter-scope.ts"
 import { isLiveness } from "./liveness.ts"
 import type { Assumption, Model } from "./model.ts"
-import type { Numbers } from "./renumbering.ts"
 
 /** The kinds of assumptions, in the order in which reports list them. */
 export const ASSUMPTION_KINDS = ["fairness", "guard", "view", "constraint", "bound"] as const
@@ -40,12 +40,15 @@ const fairnessOf = (model: Model<any>): ReadonlyArray<string> => {
   ]
 }
 
-const viewOf = ({ difference = [], multiplesOf = 1, nothing = [], order = [] }: Numbers): string => {
+const viewOf = ({ difference = [], multiplesOf = 1, nothing = [], order = [], per }: Numbers): string => {
   const modulo = multiplesOf === 1 ? "" : `, and their remainders modulo ${multiplesOf},`
   const parts = [
     ...order.length === 0 ? [] : [`only the order of ${order.join(", ")} matters`],
     ...difference.length === 0 ? [] : [`only the differences of ${difference.join(", ")}${modulo} matter`],
     ...nothing.length === 0 ? [] : [`the values of ${nothing.join(", ")} do not matter`],
+    ...per === undefined ? [] : [
+      `each of ${per.owners.join(", ")} counts ${(per.counters ?? [...order, ...difference]).join(", ")} independently`,
+    ],
   ]
   return `${parts.join("; ")} (tested, not proved)`
 }

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Action, AnyState } from "./action.ts"
+import type { Numbers } from "./counter-scope.ts"
 import { ModelTypeId } from "./definition.ts"
 import type { FairGroups } from "./fair-group.ts"
 import type { FairnessRules } from "./fairness-rules.ts"
@@ -13,7 +14,6 @@ import type { LoggedClocks } from "./logged-clocks.ts"
 import type { NameEncoding } from "./name-encoding.ts"
 import type { Obsolescence } from "./obsolescence.ts"
 import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./property.ts"
-import type { Numbers } from "./renumbering.ts"
 import type { Initial, Plain, Variables } from "./variable.ts"
 
 /**

@@ -11,34 +11,19 @@
  *
  * @module
  */
-import type { AnyState } from "./action.ts"
+import { type CounterOwners, KINDS, type Numbers, Scope, ToldApart, Unowned } from "./counter-scope.ts"
 import { withKnownKeys } from "./definition.ts"
 import { encode } from "./encoding.ts"
 import { InvalidDefinition } from "./errors.ts"
+import { Lens, Source } from "./lens.ts"
 import type { Model, Property } from "./model.ts"
 import { isPlain } from "./plain.ts"
-import {
-  contentOf,
-  type Kind,
-  type KindOf,
-  leavesOf,
-  type Lens,
-  lens,
-  type Numbers,
-  renumbered,
-  type Renumbering,
-  someNumber,
-} from "./renumbering.ts"
+import { inElementOrder, isRenumbered, leavesOf, renumbered, type Renumbering, someNumber } from "./renumbering.ts"
 import { appended, isSequence, SEQUENCE } from "./sequence.ts"
+import { show } from "./show.ts"
+import { distinctTexts } from "./symmetric.ts"
 import { FAULT } from "./update.ts"
 import { isView } from "./view.ts"
-
-const KINDS = ["order", "difference", "nothing"] as const
-
-const kindsOf = (numbers: Numbers): KindOf => {
-  const kinds = new Map(KINDS.flatMap((kind) => (numbers[kind] ?? []).map((name) => [name, kind] as const)))
-  return (name) => kinds.get(name)
-}
 
 /**
  * Tests whether `after` can be a renumbering of `before` under the model's view: its numbers are equal or lower, and
@@ -46,14 +31,13 @@ const kindsOf = (numbers: Numbers): KindOf => {
  */
 export const becomes = ({ numbers }: Model<any>): (before: unknown, after: unknown) => boolean => {
   if (numbers === undefined) return (before, after) => encode(before) === encode(after)
-  const kindOf = kindsOf(numbers)
+  const root = new Scope(numbers)
   const partsOf = (value: unknown) => {
     const numbersAt = new Map<number, Array<number>>()
-    const rest = renumbered(value, (number, kind, place) => {
-      if (kind === "order" && number <= 0) return number
+    const rest = renumbered(value, (number, { place }) => {
       numbersAt.set(place, [...numbersAt.get(place) ?? [], number])
       return 1
-    }, kindOf)
+    }, root)
     return { rest: encode(rest), numbersAt }
   }
   return (before, after) => {
@@ -64,9 +48,6 @@ export const becomes = ({ numbers }: Model<any>): (before: unknown, after: unkno
       )
   }
 }
-
-/** Signals that a function distinguishes states that a view treats as equivalent. The caller adds the context. */
-export class ToldApart extends Error {}
 
 const FAR = 1_000_000
 
@@ -104,40 +85,66 @@ const unstretched = (stretch: Trial["stretch"], number: number): number | undefi
   return stretch(low) === number ? low : undefined
 }
 
-/** @param onUse - called whenever a number is renumbered that some trial changes. */
-const renumberingOf = ({ mask, shift, stretch }: Trial, multiple: number, onUse: () => void): Renumbering => ({
-  to: (number, kind, place) => {
-    if (kind === "order" && number <= 0) return number
-    onUse()
-    return kind === "order" ? stretch(number) : kind === "nothing" ? number ^ mask(place) : number + shift * multiple
-  },
-  from: (number, kind, place) => {
-    if (kind === "order" && number <= 0) return number
-    onUse()
-    if (kind === "order") return unstretched(stretch, number)
-    return kind === "nothing" ? number ^ mask(place) : number - shift * multiple
-  },
-})
+/**
+ * The renumbering of a trial. Each owner takes the trials in another order, so that each is far ahead of all others once,
+ * and a function that compares the numbers of two owners is noticed.
+ */
+const renumberingOf = (trial: number, { multiplesOf = 1, per }: Numbers): Renumbering => {
+  const { mask } = TRIALS[trial] as Trial
+  const owners = per?.owners.length ?? 0
+  const rounds = Math.floor(owners / TRIALS.length)
+  const byOwner = Array.from({ length: 1 + owners }, (_, owner) => {
+    const { shift, stretch } = TRIALS[(trial + owner) % TRIALS.length] as Trial
+    // Owners with the same turn are set apart, in either order.
+    const round = Math.floor(owner / TRIALS.length)
+    const apart = 7 * (trial % 2 === 0 ? round : rounds - round)
+    return { shift: (shift + apart) * multiplesOf, stretch: (number: number) => stretch(number) + apart }
+  })
+  return {
+    to: (number, scope) => {
+      const { shift, stretch } = byOwner[scope.requireOwner()]!
+      return scope.kind === "order"
+        ? stretch(number)
+        : scope.kind === "nothing"
+        ? number ^ mask(scope.place)
+        : number + shift
+    },
+    from: (number, scope) => {
+      const { shift, stretch } = byOwner[scope.requireOwner()]!
+      if (scope.kind === "order") return unstretched(stretch, number)
+      return scope.kind === "nothing" ? number ^ mask(scope.place) : number - shift
+    },
+  }
+}
 
-/** What an action returned, as plain data: whatever is computed from what a variable holds has been. */
-const settled = (update: unknown, current: unknown): unknown => {
+/**
+ * What an action returned, as plain data: functions of a variable's value are applied.
+ *
+ * @param path - leads from the state to the part that `update` is for. It is read only if a function needs it.
+ */
+const settled = (update: unknown, s: unknown, path: Array<string> = []): unknown => {
   if (typeof update === "function") {
     const items = appended(update)
-    return items === undefined
-      ? settled((update as (value: unknown) => unknown)(current), undefined)
-      : { append: items }
+    if (items !== undefined) return { append: items }
+    const current = path.reduce<any>(
+      (whole, name) => typeof whole === "object" && whole !== null && !isView(whole) ? whole[name] : undefined,
+      s,
+    )
+    return settled((update as (value: unknown) => unknown)(current), undefined)
   }
   if (typeof update !== "object" || update === null) return update
-  if (isSequence(update)) return update[SEQUENCE].map((one) => settled(one, current))
+  if (isSequence(update)) return update[SEQUENCE].map((one) => settled(one, s, path))
   if (isView(update)) return [...update as Iterable<unknown>]
   if (!isPlain(update)) return update
-  const parts = Object.entries(update).map(([name, part]) => {
-    const below = typeof current === "object" && current !== null && !isView(current)
-      ? (current as { readonly [name: string]: unknown })[name]
-      : undefined
-    return [name, settled(part, below)] as const
-  })
-  return { ...Object.fromEntries(parts), ...(FAULT in update && { fault: true }) }
+  let copy: { [name: string]: unknown } | undefined = FAULT in update ? { ...update, fault: true } : undefined
+  for (const name of Object.keys(update)) {
+    const part = (update as { readonly [name: string]: unknown })[name]
+    path.push(name)
+    const plain = settled(part, s, path)
+    path.pop()
+    if (plain !== part) (copy ??= { ...update })[name] = plain
+  }
+  return copy ?? update
 }
 
 /** Numbers with the places that they have among others and among each other: up to 0, they stay what they are. */
@@ -147,6 +154,34 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
       .map((number, index) => [number, index + 1]),
   )
 
+const validateOwners = ({ variables }: Model<any>, numbers: Numbers, per: CounterOwners): void => {
+  const refuse = (reason: string) => new InvalidDefinition({ reason })
+  const ownable = [...numbers.order ?? [], ...numbers.difference ?? []]
+  if (typeof per !== "object" || per === null || Array.isArray(per)) {
+    throw refuse(`per of the view is ${show(per)}; expected { owners: ["c1", "c2"], fields: ["client"] }`)
+  }
+  const { counters = ownable, fields = [], owners } = withKnownKeys("per of a view", per, [
+    "owners",
+    "fields",
+    "counters",
+  ])
+  if (distinctTexts("the owners of the view", owners).length === 0) throw refuse("per.owners of the view is empty")
+  distinctTexts("the owner fields of the view", fields)
+  const unknown = distinctTexts("the owned counters of the view", counters).find((name) => !ownable.includes(name))
+  if (unknown !== undefined || counters.length === 0) {
+    throw refuse(`per of the view needs ${unknown ?? "a counter"} to be listed under order or difference`)
+  }
+  // An update may have the number without that variable, or the reverse.
+  const split = leavesOf(variables, new Scope(numbers)).find(({ scope }) =>
+    fields.includes(scope.path.at(-1) as string)
+  )
+  if (split !== undefined) {
+    throw refuse(
+      `the variable ${split.scope.path.join(".")} cannot name an owner; keep it in one Schema.Struct with its numbers`,
+    )
+  }
+}
+
 /**
  * Makes a model with unbounded counters (ballots, terms, versions) finite, like TLC's `VIEW`. States that differ only
  * by a renumbering of those counters are treated as equivalent, so the search terminates and livelocks appear as
@@ -155,6 +190,9 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
  * In a counterexample, the counters are renumbered after each step, starting from the lowest one that remains. Fairness
  * applies to equivalence classes: a message that is resent forever, each time with a higher ballot, is eventually
  * delivered.
+ *
+ * If each process counts on its own, as clients number their requests, list the processes under `per`. The numbers of
+ * each are then renumbered separately, so one may be any distance ahead of another.
  *
  * A view is your assumption: it is tested, not proved. Each call of an action or property is repeated with other
  * numbers, and `check` also runs a bounded search without the view. A difference fails the check with a
@@ -193,7 +231,7 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
  * @category State-space reduction
  */
 export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
-  const { multiplesOf = 1 } = withKnownKeys("a view", numbers, [...KINDS, "multiplesOf"])
+  const { multiplesOf = 1 } = withKnownKeys("a view", numbers, [...KINDS, "multiplesOf", "per"])
   const refuse = (reason: string) => new InvalidDefinition({ reason })
   const named = KINDS.flatMap((kind) => numbers[kind] ?? [])
   if (named.length === 0) {
@@ -204,6 +242,7 @@ export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
   if (!Number.isSafeInteger(multiplesOf) || multiplesOf < 1) {
     throw refuse(`multiplesOf of the view is ${multiplesOf}; expected a positive integer`)
   }
+  if (numbers.per !== undefined) validateOwners(model, numbers, numbers.per)
   const other = Object.entries(model.properties).find(([, { about }]) => about === "behaviours" || about === "graph")
   if (other !== undefined) {
     throw refuse(`${other[0]} cannot be checked under a view; check it in a separate model without one`)
@@ -221,72 +260,78 @@ export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
 
 /** A model whose function calls are repeated under renumberings, with a canonical representative for each state. */
 export interface Viewed extends Model<any> {
-  /** The update that turns a state into its representative, or false if it is one already. */
-  readonly represent?: (state: AnyState) => unknown
+  /** The scope of its states, if they are replaced by their representatives. */
+  readonly counters?: Scope
 }
 
 /** The model to explore: wrapped in its view, if it has one. */
 export const underView = (model: Model<any>): Viewed => {
   const { numbers, variables } = model
   if (numbers === undefined) return model
-  const { multiplesOf = 1 } = numbers
-  const kindOf = kindsOf(numbers)
-  const leaves = leavesOf(variables, kindOf)
-  let uses = 0
-  const lenses = TRIALS.map((trial) => lens(leaves, renumberingOf(trial, multiplesOf, () => uses++), kindOf))
+  const root = new Scope(numbers)
+  const leaves = leavesOf(variables, root)
+  const lenses = TRIALS.map((_, trial) => new Lens(renumberingOf(trial, numbers), root))
+  const sources = [new Source(leaves), new Source(leaves)] as const
 
-  /** Tells the numbers of a state, until this returns true. */
-  const some = (s: AnyState, isWanted: (number: number, kind: Kind) => boolean): boolean =>
-    leaves.some((leaf) => someNumber(contentOf(s, leaf), isWanted, kindOf, leaf.kind))
-  /** The numbers of which the order matters, in a state or in what changes there. */
-  const ordered = (each: (collect: (number: number, kind: Kind) => boolean) => unknown): ReadonlySet<number> => {
-    const all = new Set<number>()
-    if (numbers.order === undefined) return all
-    each((number, kind) => {
-      if (kind === "order") all.add(number)
-      return false
-    })
+  const textOf = (update: unknown): string => encode(inElementOrder(update, variables))
+  /** Per owner: the numbers of which the order matters, in some parts of a state or an update. */
+  const ordered = (parts: ReadonlyArray<readonly [unknown, Scope]>): ReadonlyMap<number, ReadonlySet<number>> => {
+    const all = new Map<number, Set<number>>()
+    for (const [part, scope] of parts) {
+      someNumber(part, (number, { kind, owner }) => {
+        if (kind === "order") all.set(owner, (all.get(owner) ?? new Set<number>()).add(number))
+        return false
+      }, scope)
+    }
     return all
   }
-  /** What matters of an update of a state: of a new number, between which others it is. */
-  const essence = (update: unknown, s: AnyState): string => {
-    const known = ordered((collect) => some(s, collect))
-    const places = ranks(known)
-    const fresh = ranks(ordered((collect) => someNumber(update, collect, kindOf)).difference(known))
-    const placeOf = (number: number): number => {
+  /** What matters of an update under a lens: of a new number, between which others it is. */
+  const essence = (update: unknown, { to }: Lens): string => {
+    const inState = ordered(
+      (numbers.order === undefined ? [] : sources[0].cells)
+        .map(({ content, leaf: { scope } }) => [renumbered(content, to, scope), scope]),
+    )
+    const inUpdate = ordered([[update, root]])
+    const placeOf = (number: number, owner: number): number => {
+      const known = inState.get(owner) ?? new Set()
+      const [places, fresh] = [ranks(known), ranks(inUpdate.get(owner)?.difference(known) ?? [])]
       const place = fresh.get(number)
       if (place === undefined) return places.get(number) ?? number
       return [...places.keys()].filter((other) => other < number).length + place / (fresh.size + 1)
     }
-    return encode(renumbered(
+    return textOf(renumbered(
       update,
-      (number, kind) => kind === "nothing" ? 0 : kind === "difference" ? number : placeOf(number),
-      kindOf,
+      (number, { kind, owner }) => kind === "nothing" ? 0 : kind === "difference" ? number : placeOf(number, owner),
+      root,
     ))
   }
-  const isSame = (s: AnyState, given: unknown, again: unknown, { state, value }: Lens): boolean => {
+  /** Whether a settled result and the result under a lens are equivalent. */
+  const isSame = (given: unknown, again: unknown, lens: Lens): boolean => {
     if (typeof given !== "object" || typeof again !== "object") return (given ?? false) === (again ?? false)
-    const other = state(s)
-    const [expected, found] = [value(settled(given, s)), settled(again, other)]
-    return encode(expected) === encode(found) || essence(expected, other) === essence(found, other)
+    const found = settled(again, lens.state(sources[0]))
+    if (isRenumbered(given, found, lens.to, root)) return true
+    const expected = lens.value(given)
+    return textOf(expected) === textOf(found) || essence(expected, lens) === essence(found, lens)
   }
   /** A function that must come to the same with other numbers. It is given so many states before its arguments. */
   const checked = <F extends (...given: ReadonlyArray<any>) => unknown>(run: F, states = 1): F =>
     Object.assign((...given: ReadonlyArray<any>) => {
       const answer = run(...given)
-      const before = uses
+      const plain = typeof answer === "object" ? settled(answer, given[0]) : answer
+      for (let index = 0; index < states; index++) sources[index]!.load(given[index])
       for (const lens of lenses) {
+        const before = lens.uses
         let again: unknown
         try {
-          again = run(...given.map((one, index) => index < states ? lens.state(one) : lens.value(one)))
+          again = run(...given.map((one, index) => index < states ? lens.state(sources[index]!) : lens.value(one)))
         } catch (cause) {
-          throw new ToldApart(`after renumbering it throws ${String(cause)}`)
+          throw cause instanceof Unowned ? cause : new ToldApart(`after renumbering it throws ${String(cause)}`)
         }
-        if (!isSame(given[0] as AnyState, answer, again, lens)) {
+        if (!isSame(plain, again, lens)) {
           throw new ToldApart("after renumbering it returns a different result")
         }
         // A call that involves no such number would be the same in every other trial.
-        if (uses === before) break
+        if (lens.uses === before) break
       }
       return answer
     }, run)
@@ -309,34 +354,9 @@ export const underView = (model: Model<any>): Viewed => {
     }
   }
 
-  /** By how much all numbers of which the difference matters can be lower. Most often somebody has stayed behind, and nobody else is looked at. */
-  const surplus = (s: AnyState): number => {
-    let lowest = Infinity
-    const isLow = some(s, (number, kind) => {
-      if (kind === "difference") lowest = Math.min(lowest, number)
-      return lowest < multiplesOf
-    })
-    return isLow || lowest === Infinity ? 0 : lowest - lowest % multiplesOf
-  }
-  const represent = (s: AnyState): unknown => {
-    const less = surplus(s)
-    const places = ranks(ordered((collect) => some(s, collect)))
-    const to = (number: number, kind: Kind): number =>
-      kind === "difference" ? number - less : kind === "nothing" ? 0 : places.get(number) ?? number
-    const changes: { [name: string]: any } = {}
-    for (const leaf of leaves) {
-      const content = contentOf(s, leaf)
-      const lower = renumbered(content, to, kindOf, leaf.kind, leaf.place)
-      if (lower === content) continue
-      let parent = changes
-      for (const name of leaf.path.slice(0, -1)) parent = parent[name] ??= {}
-      parent[leaf.path.at(-1) as string] = lower
-    }
-    return Object.keys(changes).length > 0 && changes
-  }
   return {
     ...model,
-    represent,
+    counters: root,
     actions: Object.fromEntries(
       Object.entries(model.actions).map(([name, action]) => [name, { ...action, run: checked(action.run) }]),
     ),

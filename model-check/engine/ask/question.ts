@@ -7,11 +7,13 @@
  * @module
  */
 import type { DependentParameters } from "../../../src/model/action.ts"
+import { ToldApart, Unowned } from "../../../src/model/counter-scope.ts"
 import {
   type Asked,
   FunctionThrew,
   ImpureFunction,
   InputMutated,
+  InvalidDefinition,
   LostUpdate,
   MissingVariable,
   NeverEqual,
@@ -22,7 +24,6 @@ import {
   UnknownVariable,
   ValueOutsideDomain,
 } from "../../../src/model/errors.ts"
-import { ToldApart } from "../../../src/model/numbers.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { placeOf } from "../../../src/model/user-code.ts"
 import { LimitReached } from "../memory.ts"
@@ -326,6 +327,7 @@ export class Questions {
   error(asked: Asked, cause: unknown): unknown {
     if (cause instanceof LimitReached || COMPLETE.some((error) => cause instanceof error)) return cause
     if (cause instanceof BindingFailed) return cause.reason
+    if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
     if (cause instanceof ToldApart) return new StatesToldApart({ asked, reason: cause.message, trace: this.trace() })
     const isSought = cause instanceof Sought
     const reason = isSought ? cause.reason : cause

@@ -16,17 +16,30 @@ const KEPT = 4
 /** How much deeper the next level is. */
 const DEEPER = 5 / 4
 
+/** The values of a slot that are kept of a level. */
+const NEWEST = 32
+
+/** The values, or elements, that a slot has had up to some level. */
+export interface Discovered {
+  readonly count: number
+  readonly newest: ReadonlyArray<unknown>
+}
+
 /** A state, and its level. */
 export interface Sample {
   /** The initial states are at depth 1. */
   readonly depth: number
   readonly state: PlainState
+  /** By slot name, if the search knows: what it had discovered by this level. Slots of a finite domain are left out. */
+  readonly discovered?: ReadonlyMap<string, Discovered>
 }
 
 /** Keeps states of some levels. */
 export class Levels {
   readonly #layout: Layout
   readonly #kept: Array<{ readonly depth: number; words: Int32Array }> = []
+  /** Per sampled level and slot: how many values or elements were known. */
+  readonly #counts = new Map<number, ReadonlyArray<number>>()
   /** The deepest level that was looked at, and how many of its pages have come by. */
   #depth = 0
   #pages = 0
@@ -54,6 +67,7 @@ export class Levels {
       this.#depth = depth
       this.#pages = 1
     }
+    this.#counts.set(depth, this.#layout.slots.map((_, slot) => this.#layout.discovered(slot)))
     const apart = Math.max(1, Math.floor(count / KEPT))
     for (let record = 0; record < count; record += apart) {
       const at = record * stride
@@ -65,6 +79,26 @@ export class Levels {
 
   /** What was kept. */
   get samples(): ReadonlyArray<Sample> {
-    return this.#kept.map(({ depth, words }) => ({ depth, state: this.#layout.plain(words, 0) }))
+    const discovered = new Map(Array.from(this.#counts.keys(), (depth) => [depth, this.#discoveredBy(depth)]))
+    return this.#kept.map(({ depth, words }) => ({
+      depth,
+      state: this.#layout.plain(words, 0),
+      ...discovered.has(depth) && { discovered: discovered.get(depth)! },
+    }))
+  }
+
+  /** The deepest level also stands for everything after it. */
+  #discoveredBy(depth: number): ReadonlyMap<string, Discovered> {
+    const layout = this.#layout
+    return new Map(layout.slots.flatMap(({ name, values }, slot) => {
+      if (values !== undefined) return []
+      const count = depth === this.#depth ? layout.discovered(slot) : this.#counts.get(depth)?.[slot] ?? 0
+      const field = layout.valueField[slot] as number
+      const newest = Array.from(
+        { length: field < 0 ? 0 : Math.min(count, NEWEST) },
+        (_, back) => layout.value(field, count - 1 - back),
+      )
+      return [[name, { count, newest }] as const]
+    }))
   }
 }

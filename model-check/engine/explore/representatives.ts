@@ -13,24 +13,27 @@ import type { Transitions } from "../step/transitions.ts"
 export const representSuccessors = (transitions: Transitions, batch: Successors): void => {
   if (!transitions.hasView) return
   const { layout } = transitions
-  const changes = Array.from({ length: batch.count }, (_, index) => transitions.represented(batch.vector(index)))
+  const changes = new Int32Array(batch.count)
+  for (let index = 0; index < batch.count; index++) changes[index] = transitions.represented(batch.vector(index))
   layout.settle()
-  const [fingerprint, writes] = [new Int32Array(2), new Writes()]
-  changes.forEach((change, index) => {
-    if (change === DISABLED) return
+  const { keyBase, keyHi, keyLo } = layout
+  const writes = new Writes()
+  for (let index = 0; index < batch.count; index++) {
+    if (changes[index] === DISABLED) continue
     const outcome = batch.outcomes[index] as number
     const words = batch.vector(index)
-    transitions.apply(change, words, 0)
+    const own = transitions.outcomes[outcome] as Written
+    const change = transitions.outcomes[changes[index] as number] as Written
     writes.clear()
-    for (const written of [outcome, change]) {
-      const fields = transitions.outcomes[written] as Written
-      for (let at = 0; at < fields.length; at += 2) {
-        writes.set(fields[at] as number, layout.get(words, 0, fields[at] as number))
-      }
+    for (let at = 0; at < own.length; at += 2) writes.set(own[at] as number, layout.get(words, 0, own[at] as number))
+    for (let at = 0; at < change.length; at += 2) {
+      const field = change[at] as number
+      const before = (keyBase[field] as number) + layout.get(words, 0, field)
+      const after = (keyBase[field] as number) + (change[at + 1] as number)
+      ;(batch.lo[index] as number) ^= (keyLo[before] as number) ^ (keyLo[after] as number)
+      ;(batch.hi[index] as number) ^= (keyHi[before] as number) ^ (keyHi[after] as number)
+      writes.set(field, change[at + 1] as number)
     }
     batch.outcomes[index] = transitions.outcomeOf(writes, transitions.faults[outcome] as boolean)
-    layout.fingerprint(words, 0, fingerprint)
-    batch.lo[index] = fingerprint[0] as number
-    batch.hi[index] = fingerprint[1] as number
-  })
+  }
 }

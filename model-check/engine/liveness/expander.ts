@@ -139,13 +139,10 @@ export class Expander {
     const { frontier: { current, stride }, successors, transitions } = this.#lent
     const [role, own, represented] = [this.#roles[index] as number, this.#outcomes[index], successors.outcomes[index]]
     if (own === represented) return role
-    const after = (outcome: number) => () => {
-      const at = (successors.parents[index] as number) * stride
-      const words = current.words.slice(at + HEADER, at + stride)
-      transitions.apply(outcome, words, 0)
-      return transitions.layout.plain(words, 0)
-    }
-    return this.#obligations.afterRenumbering(role, after(own as number), after(represented as number))
+    const at = (successors.parents[index] as number) * stride
+    const words = current.words.slice(at + HEADER, at + stride)
+    transitions.apply(own as number, words, 0)
+    return this.#obligations.afterRenumbering(role, words)
   }
 
   /** Looks the batch up, and reports the steps. */

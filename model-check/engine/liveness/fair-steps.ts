@@ -38,7 +38,7 @@ export const fairSteps = (compiled: CompiledModel, obligations: Obligations, sta
     if (change === DISABLED) return { role, to: compiled.fingerprint(successor) }
     const to = compiled.written(successor, compiled.writes(successor, change))
     return {
-      role: obligations.afterRenumbering(role, () => compiled.plain(successor), () => compiled.plain(to)),
+      role: obligations.afterRenumbering(role, compiled.pack(successor)),
       to: compiled.fingerprint(to),
     }
   })

@@ -18,12 +18,12 @@ import { groupsOf } from "../../../src/model/fair-group.ts"
 import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/fairness-rules.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Slot } from "../../../src/model/slot.ts"
-import type { PlainState } from "../../../src/model/trace.ts"
 import type { Update } from "../../../src/model/update.ts"
 import type { Question } from "../ask/question.ts"
 import type { Written } from "../step/outcomes.ts"
+import type { Renumbered } from "../step/representation.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
-import { type Renumbered, ViewedNumbers } from "./viewed-numbers.ts"
+import { ViewedNumbers } from "./viewed-numbers.ts"
 
 /** How a step keeps an obligation. */
 export type Kept = "taken" | "reset" | "renumbered"
@@ -127,11 +127,15 @@ export class Obligations {
     return role
   }
 
-  /** The role of a step whose successor the view has replaced by its representative. */
-  afterRenumbering(role: number, successor: () => PlainState, representative: () => PlainState): number {
+  /** The role of a step whose successor, given as a vector, the view has replaced by its representative. */
+  afterRenumbering(role: number, successor: Int32Array): number {
     if (this.#view?.renumbers !== true) return role
-    const renumbered = this.#view.between(successor(), representative())
-    return renumbered.length === 0 ? role : this.#role({ ...this.roles[role] as Role, renumbered })
+    const renumbered = this.#transitions.renumbered(successor)
+    if (renumbered.length === 0) return role
+    const key = `${role} ${renumbered.join()}`
+    const known = this.#roleNumbers.get(key) ?? this.#role({ ...this.roles[role] as Role, renumbered })
+    this.#roleNumbers.set(key, known)
+    return known
   }
 
   /**

@@ -3,16 +3,11 @@
  *
  * @module
  */
+import { NOBODY, type Numbers, Scope } from "../../../src/model/counter-scope.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { becomes } from "../../../src/model/numbers.ts"
-import { type Kind, type KindOf, type Numbers, someNumber } from "../../../src/model/renumbering.ts"
-import type { PlainState } from "../../../src/model/trace.ts"
-
-/**
- * The numbers that mean something else after a step: those of the kind `order` that the view has replaced or reused, or
- * all of the kind `difference`.
- */
-export type Renumbered = ReadonlyArray<number | "difference">
+import { someNumber } from "../../../src/model/renumbering.ts"
+import type { Renumbered } from "../step/representation.ts"
 
 /** Tells which values a view renumbers. */
 export class ViewedNumbers {
@@ -23,52 +18,35 @@ export class ViewedNumbers {
   /** Whether renumbering can turn one value into another. */
   readonly becomes: (before: unknown, after: unknown) => boolean
 
-  readonly #kindOf: KindOf
+  readonly #root: Scope
 
   constructor(model: Model<any>, numbers: Numbers) {
     const { difference = [], nothing = [], order = [] } = numbers
     this.renumbers = difference.length + order.length > 0
     this.hasCounters = nothing.length > 0
     this.becomes = becomes(model)
-    this.#kindOf = (name) => (["order", "difference", "nothing"] as const).find((kind) => numbers[kind]?.includes(name))
+    this.#root = new Scope(numbers)
   }
 
   /** Whether the view erases the variable at this path. */
   isCounter(path: ReadonlyArray<string | number>): boolean {
-    return path.some((name) => this.#kindOf(String(name)) === "nothing")
+    return path.some((name) => this.#root.below(String(name)).kind === "nothing")
   }
 
   /** Whether a value contains a number that the view may lower. */
   hasRenumberable(value: unknown): boolean {
-    return someNumber(value, (_, kind) => kind !== "nothing", this.#kindOf)
+    return someNumber(value, (_, { kind }) => kind !== "nothing", this.#root)
   }
 
-  /** Whether a value contains a number that was changed. */
+  /** Whether a value contains a number that was changed. One whose owner the value does not name may be anybody's. */
   isAffected(value: unknown, renumbered: Renumbered): boolean {
     return someNumber(
       value,
-      (number, kind) => kind !== "nothing" && renumbered.includes(kind === "order" ? number : kind),
-      this.#kindOf,
+      (number, { kind, owner }) =>
+        renumbered.some(([whose, changed]) =>
+          (owner === whose || owner === NOBODY) && changed === (kind === "order" ? number : kind)
+        ),
+      this.#root,
     )
-  }
-
-  /** What differs between a state and its representative. Renumbering preserves order, so sorted numbers pair up. */
-  between(state: PlainState, representative: PlainState): Renumbered {
-    const changed = (kind: Kind) => {
-      const after = this.#sorted(representative, kind)
-      return this.#sorted(state, kind).flatMap((number, index) =>
-        number === after[index] ? [] : [number, after[index] as number]
-      )
-    }
-    return [...changed("order"), ...changed("difference").length > 0 ? ["difference" as const] : []]
-  }
-
-  #sorted(state: PlainState, wanted: Kind): ReadonlyArray<number> {
-    const all = new Set<number>()
-    someNumber(state, (number, kind) => {
-      if (kind === wanted) all.add(number)
-      return false
-    }, this.#kindOf)
-    return [...all].toSorted((one, other) => one - other)
   }
 }

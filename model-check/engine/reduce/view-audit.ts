@@ -12,11 +12,12 @@
  * @module
  */
 import type { AnyState, DependentParameters } from "../../../src/model/action.ts"
+import { Scope } from "../../../src/model/counter-scope.ts"
 import { encode } from "../../../src/model/encoding.ts"
 import { type Asked, isModelError, StatesToldApart, ValueOutsideDomain } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
-import { underView, type Viewed } from "../../../src/model/numbers.ts"
-import { renumbered } from "../../../src/model/renumbering.ts"
+import type { Viewed } from "../../../src/model/numbers.ts"
+import { withoutNumbers } from "../../../src/model/renumbering.ts"
 import { DISABLED } from "../abi.ts"
 import { bind } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../step/compiled-model.ts"
@@ -70,7 +71,7 @@ const functionsOf = (property: Property): readonly [DependentParameters, Readonl
 
 /** The members of sets are renumbered in the representative, so their numbers cannot identify an instance. */
 const labelOf = ({ kind, name, parameters }: Asked, members: ReadonlyArray<number>): string =>
-  encode([kind, name, members.length === 0 ? parameters : renumbered(parameters, () => 0, () => "nothing")])
+  encode([kind, name, members.length === 0 ? parameters : withoutNumbers(parameters)])
 
 /** Compares the reachable states of one model with their representatives. */
 class ViewAudit {
@@ -86,9 +87,9 @@ class ViewAudit {
   #spent = 0
 
   constructor(model: Model<any>) {
-    const { numbers: _, ...plain } = this.#model = model
+    const { numbers = {}, ...plain } = this.#model = model
     // The functions are the model's own, and `#represent` alone applies the view.
-    this.#compiled = new CompiledModel({ ...plain, represent: underView(model).represent } as Viewed)
+    this.#compiled = new CompiledModel({ ...plain, counters: new Scope(numbers) } as Viewed)
     for (const [name, property] of Object.entries(model.properties)) {
       if (property.about === "ends") this.#deadlock = { kind: "property", name, parameters: {} }
       const [parameters, functions] = functionsOf(property)

@@ -173,6 +173,12 @@ export class Layout {
     return this.#interner.value(this.slotOf[field] as number, number)
   }
 
+  /** How many values or elements of a slot have a number. */
+  discovered(slot: number): number {
+    const field = this.valueField[slot] as number
+    return field < 0 ? (this.elementFields[slot] as Array<number>).length : this.#known[field] as number
+  }
+
   /** The element of a set or a bag that a field is for. */
   elementOf(field: number): unknown {
     return this.#elements[field]

@@ -27,6 +27,7 @@ import { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { type Admit, bind, type Bound } from "./bindings.ts"
 import { after, Outcomes, Writes, type Written } from "./outcomes.ts"
+import { type Renumbered, Representation } from "./representation.ts"
 import { Updates } from "./updates.ts"
 
 /** An action with its arguments bound. */
@@ -108,8 +109,9 @@ export class Transitions implements KnownByOutcome {
   readonly #writes = new Writes()
   readonly #definitions: ReadonlyArray<Action<any>>
 
-  /** What changes in a state so that it becomes the one that stands for it, if the model has a view. */
-  readonly #view: Question | undefined
+  /** Finds the representatives of states, if the model has a view. */
+  readonly #view: Representation | undefined
+  readonly #name: string
 
   constructor(questions: Questions, model: Viewed) {
     this.questions = questions
@@ -126,12 +128,8 @@ export class Transitions implements KnownByOutcome {
     }
     this.actions = Object.keys(model.actions)
     this.#definitions = Object.values<Action<any>>(model.actions)
-    const { represent } = model
-    if (represent !== undefined) {
-      const asked: Asked = { kind: "view", name: model.name, parameters: {} }
-      const answer = () => questions.run(asked, () => this.#number(asked, represent(questions.recorder.view(0)), false))
-      this.#view = questions.add({ asked, steps: false, answer, show, says })
-    }
+    this.#name = model.name
+    this.#view = model.counters && new Representation(this.layout, model.counters)
     this.copiesArguments = Object.entries(model.actions).map(([name, { parameters }], action) => {
       const samples = new Map<string, Admit>()
       this.#samples.set(name, samples)
@@ -168,7 +166,19 @@ export class Transitions implements KnownByOutcome {
 
   /** The outcome by which a state becomes the one that stands for it; `DISABLED` where it does itself. Slices do not end here. */
   represented(words: Int32Array): number {
-    return this.#view === undefined ? DISABLED : this.questions.recall(this.#view, words, 0)
+    if (this.#view === undefined) return DISABLED
+    const writes = this.#writes.clear()
+    try {
+      this.#view.write(words, writes)
+    } catch (cause) {
+      throw this.questions.error({ kind: "view", name: this.#name, parameters: {} }, cause)
+    }
+    return writes.length === 0 ? DISABLED : this.#outcomes.number(writes, false)
+  }
+
+  /** The numbers that differ between a state and its representative. */
+  renumbered(words: Int32Array): Renumbered {
+    return this.#view?.renumbered(words) ?? []
   }
 
   /** The number of the outcome that writes this. */

@@ -1,0 +1,213 @@
+/**
+ * Maps a state to its representative under a view: the equivalent state with the lowest numbers.
+ *
+ * It works on vectors. The counters in each value are extracted once, and each renumbering of a value is memoised, so a
+ * state costs a few look-ups per field that can hold a counter.
+ *
+ * @module
+ */
+import type { Scope } from "../../../src/model/counter-scope.ts"
+import { renumbered, someNumber } from "../../../src/model/renumbering.ts"
+import type { Slot } from "../../../src/model/slot.ts"
+import type { Layout } from "../state/layout.ts"
+import type { Writes } from "./outcomes.ts"
+
+/** The size of {@link Counters} and of one of its images, in bytes. */
+const COUNTERS = 300
+const IMAGE = 40
+/** The amounts by which the numbers of a value are lowered are the digits of its key, if they are below this. */
+const RADIX = 64
+
+/** The counters in one value or element. */
+interface Counters {
+  /** The distinct pairs of a scale and a number on it. A scale is `2 · owner`, plus 1 for `order`. */
+  readonly numbers: ReadonlyArray<number>
+  /** Whether it has a number that the view erases, other than 0. */
+  readonly erases: boolean
+  /** The number or field of its images, by the amounts by which its numbers are lowered. */
+  readonly images: Map<number | string, number>
+}
+
+const NO_COUNTERS: Counters = { numbers: [], erases: false, images: new Map() }
+
+const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
+
+/**
+ * The numbers that mean something else in a representative, by owner. Of the kind `order`, those that were replaced or
+ * reused; of the kind `difference`, all.
+ */
+export type Renumbered = ReadonlyArray<readonly [owner: number, number: number | "difference"]>
+
+/** The representatives of the states of one layout. */
+export class Representation {
+  readonly #layout: Layout
+  readonly #multiplesOf: number
+  /** Per slot: the scope of its values or elements. */
+  readonly #scopes: ReadonlyArray<Scope>
+  /** The fields that may hold a counter, among so many. */
+  readonly #fields: Array<number> = []
+  #examined = 0
+  /** Per field and number; an element has its entry at 0. */
+  readonly #counters: Array<Array<Counters | undefined>> = []
+
+  /** The fields of the loaded state that hold counters, and those counters. */
+  readonly #held: Array<number> = []
+  readonly #heldCounters: Array<Counters> = []
+  #count = 0
+  /** Per owner: the amount by which its `difference` numbers are lowered, and its `order` numbers, ascending. */
+  readonly #surplus: Float64Array
+  readonly #ordered: ReadonlyArray<Array<number>>
+
+  constructor(layout: Layout, root: Scope) {
+    const { multiplesOf = 1, per } = root.numbers
+    this.#layout = layout
+    this.#multiplesOf = multiplesOf
+    this.#scopes = layout.slots.map(({ path, place }) => root.at(place === undefined ? path : path.slice(0, -1)))
+    this.#surplus = new Float64Array(1 + (per?.owners.length ?? 0))
+    this.#ordered = Array.from(this.#surplus, () => [])
+  }
+
+  /**
+   * Writes the changes that turn a state into its representative.
+   *
+   * @throws OutsideDomain, or Unowned.
+   */
+  write(words: Int32Array, writes: Writes): void {
+    if (!this.#load(words)) return
+    const layout = this.#layout
+    /** The fields of the renumbered elements, each with its count. */
+    const added: Array<number> = []
+    for (let at = 0; at < this.#count; at++) {
+      const field = this.#held[at] as number
+      const number = layout.get(words, 0, field)
+      const image = this.#imageOf(field, number, this.#heldCounters[at] as Counters)
+      if (image === undefined) continue
+      if (this.#isValue(field)) writes.set(field, image)
+      else {
+        writes.set(field, 0)
+        added.push(image, number)
+      }
+    }
+    // An element may take the field of one that has moved, or merge with another.
+    for (let at = 0; at < added.length; at += 2) {
+      const field = added[at] as number
+      const copies = (writes.get(field) ?? layout.get(words, 0, field)) + (added[at + 1] as number)
+      writes.set(field, layout.slots[layout.slotOf[field] as number]?.kind === "set" ? 1 : layout.count(field, copies))
+    }
+  }
+
+  /** The numbers that differ between a state and its representative. */
+  renumbered(words: Int32Array): Renumbered {
+    if (!this.#load(words)) return []
+    return this.#ordered.flatMap((numbers, owner): Renumbered => [
+      ...numbers.flatMap((number, at) => number === at + 1 ? [] : [[owner, number], [owner, at + 1]] as const),
+      ...this.#surplus[owner] === 0 ? [] : [[owner, "difference"] as const],
+    ])
+  }
+
+  /** Collects the counters of a state, and returns whether any of them changes. */
+  #load(words: Int32Array): boolean {
+    const layout = this.#layout
+    for (; this.#examined < layout.fieldCount; this.#examined++) {
+      if (this.#mayCount(this.#examined)) this.#fields.push(this.#examined)
+    }
+    const surplus = this.#surplus
+    const ordered = this.#ordered
+    for (let owner = 0; owner < surplus.length; owner++) {
+      surplus[owner] = Infinity
+      if (ordered[owner]?.length !== 0) (ordered[owner] as Array<number>).length = 0
+    }
+    let changes = false
+    this.#count = 0
+    for (const field of this.#fields) {
+      const number = layout.get(words, 0, field)
+      const isValue = this.#isValue(field)
+      if (!isValue && number === 0) continue
+      const counters = this.#counters[field]?.[isValue ? number : 0] ?? this.#extract(field, isValue ? number : 0)
+      if (counters === NO_COUNTERS) continue
+      this.#held[this.#count] = field
+      this.#heldCounters[this.#count++] = counters
+      changes ||= counters.erases
+      const { numbers } = counters
+      for (let at = 0; at < numbers.length; at += 2) {
+        const scale = numbers[at] as number
+        const value = numbers[at + 1] as number
+        const all = ordered[scale >> 1] as Array<number>
+        if ((scale & 1) === 0) surplus[scale >> 1] = Math.min(surplus[scale >> 1] as number, value)
+        else if (!all.includes(value)) all.push(value)
+      }
+    }
+    for (let owner = 0; owner < surplus.length; owner++) {
+      const lowest = surplus[owner] as number
+      const all = ordered[owner] as Array<number>
+      surplus[owner] = lowest < this.#multiplesOf || lowest === Infinity ? 0 : lowest - lowest % this.#multiplesOf
+      if (all.length > 1) all.sort((one, other) => one - other)
+      changes ||= surplus[owner] !== 0 || all.some((number, at) => number !== at + 1)
+    }
+    return changes
+  }
+
+  /** What a number on a scale becomes in the representative of the loaded state. */
+  #lowered(scale: number, number: number): number {
+    return (scale & 1) === 0
+      ? number - (this.#surplus[scale >> 1] as number)
+      : (this.#ordered[scale >> 1] as ReadonlyArray<number>).indexOf(number) + 1
+  }
+
+  /** The number of a renumbered value, or the field of a renumbered element; nothing if it stays as it is. */
+  #imageOf(field: number, number: number, { erases, images, numbers }: Counters): number | undefined {
+    let key: number | string = 0
+    for (let at = 0; at < numbers.length; at += 2) {
+      const less = (numbers[at + 1] as number) - this.#lowered(numbers[at] as number, numbers[at + 1] as number)
+      const isDigit = Number.isInteger(less) && less >= 0 && less < RADIX
+      key = typeof key === "number" && isDigit && key < 2 ** 40 ? key * RADIX + less : `${key} ${at}:${less}`
+    }
+    if (key === 0 && !erases) return undefined
+    const known = images.get(key)
+    if (known !== undefined) return known
+    const layout = this.#layout
+    const slot = layout.slotOf[field] as number
+    const value = renumbered(
+      this.#contentOf(field, number),
+      (number, scope) => scope.kind === "nothing" ? 0 : this.#lowered(scaleOf(scope), number),
+      this.#scopes[slot] as Scope,
+    )
+    const image = this.#isValue(field) ? layout.number(field, value) : layout.element(slot, value)
+    layout.memory.take(IMAGE)
+    images.set(key, image)
+    return image
+  }
+
+  #extract(field: number, number: number): Counters {
+    const numbers: Array<number> = []
+    let erases = false
+    someNumber(this.#contentOf(field, number), (value, scope) => {
+      if (scope.kind === "nothing") erases ||= value !== 0
+      else if (scope.renumbers(value)) {
+        const scale = scaleOf(scope)
+        const isKnown = numbers.some((known, at) => at % 2 === 0 && known === scale && numbers[at + 1] === value)
+        if (!isKnown) numbers.push(scale, value)
+      }
+      return false
+    }, this.#scopes[this.#layout.slotOf[field] as number] as Scope)
+    const hasCounters = erases || numbers.length > 0
+    if (hasCounters) this.#layout.memory.take(COUNTERS)
+    return (this.#counters[field] ??= [])[number] = hasCounters ? { numbers, erases, images: new Map() } : NO_COUNTERS
+  }
+
+  #mayCount(field: number): boolean {
+    const slot = this.#layout.slotOf[field] as number
+    const { place, values } = this.#layout.slots[slot] as Slot
+    const possible = this.#isValue(field) ? values : [this.#layout.elementOf(field)]
+    return place !== "length" &&
+      (possible === undefined || someNumber(possible, () => true, this.#scopes[slot] as Scope))
+  }
+
+  #contentOf(field: number, number: number): unknown {
+    return this.#isValue(field) ? this.#layout.value(field, number) : this.#layout.elementOf(field)
+  }
+
+  #isValue(field: number): boolean {
+    return (this.#layout.valueField[this.#layout.slotOf[field] as number] as number) >= 0
+  }
+}
