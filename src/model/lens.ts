@@ -166,7 +166,9 @@ export class Lens {
     // Members are sorted by their encoding, which is another one now.
     const all = (of: ReadonlyArray<unknown>) =>
       of.map(imageOf)
-        .sort((one, other) => (one.encoded ??= encode(one.value)) < (other.encoded ??= encode(other.value)) ? -1 : 1)
+        .toSorted((one, other) =>
+          (one.encoded ??= encode(one.value)) < (other.encoded ??= encode(other.value)) ? -1 : 1
+        )
         .map(({ value }) => value)
     const sought = (element: unknown) => renumbered(element, this.#back, scope) as never
     // A pattern may have a number without the field that names its owner, so it cannot be translated back.

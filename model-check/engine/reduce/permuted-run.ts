@@ -188,7 +188,7 @@ export class PermutedRun implements Shown {
     this.#marks.push(mark)
     memo.set(this.node, READS, mark)
     let { node } = this
-    for (const field of members.length > 1 ? members.sort(ascending) : members) {
+    for (const field of members.length > 1 ? members.toSorted(ascending) : members) {
       const copies = this.#shown[2 * (2 * field + side) + 1] as number
       node = memo.next(node, field)
       if (copies > 1) node = memo.next(node, -copies)

@@ -142,11 +142,11 @@ describe.each(["array", "list"] as const)("a queue of symmetric jobs, as one %s"
     expect(reduced.userCalls).toBeLessThan(1.1 * whole.userCalls + 40)
   })
 
-  if (all) {
-    it("holds with 7 jobs and 4 workers", () => {
-      expect(explored(jobQueue({ workers: 4, jobs: 7, kind }))).toMatchObject({ verdict: "holds", distinct: 30 })
-    }, 600_000)
-  }
+  // The proof for 7 jobs tries more than 100,000 permutations in one state, and takes seconds.
+  slow("holds with one state per orbit", () => {
+    const model = jobQueue({ workers: 4, jobs: all ? 7 : 3, kind })
+    expect(explored(model)).toMatchObject({ verdict: "holds", distinct: all ? 30 : 10 })
+  }, 600_000)
 })
 
 slow("tries each subset of a set once, not each order of its members", () => {

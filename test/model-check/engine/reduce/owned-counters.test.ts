@@ -128,6 +128,7 @@ it("explores one state per class of renumberings, and rejects functions that mix
         return search.report()
       }
       if (isOwned && mistake !== undefined) {
+        // oxlint-disable-next-line vitest/no-conditional-expect -- `seen` shows that both cases are reached
         expect(explore).toThrow(StatesToldApart)
         seen.rejected++
         return
