@@ -134,8 +134,8 @@ it("rejects an action if and only if it is asymmetric in some reachable state, h
   expect(Math.min(seen.accepted, seen.rejected)).toBeGreaterThan(inFull(4))
 }, 7_200_000)
 
-describe.each(["array", "list"] as const)("a queue of symmetric jobs, as one %s", (kind) => {
-  slow("needs no more calls than a search without the reduction, apart from the purity checks", () => {
+for (const kind of ["array", "list"] as const) {
+  slow(`calls the functions of a queue of jobs (${kind}) about as often as without the reduction`, () => {
     const model = jobQueue({ workers: 2, jobs: 4, kind })
     const [reduced, whole] = [explored(model), explored(model, { symmetry: false })]
     expect([reduced.distinct, whole.distinct]).toEqual([12, 253])
@@ -143,11 +143,11 @@ describe.each(["array", "list"] as const)("a queue of symmetric jobs, as one %s"
   })
 
   // The proof for 7 jobs tries more than 100,000 permutations in one state, and takes seconds.
-  slow("holds with one state per orbit", () => {
+  slow(`accepts a queue of symmetric jobs (${kind})`, () => {
     const model = jobQueue({ workers: 4, jobs: all ? 7 : 3, kind })
     expect(explored(model)).toMatchObject({ verdict: "holds", distinct: all ? 30 : 10 })
   }, 600_000)
-})
+}
 
 slow("tries each subset of a set once, not each order of its members", () => {
   const P = symmetric(names("v", 9))

@@ -247,7 +247,8 @@ slow("does not let the renumbering of one owner satisfy the fairness for the req
     .toEqual(["holds", "violated"])
 })
 
-describe("two callers that call forever", () => {
+/** Two callers that call forever. */
+const callers = (): Model<any> => {
   const { leadsTo, model } = callsThroughBreaker({
     callers: 2,
     calls: "unbounded",
@@ -257,21 +258,21 @@ describe("two callers that call forever", () => {
     network: fifo({ delay: { min: 0, max: 1 } }),
     clock: {},
   })
-  const calling = model({ told: leadsTo((s) => s.waits.c1 === true, (s) => !s.waits.c1) })
+  return model({ told: leadsTo((s) => s.waits.c1 === true, (s) => !s.waits.c1) })
+}
 
-  slow("are finite under a view per caller", () => {
-    const { assumptions, verdict } = checked(
-      view(calling, { difference: ["id"], per: { owners: C, fields: ["caller"] } }),
-    )
-    expect(verdict).toBe("holds")
-    expect(assumptions.map(({ description }) => description).join()).toContain("each of c1, c2 counts id independently")
-  })
+slow("makes two callers finite that each count their own calls", () => {
+  const { assumptions, verdict } = checked(
+    view(callers(), { difference: ["id"], per: { owners: C, fields: ["caller"] } }),
+  )
+  expect(verdict).toBe("holds")
+  expect(assumptions?.map(({ description }) => description).join()).toContain("each of c1, c2 counts id independently")
+})
 
-  slow("are blamed for their numbers under a shared view, and not for their replies", () => {
-    const search = new ExplicitSearch(view(calling, { difference: ["id"] }), { maxStates: 1_500 })
-    while (!search.run(60_000));
-    const growing = growingIn(calling, search.samples())
-    expect(growing.map(({ variable }) => variable)).toContainEqual(expect.stringMatching(/^state\.c\d\.id$/))
-    expect(growing.filter(({ variable }) => !variable.endsWith(".id"))).toEqual([])
-  })
+slow("blames their numbers if the view has no owners, and not their replies", () => {
+  const search = new ExplicitSearch(view(callers(), { difference: ["id"] }), { maxStates: 1_500 })
+  while (!search.run(60_000));
+  const growing = growingIn(callers(), search.samples())
+  expect(growing.map(({ variable }) => variable)).toContainEqual(expect.stringMatching(/^state\.c\d\.id$/))
+  expect(growing.filter(({ variable }) => !variable.endsWith(".id"))).toEqual([])
 })
