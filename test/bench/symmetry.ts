@@ -33,7 +33,7 @@ const MODELS: { readonly [name: string]: () => Model<any> | Promise<Model<any>> 
     const { Paxos } = await import("../../spec/tla/index.ts")
     return { ...Paxos({ acceptors: 3, values: 2, ballots: 3 }), symmetric: [names("a", 3), names("v", 2)] }
   },
-  ...shipped("commit/paxos-commit", "paxosCommitSuite", "nothing-fails-3-F1"),
+  ...shipped("commit/paxos-commit", "paxosCommitProcessesSuite", "nothing-fails-3-F1"),
   ...shipped("commit/two-phase-commit", "twoPhaseCommitSuite", "all-recover-3"),
   ...shipped("commit/two-phase-commit", "twoPhaseCommitSuite", "two-crashes-2"),
   ...shipped("consensus/single-decree-paxos", "singleDecreePaxosSuite", "five-acceptors"),
