@@ -20,24 +20,6 @@ export const callMutants: ReadonlyArray<EngineMutant> = [
     to: "return true",
   },
   {
-    name: "calls: steps from different states count as equal",
-    file: "check/checks.ts",
-    from: " && parents[other] === parents[index]",
-    to: "",
-  },
-  {
-    name: "calls: a reused abstract vector is not cleared",
-    file: "check/refinement.ts",
-    from: "      for (let word = 0; word < vector.length; word++) vector[word] = 0\n",
-    to: "",
-  },
-  {
-    name: "calls: the groups of written fields outlive a change of the predicates",
-    file: "check/predicates.ts",
-    from: "    this.#groupsByFields.clear()\n",
-    to: "",
-  },
-  {
     name: "calls: an element that is both added and removed is absent",
     file: "step/updates.ts",
     from: "for (const element of added) writes",

@@ -123,7 +123,7 @@ describe("a profile", () => {
   })
 
   it("changes nothing else in a report", () => {
-    const rest = ({ profile: _, ...report }: Report) => ({ ...report, seconds: 0 })
+    const rest = (report: Report) => ({ ...report, profile: [], seconds: 0 })
     fc.assert(
       fc.property(modelDescription, (description) => {
         const [on, off] = [true, false].map((profile) => checked(randomModel(description), { profile, maxStates: 200 }))
@@ -135,8 +135,8 @@ describe("a profile", () => {
   })
 
   it("leaves `onCall` its one argument, and calls what it returns", () => {
-    const over = vi.fn()
-    const onCall = vi.fn(() => over)
+    const over = vi.fn<() => void>()
+    const onCall = vi.fn<() => unknown>(() => over)
     const { userCalls } = checked(timed(2, { count: 0, small: 0 }), { profile: true, onCall })
     expect(onCall.mock.calls.map(({ length }) => length)).toEqual(range(1, userCalls).map(() => 1))
     expect(over).toHaveBeenCalledTimes(userCalls)

@@ -78,7 +78,7 @@ it("passes only what Effect accepts, also the second time, and nearly all of tha
         const check = quickCheck(schema)
         for (const value of all) {
           const [isValid, passes] = [Result.isSuccess(decode(value)), check(value)]
-          if (passes) expect(isValid).toBe(true)
+          expect(passes && !isValid).toBe(false)
           seen[passes ? "passed" : isValid ? "missed" : "invalid"]++
         }
       }

@@ -51,6 +51,18 @@ it("checks a step property once for actions that make the same change, and blame
   expect(calls(3)).toEqual(calls(1))
 })
 
+it("checks the same change again if it is made to another state", () => {
+  const reset = model({
+    name: "reset",
+    initial: [{ n: 1, sent: [] }, { n: 2, sent: [] }],
+    actions: { reset: action(() => ({ n: 0 })) },
+    properties: { gentle: step((before, after) => before.n - after.n < 2) },
+  })
+  const search = new ExplicitSearch(reset)
+  while (!search.run(Infinity));
+  expect(search.report().verdict).toBe("violated")
+})
+
 it("decides the same on every walk, and says of a step what it says of no state", () => {
   const walk = walks(sending)
   const expected = {
