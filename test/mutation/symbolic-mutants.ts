@@ -40,6 +40,12 @@ export const symbolicMutants = [
     to: "",
   },
   {
+    name: "symbolic: a step that a bound dropped is not fired again",
+    file: "symbolic/reachability.ts",
+    from: "overflowed.length > 0 ? undefined : ",
+    to: "",
+  },
+  {
     name: "symbolic: the children of a node under construction are collected",
     file: "symbolic/saturation.ts",
     from: "      for (const value of frame.values) yield frame.children[value]\n",

@@ -102,7 +102,7 @@ export class CaseAnalysis {
       const planned = open.filter((check) => !check.isOver()).map((check) => this.#plan(check))
       const again: Array<Check> = []
       planned.sort((one, other) => one.key < other.key ? -1 : Number(one.key > other.key))
-      yield* this.#divide(planned, set, Infinity, again)
+      yield* this.#divide(planned, set, again)
       open = again
     }
     this.#set = EMPTY
@@ -239,22 +239,31 @@ export class CaseAnalysis {
     return { check, levels, key: `${text(values)} ${text(levels)}` }
   }
 
-  /** Projects by halving the list of checks, so that most projections start from a much smaller set than the whole. */
-  *#divide(planned: ReadonlyArray<Planned>, from: number, width: number, again: Array<Check>): Task {
-    if (planned.every(({ check }) => check.isOver())) return
+  /**
+   * Projects by halving the list of checks, so that most projections start from a much smaller set than the whole. It uses a
+   * stack, since each `yield` would pass through every level of a recursion.
+   */
+  *#divide(all: ReadonlyArray<Planned>, set: number, again: Array<Check>): Task {
     const { diagrams } = this.#sets
-    const levels = new Set<number>()
-    for (const one of planned) for (const level of one.levels) levels.add(level)
-    const isUniform = planned[0].key === planned[planned.length - 1].key
-    const narrows = levels.size < (isUniform ? width : NARROWER * width)
-    const projection = narrows ? yield* project(diagrams, from, levels) : from
-    const release = diagrams.hold(() => [projection])
-    if (isUniform) {
-      for (const { check } of planned) if (!(yield* this.#enumerate(check, projection, levels))) again.push(check)
-    } else {
-      const middle = planned.length >> 1
-      for (const half of [planned.slice(0, middle), planned.slice(middle)]) {
-        yield* this.#divide(half, projection, narrows ? levels.size : width, again)
+    /** The groups that are left, each with a projection that suffices for it and the number of its levels. */
+    const groups = [{ planned: all, from: set, width: Infinity }]
+    let projection = EMPTY
+    const release = diagrams.hold(() => [projection, ...groups.map(({ from }) => from)])
+    for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
+      const { from, planned, width } = group
+      if (planned.every(({ check }) => check.isOver())) continue
+      const levels = new Set<number>()
+      for (const one of planned) for (const level of one.levels) levels.add(level)
+      const isUniform = planned[0].key === planned[planned.length - 1].key
+      const narrows = levels.size < (isUniform ? width : NARROWER * width)
+      projection = narrows ? yield* project(diagrams, from, levels) : from
+      if (isUniform) {
+        for (const { check } of planned) if (!(yield* this.#enumerate(check, projection, levels))) again.push(check)
+      } else {
+        const middle = planned.length >> 1
+        for (const half of [planned.slice(middle), planned.slice(0, middle)]) {
+          groups.push({ planned: half, from: projection, width: narrows ? levels.size : width })
+        }
       }
     }
     release()

@@ -55,7 +55,7 @@ export function* matches(
     }
     const follow = (relation: Relation, level: number, value: number, child: number, paths: number): void => {
       if (relation.level < level) return reach(relation, child, paths)
-      for (const { below } of relation.byValue.get(value) ?? []) reach(below, child, paths)
+      for (const { below } of relation.byValue[value] ?? []) reach(below, child, paths)
       if (relation.rest !== undefined) reach(relation.rest, child, paths)
     }
     if (whole !== undefined) reach(whole, set, 1)

@@ -108,30 +108,29 @@ export class Diagrams {
   /**
    * Returns the unique node with the edges that were added since `base`.
    *
+   * @param likely - a node that may be the result, and `alsoLikely` another. The caller has just read them, so comparing is
+   *   much faster than probing the unique table.
    * @throws LimitReached
    */
-  close(level: number, base: number): number {
+  close(level: number, base: number, likely = EMPTY, alsoLikely = EMPTY): number {
     const pending = this.#pending
     const length = this.#top - base
     this.#top = base
     if (length === 0) return EMPTY
     if (length === 2 && pending[base] === 0) return pending[base + 1]
+    if (this.#has(likely, level, base, length)) return likely
+    if (this.#has(alsoLikely, level, base, length)) return alsoLikely
     // The stored hash omits the level, so that levels can be renumbered in place.
     let hash = length
     for (let at = base; at < base + length; at++) hash = mix(hash, pending[at])
-    const { edges } = this
     const nodes = this.#nodes
     const unique = this.#unique
     const mask = unique.length - 1
     let slot = mix(hash, level) & mask
     for (; unique[slot] !== 0; slot = (slot + 1) & mask) {
-      const record = NODE * unique[slot]
-      if (nodes[record + HASH] !== hash || nodes[record + LEVEL] !== level) continue
-      const first = nodes[record + FIRST]
-      if (nodes[record + END] - first !== length) continue
-      let same = 0
-      while (same < length && edges[first + same] === pending[base + same]) same++
-      if (same === length) return unique[slot]
+      if (nodes[NODE * unique[slot] + HASH] === hash && this.#has(unique[slot], level, base, length)) {
+        return unique[slot]
+      }
     }
     const node = unique[slot] = this.#allocate(level, hash, base, length)
     if (2 * this.size > mask) this.#rehash(2 * unique.length)
@@ -259,6 +258,17 @@ export class Diagrams {
     return used
   }
 
+  /** Whether a node has this level and these pending edges. */
+  #has(node: number, level: number, base: number, length: number): boolean {
+    const first = this.first(node)
+    if (this.level(node) !== level || this.end(node) - first !== length) return false
+    const { edges } = this
+    const pending = this.#pending
+    let same = 0
+    while (same < length && edges[first + same] === pending[base + same]) same++
+    return same === length
+  }
+
   #allocate(level: number, hash: number, base: number, length: number): number {
     const first = this.#edgeEnd
     if (first + length > this.edges.length) this.edges = this.#memory.grown(this.edges, first + length)
@@ -361,7 +371,7 @@ export class Diagrams {
         base = this.#top
         continue descend
       }
-      const result = this.close(level, base)
+      const result = this.close(level, base, one, other)
       if (operation === UNION && other < one) this.#combined.set(other, one, operation, result)
       else this.#combined.set(one, other, operation, result)
       if (depth === 0) return result

@@ -22,7 +22,7 @@ export function* project(diagrams: Diagrams, set: number, levels: ReadonlySet<nu
       for (let at = diagrams.first(node); at < end; at += 2) {
         diagrams.edge(diagrams.edges[at], projected(diagrams.edges[at + 1]))
       }
-      result = diagrams.close(level, base)
+      result = diagrams.close(level, base, node)
     } else {
       for (let at = diagrams.first(node); at < end; at += 2) {
         result = diagrams.union(result, projected(diagrams.edges[at + 1]))

@@ -2,7 +2,8 @@
  * Symbolic reachability with a transition relation that is learned on the fly.
  *
  * A *round* saturates the states found so far under the known steps, and then completes the decision trees for the result.
- * When a round learns no new step, the set is exactly the reachable states.
+ * When a round learns no new step, the set is exactly the reachable states. The earlier states are closed under the earlier
+ * steps, so a round starts from the states that the new steps add.
  *
  * Saturation does not know the depth of a state. A breadth-first search over *layers* therefore provides the traces. It also
  * replaces saturation under a constraint or a depth limit.
@@ -24,7 +25,7 @@ import { Cubes } from "./cubes.ts"
 import { type Diagrams, EMPTY, type Task } from "./diagrams.ts"
 import { Examiner, TreeAbandoned } from "./examiner.ts"
 import { Layers } from "./layers.ts"
-import { type Cube, type Relation, Relations } from "./relation.ts"
+import { type Cube, labelOfCube, type Relation, Relations } from "./relation.ts"
 import { image, saturate } from "./saturation.ts"
 import { type State, StateSets } from "./state-sets.ts"
 import { extendedOrder, variableOrder } from "./variable-order.ts"
@@ -219,6 +220,12 @@ export class Reachability {
     return this.totals.stopped === undefined
   }
 
+  /** The new states that some cubes reach in one step from the states found so far. */
+  *#frontier(cubes: Iterable<Cube>): Task<number> {
+    const relation = yield* this.#relations.of(cubes, this.#sets.levelOf)
+    return this.diagrams.difference(yield* image(this.diagrams, this.#reached, relation), this.#reached)
+  }
+
   /** Runs rounds. Returns true when all reachable states are examined, and false at a violation or a limit. */
   *#saturate(): Task<boolean> {
     const { diagrams, examiner } = this
@@ -227,20 +234,33 @@ export class Reachability {
     /** Per field: the bound on the count of a bag's element, once saturation has exceeded the counts seen in walks. */
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
+    /** The labels of the cubes under which the states found so far are closed, unless a bound dropped a step. */
+    let fired: ReadonlySet<string> | undefined
+    let added = EMPTY
+    diagrams.hold(() => [added])
     for (let round = 1, fullRound = FIRST_FULL_ROUND; !this.#isViolated; round++) {
+      added = EMPTY
       if (round === 1 || layout.fieldCount > REORDER * this.#ordered) this.#reorder()
       const examined = this.#reached
       if (examined === EMPTY) this.#reached = yield* this.#initialSet()
       const moves = yield* this.#moves()
       const version = this.#cubes.version
-      const { overflowed, set } = yield* saturate(diagrams, this.#reached, moves, sets.fieldAt.map(boundOf))
+      const cubes = new Map(Iterator.from(this.#cubes.moves()).map(({ cube }) => [labelOfCube(cube), cube]))
+      const start = examined === EMPTY || fired === undefined
+        ? this.#reached
+        : yield* this.#frontier(cubes.entries().filter(([label]) => !fired!.has(label)).map(([, cube]) => cube))
+      const { overflowed, set: found } = yield* saturate(diagrams, start, moves, sets.fieldAt.map(boundOf))
       for (const field of overflowed.map((level) => sets.fieldAt[level])) bounds.set(field, 2 * boundOf(field))
-      this.#reached = set
+      fired = overflowed.length > 0 ? undefined : new Set(cubes.keys())
+      const set = this.#reached = diagrams.union(found, examined)
       if (set !== examined) {
         sets.admit(set)
-        yield* examiner.states(set)
+        // The earlier states need no second examination, but the whole set may have the smaller diagram.
+        added = diagrams.difference(set, examined)
+        if (diagrams.nodesOf(added).length >= diagrams.nodesOf(set).length) added = set
+        yield* examiner.states(added)
         if (this.#isViolated || !(yield* this.#isWithinLimit())) return false
-        yield* examiner.actions(set)
+        yield* examiner.actions(added)
       }
       const isClosed = overflowed.length === 0 && (set === examined || version === this.#cubes.version)
       if (isClosed || round === fullRound) {

@@ -40,7 +40,7 @@ export interface Relation {
   /** The highest level that a cube mentions. */
   readonly level: number
   /** The arcs that require a value at this level, by that value. */
-  readonly byValue: ReadonlyMap<number, ReadonlyArray<Arc>>
+  readonly byValue: ReadonlyArray<ReadonlyArray<Arc> | undefined>
   /** The arcs that apply to any value. */
   readonly always: ReadonlyArray<Arc>
   /** The cubes that do not mention this level. */
@@ -48,6 +48,9 @@ export interface Relation {
   /** At level 0: the number of cubes that end here. */
   readonly cubes: number
 }
+
+/** Whether a cube that mentions the highest level of a relation applies to the value 0 there. */
+export const appliesToZero = ({ always, byValue }: Relation): boolean => always.length > 0 || byValue[0] !== undefined
 
 /** A node of the prefix tree from which a relation is built. */
 interface Prefix {
@@ -58,12 +61,15 @@ interface Prefix {
   relation: Relation | undefined
 }
 
-const NO_ARCS: Relation["byValue"] = new Map()
+const NO_ARCS: Relation["byValue"] = []
 
 /** The identity, as a relation that no cube produces. Saturation uses it for sets that are not yet saturated. */
 export const UNSATURATED: Relation = { id: 0, level: 0, byValue: NO_ARCS, always: [], rest: undefined, cubes: 1 }
 
 const labelOf = ({ field, operand, operation, read }: Literal): string => `${field} ${read} ${operation} ${operand}`
+
+/** A text that only equal cubes share. */
+export const labelOfCube = (cube: Cube): string => cube.map(labelOf).join()
 
 /** Builds the relations of one search. */
 export class Relations {
@@ -116,12 +122,12 @@ export class Relations {
       const rest = chain
       const key = `${rest?.id}/${group.map(([label, { relation }]) => `${label} ${relation!.id}`).toSorted().join()}`
       chain = unique(key, () => {
-        const byValue = new Map<number, Array<Arc>>()
+        const byValue: Array<Array<Arc> | undefined> = []
         const always: Array<Arc> = []
         for (const [, { literal, relation }] of group) {
           const { operand, operation, read } = literal!
-          if (read !== ANY && !byValue.has(read)) byValue.set(read, [])
-          ;(byValue.get(read) ?? always).push({ operation, operand, below: relation! })
+          const arcs = read === ANY ? always : byValue[read] ??= []
+          arcs.push({ operation, operand, below: relation! })
         }
         return { level, byValue, always, rest, cubes: 0 }
       })

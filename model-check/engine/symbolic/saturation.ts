@@ -13,7 +13,18 @@
  */
 import { DIAGRAM_WORK } from "../thresholds.ts"
 import { type Diagrams, EMPTY, type Task } from "./diagrams.ts"
-import { ADD, type Arc, type Relation, SET, UNSATURATED } from "./relation.ts"
+import { ADD, appliesToZero, type Arc, type Relation, SET, UNSATURATED } from "./relation.ts"
+
+/** Sorts numbers in place. Most lists are short and nearly sorted, for which the built-in sort is slow. */
+const sort = (values: Array<number>): void => {
+  if (values.length > 32) return void values.sort((one, other) => one - other)
+  for (let next = 1; next < values.length; next++) {
+    const value = values[next]
+    let at = next
+    for (; at > 0 && values[at - 1] > value; at--) values[at] = values[at - 1]
+    values[at] = value
+  }
+}
 
 /** The node under construction at one level. */
 class Frame {
@@ -100,10 +111,15 @@ class Firing {
 
   /** Returns the result of firing a relation on a set, saturated up to a level; or enters a frame and returns -1. */
   #call(set: number, relation: Relation, upTo: number, target: number): number {
-    // The children of a saturated node are saturated.
-    if (relation.level === 0 && relation !== UNSATURATED) return set
     const diagrams = this.#diagrams
     const own = diagrams.level(set)
+    // Above its own level a set has only zeros, so cubes that need another value there fail without a call.
+    while (relation.level > own && !appliesToZero(relation)) {
+      if (relation.rest === undefined) return EMPTY
+      relation = relation.rest
+    }
+    // The children of a saturated node are saturated.
+    if (relation.level === 0 && relation !== UNSATURATED) return set
     const level = Math.max(own, relation.level, this.frames[upTo].unskippable)
     if (level === 0) return set
     const known = diagrams.images.get(set, relation.id, level)
@@ -132,7 +148,7 @@ class Firing {
   }
 
   #fireArcs(frame: Frame, { always, byValue }: Relation, value: number, child: number): void {
-    const arcs = byValue.get(value)
+    const arcs = byValue[value]
     if (arcs !== undefined) { for (let at = 0; at < arcs.length; at++) this.#fireArc(frame, arcs[at], value, child) }
     for (let at = 0; at < always.length; at++) this.#fireArc(frame, always[at], value, child)
   }
@@ -173,8 +189,7 @@ class Firing {
   #return(frame: Frame): void {
     const diagrams = this.#diagrams
     const { caller, children, level, queue, values } = frame
-    if (values.length > 2) values.sort((one, other) => one - other)
-    else if (values.length === 2 && values[0] > values[1]) values.reverse()
+    sort(values)
     const base = diagrams.open()
     for (let at = 0; at < values.length; at++) {
       diagrams.edge(values[at], children[values[at]])
@@ -184,7 +199,7 @@ class Firing {
     while (values.length > 0) values.pop()
     while (queue.length > 0) queue.pop()
     frame.head = 0
-    const result = diagrams.close(level, base)
+    const result = diagrams.close(level, base, frame.set)
     diagrams.images.set(frame.set, frame.relation.id, level, result)
     this.#current = caller
     if (caller === undefined) this.result = result
@@ -205,7 +220,7 @@ export interface Saturated {
 }
 
 /**
- * The states that a relation reaches from a non-empty set.
+ * The states that a relation reaches from a set.
  *
  * @param bounds - per level, from 0: the greatest value that an increment may produce. This keeps the result finite.
  */
@@ -215,6 +230,7 @@ export function* saturate(
   relation: Relation | undefined,
   bounds: ReadonlyArray<number>,
 ): Task<Saturated> {
+  if (set === EMPTY) return { set, overflowed: [] }
   const firing = new Firing(diagrams, bounds.length - 1)
   const { frames } = firing
   for (let local = relation; local !== undefined && local.level > 0; local = local.rest) {
@@ -223,8 +239,7 @@ export function* saturate(
   for (const frame of frames.slice(1)) {
     const { level, local } = frame
     frame.bound = bounds[level]
-    const appliesToZero = local !== undefined && (local.always.length > 0 || local.byValue.has(0))
-    frame.unskippable = appliesToZero ? level : frames[level - 1].unskippable
+    frame.unskippable = local !== undefined && appliesToZero(local) ? level : frames[level - 1].unskippable
   }
   // Cached results are saturated under one relation, so they are valid neither before nor after.
   diagrams.images.clear()

@@ -18,6 +18,11 @@ interface Edge {
 }
 
 const ITERATIONS = 30
+/**
+ * The order by process has each local state above the observed fields that it determines. That is worth more than lowering
+ * the steps by less than this fraction.
+ */
+const WORTH_REVERSING = 0.15
 
 /**
  * The distinct edges of the instances that can change the state. An action with many overlapping instances, such as one per
@@ -188,8 +193,11 @@ export const variableOrder = (transitions: Transitions): ReadonlyArray<number> =
   const [{ order: best }] = [owned, force(edges, owned), force(edges, [...layout.slotOf.keys()])]
     .map((order) => ({ order, width: widthOf(transitions, order) })).toSorted((one, other) => one.width - other.width)
   // Saturation is fastest if most steps are local to low levels.
-  const reversed = best.toReversed()
-  return measure(edges, reversed).top < measure(edges, best).top ? reversed : best
+  // Fields that no step uses, such as the budgets of absent faults, cost nothing wherever they are.
+  const degrees = degreesOf(edges, best.length)
+  const used = best.filter((field) => degrees[field] > 0)
+  const gain = 1 - measure(edges, used.toReversed()).top / measure(edges, used).top
+  return gain > (best === owned ? WORTH_REVERSING : 0) ? best.toReversed() : best
 }
 
 /** Inserts newly discovered fields into an order, each near the fields that it is used with. */
