@@ -1,5 +1,4 @@
-import { describe, expect, it } from "vitest"
-import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import { expect, it } from "vitest"
 import { Memory } from "../../../../model-check/engine/memory.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { cardinality } from "../../../../model-check/engine/symbolic/counting.ts"
@@ -8,19 +7,16 @@ import { cofactors, project } from "../../../../model-check/engine/symbolic/proj
 import { ADD, type Cube, Relations, SET } from "../../../../model-check/engine/symbolic/relation.ts"
 import { saturate } from "../../../../model-check/engine/symbolic/saturation.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
-import { differences } from "../../../../model-check/report/judgement.ts"
-import { isFuzzed } from "../../../../model-check/suite-definition/expected.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import type { Model } from "../../../../src/index.ts"
 import { all } from "../../../replay.ts"
-import { counts, verdicts, withoutLiveness } from "./agreement.ts"
+import { compareWithPinned, expectAsExplicit } from "./pinned-results.ts"
 
-/** The report of a search, unless it needs more units of work than this. Units do not depend on the clock. */
-const within = (model: Model<any>, units: number): Report | undefined => {
+const reportOf = (model: Model<any>): Report => {
   const search = new SymbolicSearch(model)
-  for (let unit = 0; unit < units; unit++) if (search.run(0)) return search.report()
-  return undefined
+  while (!search.run(Infinity));
+  return search.report()
 }
 
 const finished = <A>(task: Task<A>): A => {
@@ -35,7 +31,7 @@ it.each(all ? Array.from({ length: 100 }, (_, index) => index + 1) : [1, 2, 30])
   (rms) => {
     const model = TwoPhase({ rms })
     const n = BigInt(rms)
-    expect(within({ ...model, properties: { consistent: model.properties["consistent"] } }, Infinity))
+    expect(reportOf({ ...model, properties: { consistent: model.properties["consistent"] } }))
       .toMatchObject({ verdict: "holds", distinctExact: String(6n ** n + 4n ** n + 2n ** n) })
   },
 )
@@ -59,37 +55,12 @@ it("handles diagrams with more levels than the call stack has frames", () => {
   expect(finished(cardinality(diagrams, diagrams.difference(ones, parts[1])))).toBe(2n)
 })
 
-/** The work after which a configuration is left out; 100,000 units take a few seconds. */
-const UNITS = Number(process.env["TOUCHSTONE_SYMBOLIC_UNITS"] ?? 100_000)
-/** Larger configurations are compared with their pinned results only. */
-const MOST_EXPLICIT = 20_000
-
-describe.each(all ? suites : suites.filter(({ name }) => name === "tla/peterson"))(
-  "the suite $name",
-  ({ configurations }) => {
-    it("gives the results of explicit search, wherever symbolic search finishes", () => {
-      let compared = 0
-      for (const { constants, expected, long = false, model: modelOf, name } of configurations) {
-        const model = modelOf(constants)
-        if (long || isFuzzed(expected) || model.numbers !== undefined) continue
-        const found = within(model, UNITS)
-        if (found === undefined) continue
-        compared++
-        const { undecided = [] } = found
-        // A safety violation can be deeper than an expected liveness violation, which this search does not see.
-        const isComparable = expected.verdict === "holds" || !undecided.includes(expected.property)
-        expect([name, isComparable ? differences(found, expected) : []]).toEqual([name, []])
-        if (found.distinct > MOST_EXPLICIT) {
-          continue
-        }
-        const search = new ExplicitSearch(withoutLiveness(model), { symmetry: false })
-        while (!search.run(Infinity));
-        // After a violation, explicit search may have expanded part of one more level.
-        const summary = (report: Report) => [name, verdicts(report, undecided), report.stopped ?? counts(report)]
-        expect(summary(found)).toEqual(summary(search.report()))
-      }
-      console.log(`${compared} of ${configurations.length} configurations compared`)
-      expect(compared).toBeGreaterThanOrEqual(all ? 0 : 1)
-    }, 7_200_000)
+// `shipped-configurations.long.test.ts` compares all suites with their pinned results.
+it.each(suites.find(({ name }) => name === "tla/peterson")!.configurations)(
+  "gives the pinned results, and those of explicit search, for tla/peterson/$name",
+  (configuration) => {
+    expect(compareWithPinned(configuration, Infinity)).toMatch(/pinned results|explicit search/)
+    const model = configuration.model(configuration.constants)
+    expectAsExplicit(model, reportOf(model))
   },
 )
