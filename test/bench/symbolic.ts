@@ -11,6 +11,7 @@ import { columns, count } from "../../model-check/report/text.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { Paxos, PaxosCommit, TwoPhase } from "../../spec/tla/index.ts"
 import type { Model } from "../../src/index.ts"
+import { smallRaft } from "./small-raft.ts"
 
 /** Explicit search is not tried on more states than this. */
 const MOST_EXPLICIT = 30_000_000
@@ -27,6 +28,8 @@ const models: ReadonlyArray<readonly [name: string, model: () => Model<any>]> = 
   ["TwoPhase, 100 RMs", () => TwoPhase({ rms: 100 })],
   ["PaxosCommit, 3 RMs", () => PaxosCommit({ rms: 3, acceptors: 3, ballots: 2 })],
   ["PaxosCommit, 4 RMs", () => PaxosCommit({ rms: 4, acceptors: 3, ballots: 2 })],
+  ["a Raft with messages, 2 terms", () => smallRaft(2)],
+  ["Paxos, 4 acceptors, 3 ballots", () => Paxos({ acceptors: 4, values: 2, ballots: 3 })],
   ["Paxos, 5 acceptors, 3 ballots", () => Paxos({ acceptors: 5, values: 2, ballots: 3 })],
   shipped("commit/two-phase-commit/participant-stops-10"),
   shipped("replication/raft-cluster/leader-change"),
