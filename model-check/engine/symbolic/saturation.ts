@@ -17,7 +17,10 @@ import { ADD, appliesToZero, type Arc, type Relation, SET, UNSATURATED } from ".
 
 /** Sorts numbers in place. Most lists are short and nearly sorted, for which the built-in sort is slow. */
 const sort = (values: Array<number>): void => {
-  if (values.length > 32) return void values.sort((one, other) => one - other)
+  if (values.length > 32) {
+    values.sort((one, other) => one - other)
+    return
+  }
   for (let next = 1; next < values.length; next++) {
     const value = values[next]
     let at = next

@@ -261,9 +261,11 @@ export const judge = <Operation, Result>(
   }
   validateHistory(operations)
   const words = wordsOf(object)
-  for (let index = 0; words !== undefined && index < operations.length; index++) {
-    const reason = unknownOperation(words, operations[index].operation)
-    if (reason !== undefined) throw new InvalidHistory({ what: "operation", index, reason })
+  if (words !== undefined) {
+    operations.forEach(({ operation }, index) => {
+      const reason = unknownOperation(words, operation)
+      if (reason !== undefined) throw new InvalidHistory({ what: "operation", index, reason })
+    })
   }
   const times = timed && timesOf(operations, timed.unit)
   const end = performance.now() + milliseconds

@@ -122,6 +122,7 @@ function Plain(): void {}
 Plain.prototype = Object.prototype
 
 /** Its subclasses add their fields to a plain object, which compares and prints like a literal. */
+// oxlint-disable-next-line typescript/no-extraneous-class -- only a class can be extended with private fields
 class PlainRecord {
   constructor() {
     return Reflect.construct(Plain, []) as object

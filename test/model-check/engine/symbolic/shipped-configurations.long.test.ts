@@ -7,7 +7,9 @@ const SECONDS = Number(process.env["TOUCHSTONE_SYMBOLIC_SECONDS"] ?? 5)
 
 describe.each(suites)("the suite $name", ({ configurations }) => {
   it.for(configurations)("$name has its pinned results, if symbolic search finishes", async (configuration, test) => {
-    await test.annotate(compareWithPinned(configuration, SECONDS))
+    const comparison = compareWithPinned(configuration, SECONDS)
+    await test.annotate(comparison)
+    expect(comparison === "has a view").toBe(configuration.model(configuration.constants).numbers !== undefined)
   })
 })
 
@@ -16,11 +18,13 @@ it("rejects a wrong count and a wrong counterexample length, and leaves out a se
   const held = suites.find(({ name }) => name === "tla/two-phase")!.configurations[0]
   expect(compareWithPinned(held, Infinity)).toBe("pinned results")
   expect(compareWithPinned({ ...held, expected: { verdict: "holds" } }, Infinity)).toBe("explicit search")
-  expect(() => compareWithPinned({ ...held, expected: { verdict: "holds", distinct: 1 } }, Infinity)).toThrow()
+  expect(() => compareWithPinned({ ...held, expected: { verdict: "holds", distinct: 1 } }, Infinity)).toThrow(
+    "to deeply equal []",
+  )
   const violated = configurations.find(({ expected }) =>
     expected.verdict === "violated" && expected.property === "consistent"
   )!
   const expected = { verdict: "violated", property: "consistent", steps: 99 } as const
-  expect(() => compareWithPinned({ ...violated, expected }, Infinity)).toThrow()
+  expect(() => compareWithPinned({ ...violated, expected }, Infinity)).toThrow("to deeply equal []")
   expect(compareWithPinned({ ...held, constants: { ...held.constants, rms: 100 } }, 0)).toBe("unfinished")
 })

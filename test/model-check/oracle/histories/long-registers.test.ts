@@ -5,6 +5,7 @@ import { inInvocationOrder, overAt } from "../../../../model-check/oracle/histor
 import {
   compareAndSetRegister,
   explain,
+  type HistoryVerdict,
   independentObjects,
   judge,
   keyValueStore,
@@ -104,6 +105,13 @@ const wildHistory = ({ read, write }: Subject, tick: number): fc.Arbitrary<Histo
     return history
   })
 
+/** What a user sees of a verdict, but for its witnesses. Shrinking a core takes seconds, so only the long tier does that. */
+const summary = (verdict: HistoryVerdict<any, any> & { readonly answered: number }): ReadonlyArray<unknown> => [
+  verdict.verdict,
+  verdict.answered,
+  verdict.verdict === "inconsistent" && [verdict.part, verdict.longest, verdict.stuck, all && explain(verdict)],
+]
+
 describe.each(subjects)("for $name", (subject) => {
   const { object, read, write } = subject
 
@@ -119,7 +127,8 @@ describe.each(subjects)("for $name", (subject) => {
           for (const [part, own] of parts) {
             const order = witnesses.get(part)?.order
             found[order === undefined ? "inconsistent" : "consistent"]++
-            if (tick === 1 || order !== undefined) expect(order !== undefined).toBe(bruteForce(object, own))
+            if (tick > 1 && order === undefined) continue
+            expect(order !== undefined).toBe(bruteForce(object, own))
             if (order === undefined) continue
             expect(isWitness(object, own, order)).toBe(true)
             expect(order.some((one, at) => order.slice(at).some((later) => precedes(own, later, one)))).toBe(false)
@@ -159,15 +168,10 @@ describe.each(subjects)("for $name", (subject) => {
         // A copy of an object has no description of its registers.
         const [fast, general] = [judge(object, history), judge({ ...object }, history)]
         verdicts.add(fast.verdict)
-        expect([fast.verdict, fast.answered]).toEqual([general.verdict, general.answered])
-        if (fast.verdict === "inconsistent" && general.verdict === "inconsistent") {
-          expect([fast.part, fast.longest, fast.stuck]).toEqual([general.part, general.longest, general.stuck])
-          // Shrinking a core takes seconds.
-          if (all) expect(explain(fast)).toBe(explain(general))
-        } else if (fast.verdict === "consistent") {
-          const parts = [...Map.groupBy(history, ({ operation }) => object.part?.(operation)).values()]
-          expect(parts.map((own, part) => isWitness(object, own, fast.witnesses[part]))).not.toContain(false)
-        }
+        expect(summary(fast)).toEqual(summary(general))
+        if (fast.verdict !== "consistent") return
+        const parts = [...Map.groupBy(history, ({ operation }) => object.part?.(operation)).values()]
+        expect(parts.map((own, part) => isWitness(object, own, fast.witnesses[part]))).not.toContain(false)
       }),
       { numRuns: models(2), examples: examples as never, ...replay },
     )
