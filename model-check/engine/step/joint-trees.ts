@@ -86,8 +86,9 @@ export class JointTrees {
   readonly #children: Children
   #bytes = 0
   #waiting: Int32Array<ArrayBuffer>
-  /** The groups that the last walk found and that are still to be asked, and the instances found so far. */
+  /** The groups that the last walk must ask, in order; how many it has asked; and the instances found so far. */
   readonly #undecided: Array<number> = []
+  #decided = 0
   #found = 0
   /** Per instance: its outcome while it is being sorted, and `DISABLED` (0) otherwise. */
   #sorting: Int32Array<ArrayBuffer>
@@ -139,7 +140,7 @@ export class JointTrees {
    * @returns how many they are. If it {@link isUndecided}, there may be more: call {@link decide}.
    */
   walk(tree: number, words: Int32Array, base: number): number {
-    if (this.isUndecided) this.#undecided.length = 0
+    if (this.isUndecided) this.#undecided.length = this.#decided = 0
     const count = this.#found = this.#walk(tree, words, base)
     if (!this.isUndecided) this.#sort(count)
     return count
@@ -158,10 +159,9 @@ export class JointTrees {
    */
   decide(words: Int32Array, base: number): number {
     const undecided = this.#undecided
-    while (undecided.length > 0) {
-      const group = this.#groups.group(undecided.at(-1) as number)
+    for (; this.#decided < undecided.length; this.#decided++) {
+      const group = this.#groups.group(undecided[this.#decided] as number)
       const decision = this.#groups.decide(group, words, base)
-      undecided.pop()
       if (typeof decision !== "number") this.#found = this.#ask(decision, this.#found)
       else if (decision !== DISABLED) {
         for (const instance of group.instances) {
@@ -170,6 +170,7 @@ export class JointTrees {
         }
       }
     }
+    undecided.length = this.#decided = 0
     this.#sort(this.#found)
     return this.#found
   }

@@ -190,6 +190,19 @@ const resultOf = (actions: Model<typeof domains>["actions"]) => {
   return result
 }
 
+it("continues a subgroup by the values that its group has read", () => {
+  const made = model({
+    name: "split late",
+    initial: range(0, 3).map((n) => ({ ...initial, up: { 0: n % 2 === 1, 1: n > 1 } })),
+    actions: {
+      tick: action((s) => s.x < 2 && { x: s.x + 1 }),
+      note: action({ a: BITS, b: BITS }, (s, p) => ({ y: Number(s.up[0]) + 2 * Number(s.up[1]) + 4 * p.a })),
+    },
+    properties: { noted: always((s) => s.y === 0 || s.y % 2 === Number(s.up[0])) },
+  })
+  expect(searched(made, true).result).toMatchObject({ verdict: "holds", distinct: 33 })
+})
+
 describe("=== stays true for an argument and", () => {
   it("itself in the state", () => {
     const keep = action(
@@ -222,6 +235,12 @@ describe("an action in groups is rejected if it", () => {
     const random = action({ a: range(1, 20), b: range(1, 4), c: BITS }, (_, p) => p.a + p.b > 0 && { x: calls++ % 2 })
     const made = model({ name: "impure", initial, actions: { random }, properties: {} })
     expect(searched(made, true).result).toContain("is not a pure function")
+  })
+
+  it("compares parts of the state with ===, after many splits", () => {
+    const parameters = { a: range(1, 20), b: range(1, 4), c: BITS }
+    const compare = action(parameters, (s, p) => p.a + p.b > 0 && Object.is(s.up, s.sent) && { x: 1 })
+    expect(resultOf({ compare })).toContain("with ===")
   })
 
   it("changes its answer later", () => {
