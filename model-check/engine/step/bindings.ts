@@ -34,7 +34,7 @@ type Row = ReadonlyArray<Argument>
 
 /** What is known of the arguments that {@link bind} has bound so far. */
 export interface Bindings {
-  /** Whether every object in them is a new copy, so that no other argument or constant of the user is identical to it. */
+  /** Whether every object in them is a new copy, and so identical to no other argument or constant. */
   readonly areCopies: boolean
 }
 
@@ -230,7 +230,7 @@ export const bind = (
     let members = NO_MEMBERS
     for (const { position } of declared) {
       const { field } = row[position] as Argument
-      if (field >= 0) members = [...members, field]
+      if (field >= 0) members = members.concat(field)
     }
     onBinding(argumentsOf(row), members)
   }

@@ -199,7 +199,7 @@ export class InstanceGroups {
     return 2 * (split < 0 ? splits.push({ part }) - 1 : split) + 1
   }
 
-  /** Whether the last call may have obtained an object from the state. The reads of a direct question are not logged. */
+  /** Whether the last call may have obtained an object from the state. A direct question may have no log. */
   #mayHaveReadObject({ direct }: Question): boolean {
     const { layout, questions: { recorder: { log } } } = this.#transitions
     if (direct) return true

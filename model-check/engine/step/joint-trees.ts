@@ -9,8 +9,8 @@
  * instances that are enabled there, those that must always be evaluated directly, and *branches* of instances that read
  * the same field next.
  *
- * A group of instances (`instance-groups.ts`) is traversed like one instance, until its tree gives an outcome for all of
- * them, or splits it. Its subgroups then take its place. So instances of a disabled group are never looked at.
+ * A group of instances (`instance-groups.ts`) is traversed like one instance, until its tree gives an outcome for all
+ * of them, or splits it. Its subgroups then take its place. So instances of a disabled group are never looked at.
  *
  * @module
  */
@@ -303,7 +303,7 @@ export class JointTrees {
     return count
   }
 
-  /** Where the members of a branch come to by a value; 0 if one of them has not learned that yet, or there is no room. */
+  /** The node to which a value leads a branch; 0 if a member has not learned that yet, or there is no room. */
   #join(from: Branch, value: number): number {
     const { trees } = this.#transitions.questions
     const joined: Joined = { enabled: [], asked: [], branches: new Map() }
@@ -339,7 +339,7 @@ export class JointTrees {
     return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member] as Instance).question
   }
 
-  /** Enters a member whose own tree goes on with `next` after a branch and a value; false if it has not learned that. */
+  /** Enters a member whose tree continues with `next` after a branch and a value; false if that is not learned. */
   #place(joined: Joined, member: number, next: number, parent: Branch, value: number): boolean {
     if (next > 0) {
       const field = this.#transitions.questions.trees.fieldAt(next)

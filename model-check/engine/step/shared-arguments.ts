@@ -1,9 +1,9 @@
 /**
- * Shared arguments: stand-ins for the arguments of several action instances, which expose only what all of them agree on.
+ * Shared arguments: stand-ins for the arguments of several action instances, which expose only what all agree on.
  *
  * A part of the arguments (a parameter, or an element or property within one) on which the instances agree is given as
- * it is. Arrays or plain objects of one shape are given as an object of getters. Reading any other part aborts the call.
- * So a call that completes has the same result for every instance.
+ * it is. Arrays or plain objects of one shape are given as an object of getters. Reading any other part aborts the
+ * call. So a call that completes has the same result for every instance.
  *
  * @module
  */
@@ -59,7 +59,7 @@ export class SharedArguments {
   readonly #isDeep: boolean
   readonly #agreements = new Map<Part, Agreement>()
 
-  /** @param isDeep - whether objects within the arguments may have stand-ins; otherwise they are compared by identity. */
+  /** @param isDeep - whether objects in the arguments may have stand-ins, or are compared by identity. */
   constructor(all: ReadonlyArray<Bound>, root: Part, isDeep: boolean) {
     this.#all = all
     this.#root = root

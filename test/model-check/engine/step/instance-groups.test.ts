@@ -152,13 +152,18 @@ describe("on random actions", () => {
   const thresholds = fc.record({ FEW_BYTES: fc.constantFrom(600, 2 ** 20), SMALLEST_GROUP: fc.constantFrom(2, 4) })
 
   it("groups agree with the naive twin", () => {
+    let most = 0
     fc.assert(
       fc.property(description, choices, thresholds, (description, choices, drawn) => {
         Object.assign(now, drawn)
-        fc.pre(agree(modelOf({ ...description, isFailing: false }), choices, 60) !== undefined)
+        const size = agree(modelOf({ ...description, isFailing: false }), choices, 60)
+        fc.pre(size !== undefined)
+        most = Math.max(most, size)
       }),
       { numRuns: models(10), ...replay },
     )
+    // The action `tick` alone reaches three states.
+    expect(most).toBeGreaterThan(inFull(12))
   }, 7_200_000)
 
   it("groups change neither a report nor an error, and save calls", () => {
