@@ -103,7 +103,7 @@ export const EWD998 = (n: number, bound: number): Model<any> => {
   })
   type State = Parameters<Parameters<typeof always>[1]>[0]
   const detected = (s: State): boolean =>
-    s.tokenAt === 0 && !s.tokenBlack && !s.black[0] && !s.active[0] && s.tokenSum + s.counter[0]! === 0
+    s.tokenAt === 0 && !s.tokenBlack && !s.black[0] && !s.active[0] && s.counter[0]! + s.tokenSum === 0
   const start = { counter: () => 0, pending: () => 0, tokenBlack: true, tokenSum: 0 }
   return model({
     name: "EWD998",
