@@ -72,8 +72,10 @@ import type { Detector, DetectorKind } from "../system/detector.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
 import { system } from "../system/system.ts"
+import { obsoleteAtChainServer } from "./chain-replication/obsolete.ts"
 import { chainServer } from "./chain-replication/server.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
+import { declaringObsolete, obsoleteAtClient, obsoleteAtViewService } from "./obsolete.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { firstView, viewService } from "./view-service.ts"
 
@@ -99,7 +101,8 @@ export interface ChainClient extends ServiceRequests {
  * @param definition - the replicated `object`; the `servers`; the initial `members` from head to tail (default: all);
  *   the workloads of the `clients`; whether `reads` are served `"anywhere"` (the default) or travel down the chain
  *   `"asUpdates"`; `maxSessions` ({@link SessionLimit}); the `network`; the view service's failure `detector`; the
- *   `faults` (default: none); and an optional history `recording`.
+ *   `faults` (default: none); an optional history `recording`; and `obsolete`, which declares the messages of earlier
+ *   views obsolete, so that a search of an unordered network has fewer states (off by default).
  * @throws InvalidReplicaSet when a server is listed twice, a member is not a server, or there are no members.
  *
  * @example
@@ -124,7 +127,19 @@ export interface ChainClient extends ServiceRequests {
  * @category Chain replication
  */
 export const chainReplication = <R extends Recording | undefined = undefined>(
-  { clients, detector, faults = {}, maxSessions, members, network, object, reads = "anywhere", recording, servers }:
+  {
+    clients,
+    detector,
+    faults = {},
+    maxSessions,
+    members,
+    network,
+    object,
+    obsolete = false,
+    reads = "anywhere",
+    recording,
+    servers,
+  }:
     & SessionLimit
     & {
       readonly object: SequentialObject<any, any, any>
@@ -136,6 +151,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
       readonly detector: DetectorKind | Detector
       readonly faults?: Faults
       readonly recording?: R
+      readonly obsolete?: boolean
     },
 ) => {
   const view = firstView(servers, members ?? servers)
@@ -143,21 +159,26 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
   const isQuery = reads === "anywhere" ? object.isQuery : undefined
   const { isQuery: _, ...updated } = object
   const replicated = isQuery === undefined ? updated : object
+  const processes = [
+    named("views", viewService({ servers, view, hears: "all", told: clientNames })),
+    ...servers.map((self) => named(self, chainServer({ self, views: "views", view, object: replicated, maxSessions }))),
+    ...clientNames.map((name, index) => {
+      const { readsAt = Infinity, ...requests } = clients[index]!
+      const serverFor = (members: ReadonlyArray<string>, operation: unknown) =>
+        isQuery?.(operation) === true ? members[Math.min(readsAt, members.length - 1)] : members[0]
+      const needsSession = (operation: unknown) => isQuery?.(operation) !== true
+      return named(name, serviceClient({ ...requests, view, serverFor, maxSessions, needsSession }))
+    }),
+  ] as const
+  const ruleOf = (name: string) =>
+    name === "views"
+      ? obsoleteAtViewService
+      : servers.includes(name)
+      ? obsoleteAtChainServer
+      : obsoleteAtClient(maxSessions !== undefined)
   return system({
     name: "chain replication",
-    processes: [
-      named("views", viewService({ servers, view, hears: "all", told: clientNames })),
-      ...servers.map((self) =>
-        named(self, chainServer({ self, views: "views", view, object: replicated, maxSessions }))
-      ),
-      ...clientNames.map((name, index) => {
-        const { readsAt = Infinity, ...requests } = clients[index]!
-        const serverFor = (members: ReadonlyArray<string>, operation: unknown) =>
-          isQuery?.(operation) === true ? members[Math.min(readsAt, members.length - 1)] : members[0]
-        const needsSession = (operation: unknown) => isQuery?.(operation) !== true
-        return named(name, serviceClient({ ...requests, view, serverFor, maxSessions, needsSession }))
-      }),
-    ],
+    processes: obsolete ? declaringObsolete(processes, faults, ruleOf) : processes,
     network,
     detector,
     faults,

@@ -107,7 +107,9 @@ import type { Network } from "../system/network.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import type { HeartbeatClock } from "./heartbeat.ts"
+import { declaringObsolete, obsoleteAtClient } from "./obsolete.ts"
 import { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
+import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
 import type { RaftOptions } from "./raft-cluster/options.ts"
 import { raftServer } from "./raft-cluster/server.ts"
 import { checkTiming } from "./raft-cluster/timing.ts"
@@ -125,8 +127,9 @@ export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timi
  *
  * @param definition - the servers' {@link RaftOptions}; the workload of each of the `clients`; `seeking`, with which they
  *   find the leader themselves; the `network`, the `faults` (none by default), a `clock` and a `recording` of the
- *   history; per server, the last term in which it may be a candidate (`terms`, unbounded by default); and
- *   `mayBeWrong`, which accepts unsafe timeouts and leases.
+ *   history; per server, the last term in which it may be a candidate (`terms`, unbounded by default);
+ *   `mayBeWrong`, which accepts unsafe timeouts and leases; and `obsolete`, which declares stale responses obsolete, so
+ *   that a search of an unordered network has fewer states (off by default).
  * @throws InvalidReplicaSet if a server is unknown or named twice, or there is none; {@link TimeoutTooShort} if an
  *   election timeout may expire between two heartbeats; {@link LeaseTooLong} if the lease is too long for the clocks'
  *   drift; InvalidDefinition if an option is out of range.
@@ -148,13 +151,25 @@ export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timi
  * ```
  */
 export const raftCluster = <R extends Recording | undefined = undefined>(
-  { clients, clock, faults = {}, mayBeWrong = false, network, recording, seeking, terms = {}, ...options }:
+  {
+    clients,
+    clock,
+    faults = {},
+    mayBeWrong = false,
+    network,
+    obsolete = false,
+    recording,
+    seeking,
+    terms = {},
+    ...options
+  }:
     & RaftOptions
     & {
       readonly terms?: { readonly [server: string]: Budget }
       readonly clients: ReadonlyArray<ServiceRequests>
       readonly seeking?: RaftSeeking
       readonly mayBeWrong?: boolean
+      readonly obsolete?: boolean
       readonly clock?: HeartbeatClock
       readonly network: Network
       readonly faults?: Faults
@@ -172,19 +187,26 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
     : { clients: [], leaderHints: seeking.hints ?? true }
   // There is no leader yet, so a client that waits for announcements has no server to send to.
   const view = { number: 0, members: [], complete: [] }
+  const processes = [
+    ...servers.map((self) => named(self, raftServer({ ...options, ...routing, self, terms: terms[self] }))),
+    ...clientNames.map((name, index) =>
+      named(
+        name,
+        seeking === undefined
+          ? serviceClient({ ...clients[index]!, ...sessions, view, serverFor: ([leader]) => leader })
+          : raftClient({ ...clients[index]!, ...sessions, ...seeking, servers }),
+      )
+    ),
+  ] as const
+  const ruleOf = (name: string) =>
+    servers.includes(name)
+      ? obsoleteAtRaftServer((options.changes ?? 0) !== 0 && options.learners !== false)
+      : seeking === undefined
+      ? obsoleteAtClient(maxSessions !== undefined)
+      : undefined
   return system({
     name: "Raft cluster",
-    processes: [
-      ...servers.map((self) => named(self, raftServer({ ...options, ...routing, self, terms: terms[self] }))),
-      ...clientNames.map((name, index) =>
-        named(
-          name,
-          seeking === undefined
-            ? serviceClient({ ...clients[index]!, ...sessions, view, serverFor: ([leader]) => leader })
-            : raftClient({ ...clients[index]!, ...sessions, ...seeking, servers }),
-        )
-      ),
-    ],
+    processes: obsolete ? declaringObsolete(processes, faults, ruleOf) : processes,
     network,
     faults,
     ...(clock !== undefined && { clock }),

@@ -81,6 +81,8 @@ interface Circumstances extends Timing, Workload {
   readonly readsAt?: number
   /** Whether a ghost records the clients' retries. */
   readonly recordsRetries?: boolean
+  /** Whether processes declare obsolete messages. */
+  readonly obsolete?: boolean
 }
 
 const chains = (constants: Constants, circumstances: Circumstances) => {
@@ -99,6 +101,7 @@ const chains = (constants: Constants, circumstances: Circumstances) => {
     network,
     detector,
     faults,
+    obsolete: circumstances.obsolete ?? false,
     recording: askedAndReplied,
   })
   return system({ ...definition, ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } } })
@@ -153,6 +156,14 @@ const clientRestarts: Circumstances = { counts: true, faults: clientCrash }
 const afterJoin: Circumstances = { ...leaderFailsAfterJoin, members: ["s1"] }
 /** s2 restarts while it joins. */
 const joinerRestarts: Circumstances = { members: ["s1"], faults: { crashRecovery: { total: 1, of: ["s2"] } } }
+
+/** Three servers form the chain, the others join, and any may stop. No step is restricted, nor the order of messages. */
+const joining = (constants: Constants): Circumstances => ({
+  ...stops(constants),
+  ...inAnyOrder,
+  members: names("s", Math.min(3, constants.servers)),
+  obsolete: true,
+})
 
 /** Keeps the state space small: the view service's announcements arrive before anything else happens, in a fixed order. */
 const announcedPromptly = (assumption: string, allows: Parameters<typeof restricted>[1]) =>
@@ -303,6 +314,17 @@ export const chainReplicationSuite: Suite = suite({
       holds("middle-stops-during-join", base, claiming(middleStopsDuringJoin, safe), 70669, 320748, 37),
       "localReads + join + crashStop",
     ),
+    covering(
+      holds(
+        "joins-and-stops-4",
+        { ...writes, servers: 4 },
+        claiming(joining, safe, acknowledges, members),
+        122200,
+        542277,
+        33,
+      ),
+      "join + crashStop",
+    ),
     fuzzed(
       "all-crashes-5",
       five,
@@ -419,11 +441,8 @@ export const chainReplicationSuite: Suite = suite({
     "c4 receives NewView": "the only configuration with four clients has no failures",
     "s3 receives StateQuery": "the head fails during a join only with two servers, or in a fuzzed configuration",
     ...Object.fromEntries(
-      [
-        "views: timer s4",
-        ...["Request", "Acknowledge", "VersionQuery", "Version", "StateQuery"].map((tag) => `s4 receives ${tag}`),
-      ]
-        .map((name) => [name, "s4 is always the tail, never fails, and serves reads only in fuzzed configurations"]),
+      ["Request", "Acknowledge", "VersionQuery", "Version", "StateQuery"]
+        .map((tag) => [`s4 receives ${tag}`, "s4 is always the tail, and serves reads only in fuzzed configurations"]),
     ),
   },
 })

@@ -54,6 +54,7 @@ import {
   simulated,
   simulates,
   stable,
+  usesAll,
   violating,
   watched,
 } from "./raft-cluster/service.ts"
@@ -102,6 +103,9 @@ const lagging: Past = {
 
 /** Messages are limited, and the rules of servers check that. */
 const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
+
+/** Any server may crash, and no timer is restricted. Only the reduction of obsolete messages makes this tractable. */
+const repeatingAndCrashing = crashing({ ...repeating, obsolete: true, timers: (model) => model })
 
 const mayPreVote = ({ role }: any) => role?._tag === "PreCandidate" && role.votes.length === 1
 const mayGetChunks = ({ role }: any) => role?.incoming?.data.length > tinyMessages.batchBytes / 3
@@ -408,6 +412,25 @@ export const raftClusterSuite: Suite = suite({
           42,
         ),
         "leaderChange + crashRecovery",
+      ),
+      long: true,
+    },
+    {
+      ...holds(
+        "three-terms-crash",
+        { ...base, terms: [3, 0, 0], requests: 2, crashes: 1 },
+        claiming(crashing(), safe, achieves, usesAll),
+        151237,
+        465971,
+        51,
+      ),
+      long: true,
+    },
+    {
+      ...holds(
+        "crash-repeated-3",
+        { ...base, terms: [2, 0, 0], crashes: 1 },
+        claiming(repeatingAndCrashing, safe, usesAll),
       ),
       long: true,
     },

@@ -73,6 +73,7 @@ export const chainReplicationPage: ProtocolPage = {
     "reads-anywhere-stops": { fails: "Clients read from both servers, and one stops" },
     restarts: { fails: "A server restarts without its state" },
     joins: { fails: "A server joins the chain" },
+    "joins-and-stops-4": { fails: "A fourth server joins, any server stops, and messages are reordered" },
     "idle-and-restarts": { fails: "Two restarts, without requests" },
     "idle-and-slow": { fails: "Two wrong suspicions, without requests" },
     "restarts-3": { fails: "One of three servers restarts without its state" },

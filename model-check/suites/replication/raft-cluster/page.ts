@@ -172,6 +172,8 @@ export const raftClusterPage: ProtocolPage = {
     lost: { fails: "A message is lost" },
     "leader-crashes": { fails: "The leader crashes, and a second one takes over" },
     "crash-two-candidates": { fails: "Any server crashes, with two candidates" },
+    "three-terms-crash": { fails: "Any server crashes, with one candidate, three terms and two requests" },
+    "crash-repeated-3": { fails: "Any of three servers crashes, with delayed or duplicated messages" },
     "removed-leader-crashes": { fails: "The leader crashes while it removes itself" },
     "pre-vote": { fails: "Two candidates, with pre-vote, check-quorum and stickiness" },
     "pre-vote-repeated": { fails: "The same, with delayed or duplicated messages" },

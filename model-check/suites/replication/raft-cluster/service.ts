@@ -87,6 +87,8 @@ export interface Circumstances extends Timing {
   readonly options?: Partial<RaftOptions>
   /** The limits that `messagesAreBounded` checks. */
   readonly bounds?: RaftLimits
+  /** Whether processes declare obsolete messages. */
+  readonly obsolete?: boolean
 }
 
 /** The counter, with an operation that reads it. */
@@ -114,6 +116,7 @@ const clusters = (
     changes = 0,
     options = {},
     bounds,
+    obsolete = false,
   }: Circumstances,
 ) => {
   const { clients, requests } = constants
@@ -126,6 +129,7 @@ const clusters = (
     clients: range(1, clients).map(() => ({ operations, requests })),
     network: network as Network,
     faults,
+    obsolete,
     ...takesSnapshots && { takesSnapshots },
     changes,
     ...basicRaft,
@@ -251,6 +255,15 @@ export const reaching = (witnesses: { readonly [name: string]: (local: any) => b
       system.reachable(({ state }) => system.definition.processes.some((one) => isSo(state[one.name]))),
     ]),
   )
+
+/** A witness that the workload fits the bounds: after the crashes, a leader of the last term has committed all requests. */
+export const usesAll: Claims = ({ reachable }, constants) => ({
+  mayCommitInLastTerm: reachable({ server: serversOf(constants) }, ({ left, state }, { server }) => {
+    const { currentTerm, role, sessions } = state[server] as Server
+    return left.crashRecovery === 0 && role._tag === "Leader" && currentTerm === Math.max(...constants.terms) &&
+      sessions.object === constants.clients * constants.requests
+  }),
+})
 
 export const { broken, claiming, violating } = claims(
   clusters,

@@ -1,0 +1,38 @@
+/**
+ * The messages that a Raft server ignores forever.
+ *
+ * Only responses qualify. A request of an earlier term is answered with a rejection, which its sender may act on.
+ *
+ * @module
+ */
+import type { ObsoleteRule } from "../obsolete.ts"
+import type { RaftClusterMessage } from "./message.ts"
+import type { State } from "./state.ts"
+
+/**
+ * The rule for a server. It survives a crash: the term is durable, and a follower cannot become a candidate or the leader
+ * without a new term.
+ *
+ * @param hasLearners - whether a leader may have a learner, for which any response is a sign of life.
+ */
+export const obsoleteAtRaftServer =
+  (hasLearners: boolean): ObsoleteRule<State, typeof RaftClusterMessage.Type> =>
+  ({ currentTerm, role }, message, { from }) => {
+    switch (message._tag) {
+      case "Vote":
+        if (message.term !== currentTerm) return message.term < currentTerm
+        return !message.voteGranted || role._tag !== "Candidate" || role.votes.includes(from)
+      case "PreVote":
+        return message.term < currentTerm || (message.term === currentTerm && !message.voteGranted)
+      case "Appended":
+        if (message.term !== currentTerm) return message.term < currentTerm
+        if (role._tag !== "Leader") return role._tag !== "Candidate"
+        // Check-quorum counts even a duplicate.
+        return role.active === undefined && !hasLearners && message.index <= role.matchIndex[from]!
+      case "Confirmed":
+      case "ChunkReceived":
+        return message.term < currentTerm
+      default:
+        return false
+    }
+  }
