@@ -157,7 +157,7 @@ const afterJoin: Circumstances = { ...leaderFailsAfterJoin, members: ["s1"] }
 /** s2 restarts while it joins. */
 const joinerRestarts: Circumstances = { members: ["s1"], faults: { crashRecovery: { total: 1, of: ["s2"] } } }
 
-/** Three servers form the chain, the others join, and any may stop. No step is restricted, nor the order of messages. */
+/** Three servers form the chain, the others join, and any may stop. Messages arrive in any order. */
 const joining = (constants: Constants): Circumstances => ({
   ...stops(constants),
   ...inAnyOrder,

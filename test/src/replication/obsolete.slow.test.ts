@@ -20,7 +20,8 @@ const chain = (options: Partial<Parameters<typeof chainReplication>[0]>): Model<
 it.each(Object.entries({
   "Raft with pre-vote, check-quorum and a crash": () => raft({ clients: [], faults: crashOf("s1") }),
   "Raft with reads": () => raft({ clients: [reader], reads: { isRead: ({ _tag }) => _tag === "Read" } }),
-  "Raft with a learner": () => raft({ clients: [], members: ["s1"], changes: 1, checkQuorum: false }),
+  "Raft with a learner": () =>
+    raft({ clients: [], members: ["s1"], changes: 1, checkQuorum: false, faults: crashOf("s1") }),
   "Raft with a lost disk": () => raft({ clients: [], faults: { replacement: { total: 1, of: ["s2"] } } }),
   "a chain whose head restarts": () => chain({ clients: [writer, { ...reader, readsAt: 0 }], faults: crashOf("s1") }),
   "a chain whose client restarts": () => chain({ members: ["s1"], faults: crashOf("c1") }),

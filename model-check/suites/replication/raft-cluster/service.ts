@@ -256,7 +256,7 @@ export const reaching = (witnesses: { readonly [name: string]: (local: any) => b
     ]),
   )
 
-/** A witness that the workload fits the bounds: after the crashes, a leader of the last term has committed all requests. */
+/** A witness that the bounds are used: after all crashes, a leader of the last term has committed all requests. */
 export const usesAll: Claims = ({ reachable }, constants) => ({
   mayCommitInLastTerm: reachable({ server: serversOf(constants) }, ({ left, state }, { server }) => {
     const { currentTerm, role, sessions } = state[server] as Server

@@ -180,6 +180,10 @@ const unreduced = (model: Model<any>) => {
   return { report: search.report(), classes: new Set(keys).size }
 }
 
+/** Whether the local state that an error names is the one before or after the last step of its trace. */
+const isShownByTrace = ({ process, state: local, trace }: NotObsolete): boolean =>
+  trace.steps.slice(-2).some(({ state }: any) => encode(state.state[process]) === encode(local))
+
 const verdicts = ({ properties, verdict }: Report, withLengths: boolean) => ({
   verdict,
   properties: properties.map(({ name, trace, verdict }) => [name, verdict, withLengths && trace?.steps.length]),
@@ -206,9 +210,7 @@ it("agrees with the full search, or rejects a wrong declaration", () => {
       try {
         while (search.run(given.slice) !== true);
       } catch (error) {
-        if (!(error instanceof NotObsolete && isSuspect)) throw error
-        const locals = error.trace.steps.map(({ state }: any) => state.state[error.process])
-        expect(locals.slice(-2)).toContainEqual(error.state)
+        if (!(error instanceof NotObsolete && isSuspect && isShownByTrace(error))) throw error
         return count(`rejected: ${error.reason}`)
       }
       const report = search.report()
