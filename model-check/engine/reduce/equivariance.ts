@@ -32,7 +32,6 @@
  * @module
  */
 import type { Actions } from "../../../src/model/action.ts"
-import { encode } from "../../../src/model/encoding.ts"
 import { premiseOf } from "../../../src/model/equivariant.ts"
 import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
 import type { Parameterised, Prover, Question, Questions } from "../ask/question.ts"
@@ -45,6 +44,7 @@ import { InstanceClosure } from "./instance-closure.ts"
 import { LazyPermutation } from "./lazy-permutation.ts"
 import { PermutedRun } from "./permuted-run.ts"
 import { PermutedWitness } from "./permuted-witness.ts"
+import { QuestionKeys } from "./question-keys.ts"
 import { ReadSet, searchOf, sideOf } from "./read-set.ts"
 import { DEPENDENT, PROVED, RunMemo, UNRECORDED } from "./run-memo.ts"
 
@@ -75,7 +75,7 @@ export class Equivariance implements Prover {
   readonly #questions: Questions
   readonly #actions: Actions<any>
   readonly #facts: FactPermutation
-  /** All questions, by their encoded kind, name and arguments. */
+  readonly #keys: QuestionKeys
   readonly #byKey = new Map<string, Question>()
   readonly #subjects = new Map<Question, Subject>()
   /** The premises, by the name of their action. */
@@ -100,6 +100,7 @@ export class Equivariance implements Prover {
     this.names = names
     this.#actions = actions
     this.#facts = FactPermutation.of(layout, names)
+    this.#keys = new QuestionKeys(names, layout.memory)
     this.#memo = new RunMemo(layout.memory)
     this.#reads = new ReadSet(recorder, layout)
     this.#run = new PermutedRun(questions, this.#facts, this.#reads, this.#memo)
@@ -108,10 +109,7 @@ export class Equivariance implements Prover {
   }
 
   add(question: Question): void {
-    const { name, parameters } = question.asked
-    this.names.noteArguments(name, parameters)
-    const { permutable, fixed } = this.#partsOf(question)
-    this.#byKey.set(encode([question.asked.kind, fixed, permutable, parameters]), question)
+    this.#byKey.set(this.#keys.of(question), question)
   }
 
   assertClosed(kind: "action" | "property", definitions: Parameterised): void {
@@ -225,7 +223,7 @@ export class Equivariance implements Prover {
     const known = images.names.length === 0 ? subject : images.get(permutation)
     if (known !== undefined) return known
     const { layout } = this.#facts
-    const key = this.#keyOf(question, permutation)
+    const key = this.#keys.of(question, permutation)
     if (!this.#byKey.has(key)) {
       const given = new Set(Object.values(question.asked.parameters))
       for (const field of layout.elementFields.flat()) {
@@ -240,15 +238,14 @@ export class Equivariance implements Prover {
   #subjectOf(question: Question): Subject {
     const known = this.#subjects.get(question)
     if (known !== undefined) return known
-    const { parameters, permutable } = this.#partsOf(question)
-    const subject = this.#subject(question, [permutable, ...Object.values(parameters)], this.#premiseOf(question))
+    const subject = this.#subject(question, this.#keys.namesIn(question), this.#premiseOf(question))
     this.#subjects.set(question, subject)
     return subject
   }
 
-  #subject(question: Question, parts: ReadonlyArray<unknown>, premise?: Subject): Subject {
+  #subject(question: Question, names: ReadonlyArray<number>, premise?: Subject): Subject {
     this.#facts.layout.memory.take(SUBJECT)
-    return { question, root: this.#memo.add(), images: new Images(this.names.occurringIn(parts)), premise }
+    return { question, root: this.#memo.add(), images: new Images(names), premise }
   }
 
   /** The premise under which an action is equivariant by construction, provided that its instances are closed. */
@@ -256,7 +253,7 @@ export class Equivariance implements Prover {
     const { kind, name } = question.asked
     const holds = kind === "action" ? premiseOf(this.#actions[name]?.run) : undefined
     const isClosed = holds !== undefined && this.names.occurringIn(name).length === 0 &&
-      this.names.generators.every(({ transposition }) => this.#byKey.has(this.#keyOf(question, transposition)))
+      this.names.generators.every(({ transposition }) => this.#byKey.has(this.#keys.of(question, transposition)))
     if (!isClosed) return undefined
     const known = this.#premises.get(name)
     if (known !== undefined) return known
@@ -336,22 +333,6 @@ export class Equivariance implements Prover {
       if (after[place + 1] !== number) return false
     }
     return true
-  }
-
-  /**
-   * Splits a question into the parts that are permuted and the part that is not. An action's name is permuted, but a
-   * property's is not: each property must be symmetric on its own.
-   */
-  #partsOf({ asked: { kind, name, parameters }, part = "" }: Question) {
-    const [permutable, fixed] = kind === "action" ? [name, ""] : [part, name.slice(0, name.length - part.length)]
-    return { permutable, fixed, parameters }
-  }
-
-  /** The key of a question's image under a permutation. */
-  #keyOf(question: Question, permutation: Permutation): string {
-    const { permutable, fixed, parameters } = this.#partsOf(question)
-    const permuted = this.names.permutedArguments(question.asked.name, parameters, permutation)
-    return encode([question.asked.kind, fixed, this.names.permuted(permutable, permutation, ""), permuted])
   }
 
   #asymmetry(reason: string, names?: ReadonlyArray<number>): NotSymmetric {
