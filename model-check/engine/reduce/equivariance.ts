@@ -54,7 +54,8 @@ const SUBJECT = 200
 /** The proof of symmetry needs more permutations than its budget allows. */
 export class TooManyPermutations extends NotSymmetric {
   override get message(): string {
-    return `the symmetry of ${this.asked.kind} ${this.asked.name} cannot be verified: ${this.reason}; ` +
+    return `the symmetry of ${this.asked.kind} ${this.asked.name} cannot be verified: ` +
+      "it distinguishes too many permutations of the names; " +
       "declare fewer names symmetric, or check without symmetry reduction (--no-symmetry)"
   }
 }

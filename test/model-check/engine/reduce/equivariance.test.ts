@@ -3,6 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import { SymmetricModel } from "../../../../model-check/engine/reduce/symmetric-model.ts"
 import {
   bag,
   defer,
@@ -161,6 +162,14 @@ slow("tries each subset of a set once, not each order of its members", () => {
   const { distinct, userCalls } = explored(votes)
   expect(distinct).toBe(10)
   expect(userCalls).toBeLessThan(2 ** 9 + 100)
+})
+
+it("does not call a function asymmetric that only has too many permutations to verify", () => {
+  const model = jobQueue({ workers: 1, jobs: 4, kind: "array" })
+  const { compiled } = new SymmetricModel(model, [names("j", 4)], { most: 10, isExhaustive: true })
+  expect(() => compiled.enabled(compiled.state({ queue: ["j2", "j1", "j3"], runs: { w1: "idle" } }))).toThrow(
+    "the symmetry of action add cannot be verified: it distinguishes too many permutations of the names; declare fewer",
+  )
 })
 
 describe("the tick of a system", () => {
