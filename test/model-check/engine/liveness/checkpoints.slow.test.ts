@@ -71,16 +71,15 @@ it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
             : {}
           const search = open(limits, { kernel, page: how === "crash" ? 64 : page, rest: how === "crash" ? 0 : 1e6 })
           if (how !== "max-states" && how !== "max-depth") {
-            const isThere = () => search.progress().generated > share * whole.generated
-            while (!search.run(0) && !isThere() && !(share > 1 && search.progress().phase === "liveness cycles"));
+            const isThere = ({ generated, phase } = search.progress()) =>
+              generated > share * whole.generated || (share > 1 && phase === "liveness cycles")
+            while (!search.run(0) && !isThere());
             search.stop(how === "crash" ? "error" : how === "memory" ? how : "interrupted")
           }
           if (how === "abandoned") search.end()
-          else {
-            for (const { name, verdict } of finished(search).properties) {
-              if (keepGoing) expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
-            }
-          }
+          const { properties } = how === "abandoned" ? whole : finished(search)
+          const decided = properties.filter(({ verdict }) => keepGoing && verdict !== "incomplete")
+          expect(decided.filter(({ name, verdict }) => verdict !== lengths(whole)[name]?.[0])).toEqual([])
         }
         const report = finished(open({}, { page: 8, rest: 1e6 }))
         expect(resultsOf(report)).toEqual(resultsOf(whole))

@@ -105,7 +105,7 @@ export const finished = (search: Search, slice = Infinity): Report => {
 }
 
 /** A report without what depends on time and memory. */
-export const timeless = ({ memoryBytes: _, peakMemoryBytes: __, seconds: ___, ...report }: Report) => report
+export const timeless = (report: Report): Report => ({ ...report, memoryBytes: 0, peakMemoryBytes: 0, seconds: 0 })
 
 /** The verdict on each property, and the length of its trace up to the end of the first cycle. */
 export const lengths = ({ properties }: Report) =>
