@@ -24,7 +24,7 @@ const phased = (model: Model<any>, options: SearchOptions, firstCheck = 2 ** 20)
   })
 
 it("two phases agree with one search on random symmetric models, and keep the safety verdicts at a limit", () => {
-  const seen = { kept: 0, turns: 0 }
+  let kept = 0
   fc.assert(
     fc.property(symmetricModels, fc.constantFrom(2, 8), (model, firstCheck) => {
       const options = { keepGoing: true, maxStates: 150 }
@@ -37,9 +37,8 @@ it("two phases agree with one search on random symmetric models, and keep the sa
       // Without `keepGoing`, either search may end the check.
       const [stopping, sliced] = [Infinity, 0].map((slice) => finished(phased(model, {}, firstCheck), slice))
       expect(timeless(sliced as Report)).toEqual(timeless(stopping as Report))
-      for (const { name, trace, verdict } of stopping?.properties ?? []) {
+      for (const { name, verdict } of stopping?.properties ?? []) {
         expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
-        if (trace?.loop !== undefined && stopping?.stopped === "violation") seen.turns++
       }
 
       const reduced = finished(new ExplicitSearch(safetyModel(model), options))
@@ -49,12 +48,22 @@ it("two phases agree with one search on random symmetric models, and keep the sa
       const { advances: _, isFree: __, ...safety } = lengths(whole)
       expect([limited.stopped, lengths(limited)]).toEqual(["max-states", expect.objectContaining(safety)])
       expect(limited.verdict).not.toBe("holds")
-      seen.kept++
+      kept++
     }),
     { numRuns: models(20), ...replay },
   )
-  expect(seen.kept).toBeGreaterThan(inFull(3))
-  expect(seen.turns).toBeGreaterThan(inFull(0))
+  expect(kept).toBeGreaterThan(inFull(3))
+})
+
+it("a long safety phase gives turns to the liveness search, whose lasso ends the check", () => {
+  const long = counters(2, 60)
+  const { fairness: _, ...increment } = long.actions["increment"]!
+  const stalling = { ...long, actions: { increment } }
+  const [report, sliced] = [Infinity, 0].map((slice) => timeless(finished(phased(stalling, {}, 16), slice)))
+  expect([report?.stopped, report?.properties.map(({ verdict }) => verdict)])
+    .toEqual(["violation", ["incomplete", "violated"]])
+  expect(report?.distinct).toBeLessThan(50)
+  expect(sliced).toEqual(report)
 })
 
 const checked = (model: Model<any>, options: CheckOptions = {}) => {
