@@ -1,9 +1,9 @@
 /**
- * `npm run bench:workers -- RELEASE [SUITE…]`: the time of `touchstone check` in a built checkout of a release, here with
- * one worker, and here with the pool.
+ * `npm run bench:workers -- RELEASE [SUITE…]`: the time of `touchstone check` in a built checkout of a release, here
+ * with one worker, and here with the pool.
  *
- * All three check the configurations that the release selects. The benchmark fails if the pool's results differ from those
- * of one worker. Run it on an idle machine.
+ * All three check the configurations that the release selects. The benchmark fails if the pool's results differ from
+ * those of one worker. Run it on an idle machine.
  *
  * @module
  */

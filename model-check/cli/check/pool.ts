@@ -1,7 +1,7 @@
 /**
  * The pool of workers: assigns configurations in order, and makes the run look as if one worker had checked them all.
  *
- * - Output is reordered by position. A crash ends the run at its position: earlier checks finish, later ones are dropped.
+ * - Output is reordered by position. A crash ends the run there: earlier checks finish, later ones are dropped.
  * - A check that lacked memory beside other workers is repeated in a new worker, after all others have exited.
  * - Each worker loads the files anew. One that selects other configurations, or fails to load, is not used.
  *

@@ -1,6 +1,6 @@
 /**
- * The entry point of the command's search threads. A thread inherits neither the compile cache nor the module hooks, and
- * the search runs without it until it has loaded.
+ * The entry point of the command's search threads. A thread inherits neither the compile cache nor the module hooks,
+ * which make it load faster, and so join the search sooner.
  *
  * @module
  */

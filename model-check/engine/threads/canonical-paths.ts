@@ -43,7 +43,7 @@ const precedes = (one: Ranked, other: Ranked): boolean =>
 
 const keyOf = (lo: number, hi: number): string => `${lo} ${hi}`
 
-/** A visited set to which only the `initial` states, which are looked up first, and the states on some paths are new. */
+/** A visited set to which only the states on some paths are new, and the `initial` ones that are looked up first. */
 export const confinedTo = (paths: ReadonlySet<string>, initial: number): VisitedSet => {
   const seen = new Set<string>()
   let asked = 0

@@ -18,7 +18,7 @@ export class FirstCounterexamples {
   /** Whether it has them all. */
   #isDone = false
 
-  /** @param preparing - returns a search of these properties that has not started, or none if that would take too long. */
+  /** @param preparing - returns a new search of these properties, or none if that would take too long. */
   constructor(properties: ReadonlyArray<string>, preparing: Iterator<undefined, ExplicitSearch | undefined>) {
     this.#properties = properties
     this.#preparing = preparing
