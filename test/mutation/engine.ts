@@ -15,7 +15,8 @@ import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
 
 /** The tests that are asked about what must happen in the end: those that try random models come first. */
-const LIVENESS = ["liveness/random-promises", "liveness/liveness", "liveness/mistakes"]
+const LIVENESS = ["random-promises", "liveness", "mistakes", "partial-graphs", "phases", "checkpoints.slow"]
+  .map((name) => `liveness/${name}`)
 /** The test that is asked about several threads. Of these, the one that begins has the mistake. */
 const THREADS = ["threads/parallel-search"]
 /** The test that is asked about searches that survive their process. */

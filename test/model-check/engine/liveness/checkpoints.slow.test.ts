@@ -96,6 +96,19 @@ it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
   },
 )
 
+it("a crash after a periodic cycle check loses no state of the page that waited for it", () => {
+  const sizes = { page: 4, rest: 1e6, firstCheck: 16 }
+  const open = () => new ResumableSearch(counters(4, 3), {}, openFolder(folder, {}, LIVENESS_FORMAT), sizes)
+  const crashing = open()
+  while (crashing.nextCheck === 16) crashing.run(Infinity)
+  crashing.stop("error")
+  crashing.end()
+  const resumed = open()
+  resumed.run(Infinity, 1)
+  expect(resumed.progress().distinct).toBeGreaterThan(16)
+  expect(finished(resumed)).toMatchObject({ verdict: "holds", distinct: 256, generated: 769 })
+})
+
 const checking = (model: Model<any>, options: CheckOptions = {}) => check(model, { ...options, checkpoint: { folder } })
 const checked = (model: Model<any>, options?: CheckOptions) => Effect.runPromise(checking(model, options))
 const verdicts = ({ properties }: Report) => properties.map(({ verdict }) => verdict)
