@@ -33,7 +33,7 @@ it("splits a whole text like single characters, in which no value ends on the li
 })
 
 it("recognises only values that the Schema accepts", () => {
-  const type = fc.constantFrom<Schema.Top>(
+  const type = fc.constantFrom<Schema.Codec<unknown>>(
     Schema.Unknown,
     Schema.String,
     Schema.NonEmptyString,
@@ -58,7 +58,7 @@ it("recognises only values that the Schema accepts", () => {
       fc.constantFrom("error", "ignore"),
       fc.array(value, { minLength: 20, maxLength: 20 }),
       (fields, others, values) => {
-        const schema = Schema.Struct(fields) as Schema.Codec<unknown>
+        const schema = Schema.Struct<{ readonly [name: string]: Schema.Codec<unknown> }>(fields)
         for (const one of values.filter(flatStruct(schema, others))) {
           recognised++
           expect(() => Schema.decodeUnknownSync(schema)(one, { onExcessProperty: others })).not.toThrow()
