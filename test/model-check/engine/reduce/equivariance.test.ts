@@ -135,6 +135,24 @@ it("rejects an action if and only if it is asymmetric in some reachable state, h
   expect(Math.min(seen.accepted, seen.rejected)).toBeGreaterThan(inFull(4))
 }, 7_200_000)
 
+it("tells apart names that looked interchangeable until another permutation read more", () => {
+  const P = symmetric(names("p", 5))
+  const { action, model } = variables({ up: set(P), seen: set(P), phase: [0, 1, 2] })
+  const late = model({
+    name: "late",
+    initial: { up: [], seen: [], phase: 0 },
+    actions: {
+      start: action({ p: P }, (s, { p }) => s.phase === 0 && { up: { add: [p] }, phase: 1 }),
+      see: action(
+        { p: P.toReversed() },
+        (s, { p }) => s.phase === 1 && !s.up.has(p) && { seen: { add: [p] }, phase: 2 },
+      ),
+      needle: action((s) => s.up.has("p5") && s.seen.has("p4") && {}),
+    },
+  })
+  expect(() => explored(late)).toThrow("action needle is not symmetric")
+})
+
 for (const kind of ["array", "list"] as const) {
   slow(`calls the functions of a queue of jobs (${kind}) about as often as without the reduction`, () => {
     const model = jobQueue({ workers: 2, jobs: 4, kind })
