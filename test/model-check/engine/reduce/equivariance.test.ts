@@ -142,12 +142,12 @@ it("tells apart names that looked interchangeable until another permutation read
     name: "late",
     initial: { up: [], seen: [], phase: 0 },
     actions: {
-      start: action({ p: P }, (s, { p }) => s.phase === 0 && { up: { add: [p] }, phase: 1 }),
+      start: action({ p: P.toReversed() }, (s, { p }) => s.phase === 0 && { up: { add: [p] }, phase: 1 }),
       see: action(
         { p: P.toReversed() },
         (s, { p }) => s.phase === 1 && !s.up.has(p) && { seen: { add: [p] }, phase: 2 },
       ),
-      needle: action((s) => s.up.has("p5") && s.seen.has("p4") && {}),
+      needle: action((s) => s.up.has("p1") && s.seen.has("p2") && {}),
     },
   })
   expect(() => explored(late)).toThrow("action needle is not symmetric")
