@@ -62,4 +62,4 @@ export {
 } from "./check/check.ts"
 export type { SearchOptions } from "./engine/explore/search-options.ts"
 export * from "./engine/report.ts"
-export { CheckpointFailed } from "./engine/threads/checkpoint.ts"
+export { CheckpointFailed } from "./engine/threads/checkpoint-failed.ts"

@@ -5,8 +5,8 @@
  * @module
  */
 import { isRecord } from "../../../src/model/definition.ts"
+import { CheckpointFailed } from "./checkpoint-failed.ts"
 import {
-  CheckpointFailed,
   damaged,
   hadCheckpoint,
   lastOf,

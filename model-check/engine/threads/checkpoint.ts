@@ -9,6 +9,7 @@
  */
 import type { Found } from "../check/checks.ts"
 import type { SafetyResults } from "../explore/phased-search.ts"
+import { CheckpointFailed } from "./checkpoint-failed.ts"
 import type { Counts } from "./partial-report.ts"
 import type { StateTransfer } from "./state-transfer.ts"
 
@@ -16,24 +17,6 @@ import type { StateTransfer } from "./state-transfer.ts"
 export const RECORD = 4
 /** The offsets of these four. They are part of the file format. */
 export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
-
-/**
- * A search cannot write a checkpoint, or cannot resume from one.
- *
- * @category Errors
- */
-export class CheckpointFailed extends Error {
-  readonly _tag = "CheckpointFailed"
-  readonly folder: string
-  readonly reason: string
-
-  constructor(folder: string, reason: string) {
-    super(`the checkpoint in ${folder} ${reason}`)
-    this.name = "CheckpointFailed"
-    this.folder = folder
-    this.reason = reason
-  }
-}
 
 /** The error for a checkpoint whose model turns out to differ. */
 export const ofAnotherSearch = (folder: string, reason: string): CheckpointFailed =>

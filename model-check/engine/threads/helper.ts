@@ -6,7 +6,7 @@
 import { type MessagePort, workerData } from "node:worker_threads"
 import { isModel, type Model } from "../../../src/model/model.ts"
 import { safetyModel } from "../explore/safety-model.ts"
-import { CheckpointFailed } from "./checkpoint.ts"
+import { CheckpointFailed } from "./checkpoint-failed.ts"
 import { difference, identityOf } from "./identity.ts"
 import { watchNondeterminism } from "./nondeterminism.ts"
 import { type PartialReport, withArguments } from "./partial-report.ts"
