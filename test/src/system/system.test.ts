@@ -543,7 +543,7 @@ describe("a system", () => {
       [
         "recieve",
         "the behaviour of a process",
-        "initial, start, receive, timers, inputs, closed, restart, observed, exhausted",
+        "initial, start, receive, timers, inputs, closed, restart, observed, exhausted, obsolete",
         () => process({ initial: {}, ...{ recieve: {} } }),
       ],
       [

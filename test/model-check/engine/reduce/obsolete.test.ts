@@ -1,6 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { keepsObsolete } from "../../../../model-check/check/chosen-search.ts"
 import { ObsoleteReaders } from "../../../../model-check/engine/reduce/obsolete-readers.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import {
@@ -236,6 +237,11 @@ describe("the reduction is off, with the reason", () => {
       expect(report(model, { ...options, obsolete: false })).toMatchObject({ distinct, properties })
     },
   )
+
+  it("if a search is split between processes", () => {
+    expect(keepsObsolete({ checkpoint: { folder: "any" } })).toContain("a checkpoint does not store")
+    expect(keepsObsolete({ cluster: {} as never })).toContain("no runner of a cluster")
+  })
 
   it("if a function without a decision tree reads a dropped message", () => {
     const transitions = compile(plain)
