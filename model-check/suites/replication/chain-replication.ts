@@ -325,6 +325,20 @@ export const chainReplicationSuite: Suite = suite({
       ),
       "join + crashStop",
     ),
+    {
+      ...covering(
+        holds(
+          "joins-and-two-stop-4",
+          { ...writes, servers: 4, failures: 2 },
+          claiming(joining, safe, acknowledges, members),
+          4025465,
+          21960817,
+          42,
+        ),
+        "join + crashStop",
+      ),
+      long: true,
+    },
     fuzzed(
       "all-crashes-5",
       five,

@@ -74,6 +74,7 @@ export const chainReplicationPage: ProtocolPage = {
     restarts: { fails: "A server restarts without its state" },
     joins: { fails: "A server joins the chain" },
     "joins-and-stops-4": { fails: "A fourth server joins, any server stops, and messages are reordered" },
+    "joins-and-two-stop-4": { fails: "A fourth server joins, any two servers stop, and messages are reordered" },
     "idle-and-restarts": { fails: "Two restarts, without requests" },
     "idle-and-slow": { fails: "Two wrong suspicions, without requests" },
     "restarts-3": { fails: "One of three servers restarts without its state" },
