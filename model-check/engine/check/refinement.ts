@@ -366,8 +366,19 @@ export class Refinement implements KnownByOutcome {
       }
       looked++
     }
-    if (mustLearn || step.unlearned-- <= 0) this.#learn(step, looked)
+    if (!this.#lacksProofReads(step) && (mustLearn || step.unlearned-- <= 0)) this.#learn(step, looked)
     return true
+  }
+
+  /**
+   * Under symmetry reduction, a path must contain the reads of the symmetry proof, which only trees store. Without them
+   * it would also answer for states in which the mapping or an abstract action is not symmetric.
+   */
+  #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
+    return this.#questions.prover !== undefined && (
+      parts.some((part) => this.#parts[part]!.question.direct) ||
+      allowing.some((instance) => this.#abstract.instances[instance]!.question.direct)
+    )
   }
 
   /** Gives a step a table, or another one, if its tree has come to be worth it or to read other fields. */

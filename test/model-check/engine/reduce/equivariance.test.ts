@@ -190,6 +190,38 @@ it("does not call a function asymmetric that only has too many permutations to v
   )
 })
 
+it("verifies a refinement mapping in every state, also after the mapping has lost its decision tree", () => {
+  const ps = symmetric(names("p", 2))
+  const Flag = variables({ isRaised: Schema.Boolean })
+  const neverRaised = Flag.model({ name: "flag", initial: { isRaised: false }, actions: {}, properties: {} })
+  const { action, model, refines } = variables({
+    warmUp: Schema.Int,
+    x: record(ps, Schema.Boolean),
+    y: record(ps, Schema.Boolean),
+  })
+  const lastWarmUp = 3_000
+  const oneProcessSetsBoth = model({
+    name: "one process sets both",
+    initial: { warmUp: 0, x: () => false, y: () => false },
+    actions: {
+      warmUp: action((s) => s.warmUp < lastWarmUp && { warmUp: s.warmUp + 1 }),
+      set: action(
+        { p: ps, flag: ["x", "y"] },
+        (s, { flag, p }) =>
+          s.warmUp === lastWarmUp && ps.every((q) => q === p || !(s.x[q] || s.y[q])) && { [flag]: { [p]: true } },
+      ),
+    },
+    properties: {
+      // During the warm-up it reads the whole state. Afterwards it reads only x.p2 in the explored states.
+      stays: refines(neverRaised, {
+        isRaised: (s) => s.warmUp < lastWarmUp ? ps.some((p) => s.x[p] || s.y[p]) : s.x.p2 && s.y.p2,
+      }),
+    },
+  })
+  expect(explored(oneProcessSetsBoth, { symmetry: false }).verdict).toBe("violated")
+  expect(() => explored(oneProcessSetsBoth)).toThrow(NotSymmetric)
+})
+
 describe("the tick of a system", () => {
   const { input, next, process, send, setTimer } = machine({
     messages: Schema.TaggedStruct("Hello", {}),
