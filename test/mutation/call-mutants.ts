@@ -3,10 +3,9 @@
  *
  * @module
  */
-import type { EngineMutant } from "./engine-mutants.ts"
 
 /** The mistakes. */
-export const callMutants: ReadonlyArray<EngineMutant> = [
+export const callMutants = [
   {
     name: "calls: a reused copy of a record is not overwritten",
     file: "ask/numbered-view.ts",

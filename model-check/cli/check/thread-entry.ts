@@ -9,4 +9,4 @@ import { hooks } from "../load/known-modules.ts"
 
 enableCompileCache()
 registerHooks(hooks)
-await import("../../engine/threads/helper.ts")
+await import("../../engine/threads/worker.ts")

@@ -72,7 +72,7 @@ export class Threads {
 
   /**
    * @param patience - milliseconds after which a thread that does not answer a question counts as lost.
-   * @param entry - a module that prepares a thread and then imports `helper.ts`, if it is not to start with that.
+   * @param entry - a module that prepares a thread and then imports `worker.ts`, if it is not to start with that.
    */
   constructor(count: number, patience = 60_000, entry?: URL) {
     this.count = count
@@ -159,7 +159,7 @@ export class Threads {
 const start = (entry: URL | undefined): Thread => {
   const { MessageChannel, Worker } = node()
   const { port1, port2 } = new MessageChannel()
-  const file = import.meta.url.endsWith(".ts") ? "./helper.ts" : "./helper.js"
+  const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js"
   // What a model writes while it is loaded was written here already.
   const output = { stdout: true, stderr: true }
   // A model may depend on them.

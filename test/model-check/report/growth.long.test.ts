@@ -6,6 +6,7 @@ import { plain } from "../../../model-check/report/text.ts"
 import {
   bag,
   connections,
+  fair,
   fifo,
   machine,
   type Model,
@@ -18,7 +19,6 @@ import {
   system,
   unordered,
   variables,
-  variant,
 } from "../../../src/index.ts"
 
 /** What a report says of growth, a line each. */
@@ -59,9 +59,12 @@ const endless = (step: Run, name = "endless") =>
 
 it("what must happen in the end is not known where numbers grow, and the report says what to do", () => {
   const { eventually } = variables(declared)
-  const promising = variant(endless((s) => ({ count: { b: s.count.b + 1 } })), "promising", () => ({
+  const promising = model({
+    name: "promising",
+    initial,
+    actions: { step: fair(action((s) => ({ count: { b: s.count.b + 1 } })), "weak") },
     properties: { ends: eventually((s) => s.debt > 0n) },
-  }))
+  })
   const report = Effect.runSync(check(promising, { maxStates: 1_000 }))
   const about = { suite: "", configuration: "", constants: {}, expected: { verdict: "holds" } as const }
   expect(outcomeText({ ...about, model: promising, report }, plain)).toContain(
