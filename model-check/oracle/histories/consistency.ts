@@ -70,6 +70,8 @@ export const isJudgedObject = (given: unknown): given is JudgedObject => {
 
 /** Recorded operations as search threads, and the same operations as a flat list. */
 export interface Threads {
+  /** The operations from which the threads were made, in invocation order. */
+  readonly operations: ReadonlyArray<RecordedOperation>
   readonly threads: ReadonlyArray<ReadonlyArray<Entry>>
   readonly recorded: ReadonlyArray<RecordedOperation>
 }
@@ -269,6 +271,7 @@ export const criterionOf = (
       }
       const lists = [...threads.values()]
       return {
+        operations,
         threads: lists.map((list) => list.map(([, entry]) => entry)),
         recorded: lists.flat().map(([recorded]) => recorded),
       }

@@ -10,6 +10,7 @@ import type { Transitions } from "../../../src/history/transitions.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
 import { judgeByZones, type ZoneVerdict } from "../../../src/history/zones.ts"
 import type { Criterion, Threads } from "./consistency.ts"
+import { keepsProgramOrder, withoutTies } from "./program-order.ts"
 import { overAt, type RecordedOperation } from "./recorded-operation.ts"
 
 /** Steps in which an order is looked for that also respects the times, where it need not. */
@@ -64,8 +65,17 @@ export const quickVerdict = (
   const following = followingIn(threads.threads)
   const takeTime = (entry: number): boolean =>
     (entries[entry]?.returned as number) > (entries[entry]?.invoked as number)
-  if ([...following].some(takeTime) && !("queued" in object)) return undefined
-  const found = "apply" in object ? judgeByZones(object, entries) : undefined
-  if (found !== undefined || !isRealTime) return found
-  return "apply" in object ? judgeQueue(object, entries, (entry) => following.has(entry)) : judgeLock(object, entries)
+  const hasBatches = [...following].some(takeTime)
+  if (hasBatches && !("queued" in object)) return undefined
+  const byTimes = (entries: Threads["threads"][number], follows: (entry: number) => boolean) => {
+    const found = "apply" in object ? judgeByZones(object, entries) : undefined
+    if (found !== undefined || !isRealTime) return found
+    return "apply" in object ? judgeQueue(object, entries, follows) : judgeLock(object, entries)
+  }
+  const isWitness = (found: ZoneVerdict | undefined): boolean =>
+    found !== undefined && "order" in found && keepsProgramOrder(threads.threads, found.order)
+  const found = byTimes(entries, (entry) => following.has(entry))
+  if (found === undefined || "wrong" in found || isWitness(found)) return found
+  const stricter = hasBatches ? undefined : byTimes(withoutTies(threads), () => false)
+  return isWitness(stricter) ? stricter : undefined
 }

@@ -22,7 +22,7 @@ export type OperationOutcome<Result> =
 
 /**
  * One operation of a history. A process runs its operations sequentially. Times are numbers in any unit, from one
- * clock; an operation that returns at the very time that another is invoked counts as concurrent with it.
+ * clock; an operation that returns at the very time that another process invokes one counts as concurrent with it.
  *
  * @category Recording histories
  */
@@ -191,9 +191,6 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
   /**
    * @param options - `clock`: returns the time in milliseconds, like `() => performance.now()`, for timed objects.
    * Without it, only the order of events is recorded.
-   *
-   * @param options - `clock`: tells the time in milliseconds, as `() => performance.now()` does, where durations matter. Without it, only the order
-   *   of events is recorded.
    */
   constructor({ clock }: { readonly clock?: () => number } = {}) {
     this.#clock = clock

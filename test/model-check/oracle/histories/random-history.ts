@@ -500,7 +500,10 @@ export const bruteForce = (
     case "linearizable":
       return hasOrder(subject, answered, unknown, {
         versions,
-        precedes: (one, other) => overAt(one) < other.invoked - (asks(other) ? time : 0),
+        precedes: (one, other) =>
+          overAt(one) < other.invoked - (asks(other) ? time : 0) ||
+          (time === 0 && one.outcome._tag === "Ok" && other.outcome._tag === "Ok" && one.process === other.process &&
+            history.indexOf(one) < history.indexOf(other)),
       })
     case "causal": {
       const happened = [...answered, ...unknown].toSorted((one, other) => one.invoked - other.invoked)
