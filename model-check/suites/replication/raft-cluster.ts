@@ -428,6 +428,17 @@ export const raftClusterSuite: Suite = suite({
     },
     {
       ...holds(
+        "three-terms-crash-two-candidates",
+        { ...base, terms: [3, 1, 0], requests: 2, crashes: 1 },
+        claiming(crashing(), safe, achieves, usesAll),
+        51340925,
+        231332106,
+        67,
+      ),
+      long: true,
+    },
+    {
+      ...holds(
         "crash-repeated-3",
         { ...base, terms: [2, 0, 0], crashes: 1 },
         claiming(repeatingAndCrashing, safe, usesAll),

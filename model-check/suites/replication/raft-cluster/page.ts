@@ -173,6 +173,9 @@ export const raftClusterPage: ProtocolPage = {
     "leader-crashes": { fails: "The leader crashes, and a second one takes over" },
     "crash-two-candidates": { fails: "Any server crashes, with two candidates" },
     "three-terms-crash": { fails: "Any server crashes, with one candidate, three terms and two requests" },
+    "three-terms-crash-two-candidates": {
+      fails: "Any server crashes, with three terms, two requests, and a second candidate in the first term",
+    },
     "crash-repeated-3": { fails: "Any of three servers crashes, with delayed or duplicated messages" },
     "removed-leader-crashes": { fails: "The leader crashes while it removes itself" },
     "pre-vote": { fails: "Two candidates, with pre-vote, check-quorum and stickiness" },
