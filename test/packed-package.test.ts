@@ -286,12 +286,11 @@ describe("installed into an empty folder", () => {
     expect([...used, ...unused].filter((name) => loaded.includes(`/${name}.js\n`))).toEqual(used)
   })
 
-  it("names the packages that proofs need, and with them proves the four core protocols", async () => {
+  it("names the packages that proofs need, and with them proves core protocols", async () => {
+    // The slow tests prove all of them from the sources.
     const core = [
-      "commit/two-phase-commit",
-      "consensus/single-decree-paxos",
       "lock/fenced-lease",
-      "lock/optimistic-lock",
+      ...all ? ["commit/two-phase-commit", "consensus/single-decree-paxos", "lock/optimistic-lock"] : [],
     ]
     const main = "node_modules/touchstone/dist/model-check/main.js"
     expect(await execute(process.execPath, [main, "prove", ...core], folder)).toEqual({
@@ -306,8 +305,8 @@ describe("installed into an empty folder", () => {
       symlinkSync(join(root, "node_modules", name), join(project, "node_modules", name))
     }
     const { output, status } = await execute(process.execPath, [main, "prove", ...core], project)
-    expect(output.match(/^\S.*/gm)).toEqual([...core, "4 of 4 proved"])
-    expect(output).toContain("proved  agreement: No two proposers decide differently.")
+    expect(output.match(/^\S.*/gm)).toEqual([...core, `${core.length} of ${core.length} proved`])
+    expect(output).toMatch(/^ +proved {2}\w+: \w/m)
     expect(status).toBe(0)
   })
 

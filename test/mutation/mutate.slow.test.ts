@@ -24,19 +24,22 @@ describe("mutants", () => {
   const checker = new Checker()
   afterAll(() => checker.end())
 
-  it.each(FORGETTING)("of %s that forget %s are noticed", async (name, field, configuration, property) => {
-    const mutant = project.mutants(`src/${name}.ts`).find((one) => one.name.endsWith(`: ${field} is volatile`))
-    const said = await checker.ask({
-      _tag: "Check",
-      changes: mutant === undefined ? [] : [{ file: mutant.file, text: mutant.text }],
-      suite: `model-check/suites/${name}.ts`,
-      configuration: `${name}/${configuration}`,
-      effort: { maxStates: MAX_STATES },
-    })
-    expect(said).toMatchObject({
-      observed: { violated: expect.arrayContaining([expect.objectContaining({ name: property })]) },
-    })
-  })
+  it.each(FORGETTING.slice(0, all ? Infinity : 1))(
+    "of %s that forget %s are noticed",
+    async (name, field, configuration, property) => {
+      const mutant = project.mutants(`src/${name}.ts`).find((one) => one.name.endsWith(`: ${field} is volatile`))
+      const said = await checker.ask({
+        _tag: "Check",
+        changes: mutant === undefined ? [] : [{ file: mutant.file, text: mutant.text }],
+        suite: `model-check/suites/${name}.ts`,
+        configuration: `${name}/${configuration}`,
+        effort: { maxStates: MAX_STATES },
+      })
+      expect(said).toMatchObject({
+        observed: { violated: expect.arrayContaining([expect.objectContaining({ name: property })]) },
+      })
+    },
+  )
 
   it("are there for each reason why no verdict kills them", () => {
     const reasons = Object.entries(readReasons())

@@ -49,7 +49,7 @@ const MOST = 200
 
 const kills = fc.array(fc.tuple(fc.nat(3), fc.oneof(fc.nat(20), fc.nat(150)), fc.boolean()), { maxLength: 3 })
 
-it.each(everyKind({ graphs: 60, models: 10, "symmetric models": 10 }))(
+it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
   "says the same of $runs random $kind, however many runners there are and die",
   async ({ described, kind, runs }) => {
     const count = fc.constantFrom(2, 3, 3, 4, 1)

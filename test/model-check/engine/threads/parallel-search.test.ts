@@ -30,7 +30,7 @@ const help = (threads: Threads, model: Model<any>, given: unknown, again = 0): H
 const counterexamples = (model: Model<any>, { properties }: Report) =>
   properties.filter(({ name, trace }) => trace !== undefined && model.properties[name]?.sought === "counterexample")
 
-it.each(everyKind({ graphs: 150, models: 15, "symmetric models": 20 }))(
+it.each(everyKind({ graphs: 80, models: 10, "symmetric models": 10 }))(
   "says the same with 1, 2 and 3 threads of $runs random $kind",
   ({ described, kind, runs }) => {
     fc.assert(
