@@ -173,7 +173,7 @@ describe.each(subjects)("for $name", (subject) => {
         const parts = [...Map.groupBy(history, ({ operation }) => object.part?.(operation)).values()]
         expect(parts.map((own, part) => isWitness(object, own, fast.witnesses[part]))).not.toContain(false)
       }),
-      { numRuns: models(2), examples: examples as never, ...replay },
+      { numRuns: examples.length + models(1), examples: examples as never, ...replay },
     )
     expect(verdicts.size).toBe(2)
   })
