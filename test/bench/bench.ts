@@ -74,8 +74,7 @@ const measured = (entry: Entry, folder: string): Row => {
   return { entry, own, ratios: new Map(Array.from(seconds, ([name, all]) => [name, median(all) / ours])) }
 }
 
-const number = (value: number | undefined, digits = 2): string =>
-  value?.toLocaleString("en", { maximumSignificantDigits: digits }) ?? ""
+const number = (value: number | undefined): string => value?.toLocaleString("en", { maximumSignificantDigits: 3 }) ?? ""
 
 const geometricMean = (numbers: ReadonlyArray<number>): number =>
   Math.exp(numbers.reduce((sum, value) => sum + Math.log(value), 0) / numbers.length)
@@ -111,10 +110,18 @@ if (chosen.length === 0) throw new Error(`no such model; there are:\n${corpus.ma
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-bench-"))
 try {
-  const rows = chosen.map((entry) => {
+  // A model that fails does not discard the measurements of the others.
+  const rows = chosen.flatMap((entry) => {
     console.error(`measuring ${entry.name}`)
-    return measured(entry, folder)
+    try {
+      return [measured(entry, folder)]
+    } catch (error) {
+      console.error(error)
+      process.exitCode = 1
+      return []
+    }
   })
+  if (rows.length === 0) throw new Error("no model could be measured")
   console.log(`Node ${process.version}, ${cpus()[0]?.model}, one thread
 ${table(rows)}
 

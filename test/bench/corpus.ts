@@ -63,7 +63,7 @@ const ACCEPTORS = "Acceptor = {a1, a2, a3} Value = {v1, v2} Quorum = {{a1, a2}, 
 
 const paxos = (symmetry: boolean): Omit<Entry, "name" | "distinct"> => ({
   load: tla(({ Paxos }) => {
-    const model = Paxos({ acceptors: 3, values: 2, ballots: 3 })
+    const model = { ...Paxos({ acceptors: 3, values: 2, ballots: 3 }), symmetric: [["a1", "a2", "a3"], ["v1", "v2"]] }
     return checking(model, ...Object.keys(model.properties).filter((name) => model.properties[name]!.kind === "always"))
   }),
   symmetry,
