@@ -503,7 +503,7 @@ export const bruteForce = (
         precedes: (one, other) =>
           overAt(one) < other.invoked - (asks(other) ? time : 0) ||
           (time === 0 && one.outcome._tag === "Ok" && other.outcome._tag === "Ok" && one.process === other.process &&
-            history.indexOf(one) < history.indexOf(other)),
+            overAt(one) === other.invoked && history.indexOf(one) < history.indexOf(other)),
       })
     case "causal": {
       const happened = [...answered, ...unknown].toSorted((one, other) => one.invoked - other.invoked)
