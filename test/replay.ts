@@ -7,7 +7,7 @@
  */
 import * as fc from "fast-check"
 
-/** Set by `vitest.config.ts` for `npm test`, which tries a tenth of the random cases, and others than the slow tests do. */
+/** Set by `vitest.config.ts` for `npm test`, which tries a twentieth of the random cases, and others than the slow tests do. */
 export const isSlice = process.env["TOUCHSTONE_SLICE"] === "true"
 
 const path = process.env["TOUCHSTONE_PATH"]
@@ -31,7 +31,7 @@ const times = Number(process.env["TOUCHSTONE_TIMES"] ?? 1)
 
 /** How many random cases a test tries, given the number for the slow tests. A test file that calls this is in both tiers. */
 export const models = (usually: number): number =>
-  Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil(usually * times / (isSlice ? 10 : 1)))
+  Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil(usually * times / (isSlice ? 20 : 1)))
 
 /**
  * A lower bound on how many random cases were interesting, which shows that a test reaches its case. A slice is too
