@@ -29,9 +29,13 @@ export const all = process.env["TOUCHSTONE_ALL"] === "true"
 
 const times = Number(process.env["TOUCHSTONE_TIMES"] ?? 1)
 
-/** How many random cases a test tries, given the number for the slow tests. A test file that calls this is in both tiers. */
-export const models = (usually: number): number =>
-  Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil(usually * times / (isSlice ? 20 : 1)))
+/**
+ * How many random cases a test tries, given the number for the slow tests. A test file that calls this is in both tiers.
+ *
+ * @param slice - the number for `npm test`, if the test needs more than a twentieth to reach its cases.
+ */
+export const models = (usually: number, slice = usually / 20): number =>
+  Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil((isSlice ? slice : usually) * times))
 
 /**
  * A lower bound on how many random cases were interesting, which shows that a test reaches its case. A slice is too

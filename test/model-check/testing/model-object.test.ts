@@ -35,7 +35,7 @@ describe("a model as an object", () => {
         )
         expect(judge(register, inItsWords).verdict).toBe(verdict)
       }),
-      { numRuns: models(1_000), ...replay },
+      { numRuns: models(1_000, 100), ...replay },
     )
     expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(10)
   })

@@ -126,7 +126,7 @@ describe("a view", () => {
           }
         },
       ),
-      { numRuns: models(200), ...replay },
+      { numRuns: models(200, 20), ...replay },
     )
     expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(10)
   })

@@ -80,7 +80,7 @@ const configurations = suites.flatMap(({ configurations, name }) =>
 
 /** Random models are odd, and small. Those of the suites have more states that look alike, as tables need it. */
 const sources = [
-  ...everyKind({ graphs: 20, models: 150, systems: 30, "models with a constraint": 30, "symmetric models": 30 })
+  ...everyKind({ graphs: 30, models: 150, systems: 30, "models with a constraint": 30, "symmetric models": 30 })
     .filter(({ kind }) => kind !== "models of rich values")
     .map(({ described, kind, runs }) => ({
       described,

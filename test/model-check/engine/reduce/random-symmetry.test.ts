@@ -41,7 +41,7 @@ it("refuses models in which a name is special, unless that makes no difference",
       expect(isOdd === true || !isPlainlySpecial(description)).toBe(true)
       if (isOdd === true) refused++
     }),
-    { numRuns: models(100), ...replay },
+    { numRuns: models(100, 10), ...replay },
   )
   expect(refused).toBeGreaterThan(0)
 }, 7_200_000)

@@ -86,7 +86,7 @@ describe("who follows a search", () => {
         }
         if (lost > 0) violated++
       }),
-      { numRuns: models(15), ...replay },
+      { numRuns: models(15, 2), ...replay },
     )
     expect(violated).toBeGreaterThan(0)
   }, 7_200_000)

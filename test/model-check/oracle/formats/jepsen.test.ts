@@ -281,7 +281,7 @@ describe("a queue that is drained", () => {
         else no++
         expect(judge(queue(), history).verdict).toBe(verdict)
       }),
-      { numRuns: models(2_000), ...replay },
+      { numRuns: models(2_000, 200), ...replay },
     )
     expect(Math.min(yes, no)).toBeGreaterThan(50)
   })

@@ -227,7 +227,7 @@ describe("what clocks have shown", () => {
           }
         },
       ),
-      { numRuns: models(25), ...replay },
+      { numRuns: models(25, 3), ...replay },
     )
     expect(seen.unknown).toBe(0)
     expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(0)
