@@ -22,7 +22,7 @@ const GRACE = 300
 /** A check of liveness has this share of the time limit in addition, to look for a lasso among the explored states. */
 const LAST_CYCLE_CHECK = 1 / 10
 
-/** A function that has not returned for so many milliseconds, once the worker should have ended, hangs. */
+/** Once the worker should have ended, a call that lasts longer than this, in milliseconds, counts as hanging. */
 const HANGING = 50
 
 /**
@@ -130,12 +130,12 @@ export class CheckWorker implements PoolWorker {
     this.current = { ...current, report: { ...report, properties: found } }
   }
 
-  /** Ends the worker if it has not ended by itself so many milliseconds after the time limit. */
+  /** Ends the worker if it is still running the given number of milliseconds after the time limit. */
   #limit(after: number, said = "the time limit was reached before the check started"): void {
     if (!this.#isInterrupted) this.#expire(1000 * this.#maxSeconds + after, { why: "max-seconds", said })
   }
 
-  /** Ends the worker when so many milliseconds have passed. */
+  /** Ends the worker after the given number of milliseconds. */
   #expire(milliseconds: number, failure: Failure): void {
     clearTimeout(this.#timer)
     // A timer of more takes them for none.

@@ -19,7 +19,7 @@ export interface Assignment {
 /** The words of a worker's share: the number of workers that use memory, and of threads that its search may use. */
 export const Share = { workers: 0, threads: 1 } as const
 
-/** What a worker is told: to check the configuration at a position, to end since none is left, or to stop checking. */
+/** An instruction to a worker: check the configuration at a position, end because none is left, or stop checking. */
 export type Instruction = number | "finish" | "stop"
 
 /** The output options. */

@@ -112,7 +112,7 @@ export class Cycles {
     })
   }
 
-  /** What is owed within a component, including the states that must be visited. */
+  /** The fairness obligations within a component, including the states that must be visited. */
   #begin(component: Int32Array): Account {
     const known = this.#accounts.get(component)
     if (known !== undefined) return known

@@ -20,7 +20,7 @@ export class LazyPermutation {
    * Absent until it is worth computing.
    */
   classes: Int32Array | undefined
-  /** Whether a choice had so many options that classes are worth computing. */
+  /** Whether a choice had enough options to make classes worth computing. */
   isWide = false
 
   readonly #group: SymmetricNames["group"]

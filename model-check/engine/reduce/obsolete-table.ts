@@ -25,7 +25,7 @@ const EDGE = 40
 
 const NO_CELLS = new Uint8Array(0)
 
-/** Is told what the table finds out. */
+/** Receives the table's findings. */
 export interface TableListener {
   /** The message of this field is obsolete in some state. It may be called repeatedly. */
   dropped(field: number): void

@@ -25,7 +25,7 @@ it("takes as many as it is told to", () => {
   expect(threadsFor({ ...none, threads: Option.some(12), memory: Option.some(2 ** 33) }, holds, machine(2))).toBe(12)
 })
 
-it("takes a worker for each core that --threads leaves, as far as there is memory, unless it is told otherwise", () => {
+it("takes a worker for each core that --threads leaves, within the available memory, by default", () => {
   const most = (flags: Partial<Parameters<typeof workersFor>[0]>, on = machine(6)) =>
     workersFor({ ...none, workers: Option.none(), ...flags }, on).most
   expect([most({}), most({}, machine(64)), most({}, machine(6, 2.5))]).toEqual([6, 8, 2])

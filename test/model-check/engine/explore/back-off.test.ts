@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { BackOff } from "../../../../model-check/engine/explore/back-off.ts"
 
-/** The number of attempts that are made out of so many, if each has this result. */
+/** The number of attempts that are made out of `count`, if each has this result. */
 const made = (backOff: BackOff, count: number, hasAdvanced: boolean): number =>
   Array.from({ length: count }).filter(() => !backOff.skips() && (backOff.attempted(hasAdvanced), true)).length
 
