@@ -44,7 +44,7 @@ export class Representation {
   readonly #multiplesOf: number
   /** Per slot: the scope of its values or elements. */
   readonly #scopes: ReadonlyArray<Scope>
-  /** The fields that may hold a counter, among the given number of fields. */
+  /** The fields that may hold a counter, among the first `#examined`. */
   readonly #fields: Array<number> = []
   #examined = 0
   /** Per field and number; an element has its entry at 0. */
