@@ -12,6 +12,30 @@ const NAMES = "state/symmetric-names.ts"
 /** The mistakes. */
 export const symmetryMutants = [
   {
+    name: "symmetry: a resumed run keeps the read whose choice has changed",
+    file: "reduce/permuted-run.ts",
+    from: "trail[end + DEPTH]! <= shared",
+    to: "trail[end + DEPTH]! <= shared + 1",
+  },
+  {
+    name: "symmetry: a resumed run does not show the reads that it skips",
+    file: "reduce/permuted-run.ts",
+    from: "      this.#show(trail[end + READ]!, trail[end + NUMBER]!)\n",
+    to: "",
+  },
+  {
+    name: "symmetry: a run is resumed beyond a search",
+    file: "reduce/permuted-run.ts",
+    from: "permutation !== undefined && this.#marks.length === 0",
+    to: "permutation !== undefined",
+  },
+  {
+    name: "symmetry: a new enumeration resumes the last one",
+    file: "reduce/backtracking.ts",
+    from: "    this.#shared = -1\n",
+    to: "",
+  },
+  {
     name: "symmetry: an example keeps the names of the state that was explored",
     file: "check/checks.ts",
     from: "{ parameters: error.parameters, renaming: error.permutation }",

@@ -11,6 +11,7 @@ export class Backtracking {
   /** The number of choices in the path, and of those that the current run has made. */
   #length = 0
   #depth = 0
+  #shared = -1
   /** The number of random runs left; 0 in an exhaustive enumeration. */
   #samplesLeft = 0
   #seed = 1
@@ -23,7 +24,23 @@ export class Backtracking {
   start(samples = 0): void {
     this.#length = 0
     this.#depth = 0
+    this.#shared = -1
     this.#samplesLeft = samples
+  }
+
+  /** The number of choices that the current run has made. */
+  get depth(): number {
+    return this.#depth
+  }
+
+  /** The number of choices that the current run shares with the one before; −1 if it is the first. */
+  get shared(): number {
+    return this.#shared
+  }
+
+  /** Skips shared choices, up to a depth. The caller repeats their effects. */
+  skipTo(depth: number): void {
+    this.#depth = depth
   }
 
   /** Makes the next choice of the current run. */
@@ -49,7 +66,7 @@ export class Backtracking {
     const depth = this.#depth
     this.#depth = 0
     for (this.#length = depth; this.#length > 0; this.#length--) {
-      const at = this.#length - 1
+      const at = this.#shared = this.#length - 1
       if (++(this.#path[at] as number) < (this.#widths[at] as number)) return true
     }
     return false

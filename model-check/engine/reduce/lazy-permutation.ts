@@ -26,12 +26,15 @@ export class LazyPermutation {
   readonly #group: SymmetricNames["group"]
   readonly #backtracking = new Backtracking()
   readonly #options: Int32Array
+  /** Per choice of the current run, and beyond those of the run before: the name, and its image. */
+  readonly #chosen: Int32Array
 
   constructor({ group }: SymmetricNames) {
     this.#group = group
     this.images = new Int32Array(group.length)
     this.preimages = new Int32Array(group.length)
     this.#options = new Int32Array(group.length)
+    this.#chosen = new Int32Array(2 * group.length)
   }
 
   /** Starts an enumeration with the empty permutation. The classes must not change during it: they decide the options. */
@@ -46,6 +49,22 @@ export class LazyPermutation {
   next(): boolean {
     this.#clear()
     return this.#backtracking.next()
+  }
+
+  /** The number of choices that this run has made. */
+  get depth(): number {
+    return this.#backtracking.depth
+  }
+
+  /** The number of choices that this run shares with the one before; −1 if it is the first. */
+  get shared(): number {
+    return this.#backtracking.shared
+  }
+
+  /** Repeats the shared choices up to a depth. */
+  replayTo(depth: number): void {
+    for (let at = this.depth; at < depth; at++) this.#assign(this.#chosen[2 * at]!, this.#chosen[2 * at + 1]!)
+    this.#backtracking.skipTo(depth)
   }
 
   /** Chooses the preimages of some names, trying one candidate per class. */
@@ -64,7 +83,7 @@ export class LazyPermutation {
         if (at === count) options[count++] = other
       }
       if (count > FEW) this.isWide = true
-      this.#assign(options[this.#backtracking.index(count)] as number, name)
+      this.#choose(options[this.#backtracking.index(count)] as number, name)
     }
   }
 
@@ -124,8 +143,16 @@ export class LazyPermutation {
       if (this.preimages[other] === UNASSIGNED) options[count++] = other
     }
     const image = options[this.#backtracking.index(count - left)] as number
-    this.#assign(name, image)
+    this.#choose(name, image)
     return image
+  }
+
+  /** Applies the latest choice. */
+  #choose(name: number, image: number): void {
+    const at = this.depth - 1
+    this.#chosen[2 * at] = name
+    this.#chosen[2 * at + 1] = image
+    this.#assign(name, image)
   }
 
   #assign(name: number, image: number): void {

@@ -18,6 +18,9 @@ type Search = Recorder["searches"][number]
 /** The edge that ends the members of a search. Fields are not negative, and `n` copies are the edge `-n`. */
 const END = -1
 
+/** The numbers of a read in the trail: the read and its result, and the depth, node and items after it. */
+const [READ, NUMBER, DEPTH, NODE, ITEMS, STEP] = [0, 1, 2, 3, 4, 5]
+
 const ascending = (one: number, other: number): number => one - other
 
 /** Answers questions about permuted states, from the memo where it can. */
@@ -41,6 +44,9 @@ export class PermutedRun implements Shown {
   #run = 0
   /** The searches of this run, as marks. */
   readonly #marks: Array<number> = []
+  /** The reads of fields before this run's first search. The next permutation resumes after those that it shares. */
+  readonly #trail: Array<number> = []
+  #trailLength = 0
   /** An error thrown by a permuted read. It is stored because the function may catch it. */
   #failure: unknown
   /** The reads in the recorder's log, if one is needed: for a profile, or to find class instances that were modified. */
@@ -71,7 +77,9 @@ export class PermutedRun implements Shown {
     this.#permutation = permutation
     if (this.#marks.length > 0) this.#marks.length = 0
     this.items = 0
-    for (this.node = root; memo.kind(this.node) === READS;) {
+    this.node = root
+    this.#resume(permutation)
+    while (memo.kind(this.node) === READS) {
       const read = memo.datum(this.node)
       if (read >= 0) this.#read(read)
       else this.#search(read)
@@ -148,6 +156,21 @@ export class PermutedRun implements Shown {
     )
   }
 
+  /** Skips the reads of the last run that depend only on choices which the permutation has not changed since. */
+  #resume(permutation: LazyPermutation | undefined): void {
+    const trail = this.#trail
+    const shared = permutation?.shared ?? -1
+    let end = 0
+    for (; end < this.#trailLength && trail[end + DEPTH]! <= shared; end += STEP) {
+      this.#show(trail[end + READ]!, trail[end + NUMBER]!)
+    }
+    this.#trailLength = end
+    if (end === 0) return
+    permutation?.replayTo(trail[end - STEP + DEPTH]!)
+    this.node = trail[end - STEP + NODE]!
+    this.items = trail[end - STEP + ITEMS]!
+  }
+
   #read(read: number): number {
     const facts = this.#facts
     const permutation = this.#permutation
@@ -166,6 +189,16 @@ export class PermutedRun implements Shown {
     this.#show(read, number)
     this.#memo.set(this.node, READS, read)
     this.node = this.#memo.next(this.node, number)
+    if (permutation !== undefined && this.#marks.length === 0) {
+      const trail = this.#trail
+      const at = this.#trailLength
+      trail[at + READ] = read
+      trail[at + NUMBER] = number
+      trail[at + DEPTH] = permutation.depth
+      trail[at + NODE] = this.node
+      trail[at + ITEMS] = this.items
+      this.#trailLength += STEP
+    }
     return number
   }
 
