@@ -1,7 +1,9 @@
+import { existsSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { expect, it } from "vitest"
 import { engineMutants } from "./engine-mutants.ts"
-import { changeOf } from "./engine.ts"
+import { changeOf, testsOf } from "./engine.ts"
+import { ROOT } from "./root.ts"
 
 it("finds the place of every mutant of the engine, and each can be parsed", () => {
   for (const mutant of engineMutants) {
@@ -9,6 +11,10 @@ it("finds the place of every mutant of the engine, and each can be parsed", () =
     expect(() => stripTypeScriptTypes(text), `${mutant.name}: ${file}`).not.toThrow()
   }
   expect(new Set(engineMutants.map(({ name }) => name)).size).toBe(engineMutants.length)
+})
+
+it("runs test files that exist: a missing one would notice every mutant", () => {
+  expect([...new Set(engineMutants.flatMap(testsOf))].filter((test) => !existsSync(ROOT + test))).toEqual([])
 })
 
 it("does not take a mutant whose place is gone for one that changes something", () => {

@@ -20,13 +20,19 @@ const LIVENESS = ["random-promises", "liveness", "mistakes", "partial-graphs", "
 /** The test that is asked about several threads. Of these, the one that begins has the mistake. */
 const THREADS = ["threads/parallel-search"]
 /** The test that is asked about searches that survive their process. */
-const CHECKPOINTS = ["threads/checkpoint"]
+const CHECKPOINTS = ["threads/checkpoint.slow"]
 /** The test that is asked about several machines. */
-const CLUSTER = ["cluster/cluster-search"]
+const CLUSTER = ["cluster/cluster-search.slow"]
 /** The test that is asked about the kernel. */
 const KERNEL = ["kernel/kernel"]
 /** The tests that are asked about names that are alike: random models come first. */
-const SYMMETRY = ["reduce/orbits", "reduce/random-symmetry", "reduce/symmetry", "small-thresholds"]
+const SYMMETRY = [
+  "reduce/orbits",
+  "reduce/permuted-run",
+  "reduce/random-symmetry",
+  "reduce/symmetry",
+  "small-thresholds",
+]
 /** The tests of symbolic search. */
 const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", "symbolic/random-models"]
 /** The tests of the reduction of obsolete messages. */
@@ -66,10 +72,8 @@ export const changeOf = ({ file, from, name, to }: EngineMutant): Change => {
   return { file: path, text: `${before}${to}${after}` }
 }
 
-/** The first test that notices a change; nothing if none does. */
-const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string | undefined> => {
-  const changed = changeOf(mutant)
-  const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: kernelModule(changed) } : changed
+/** The test files that are run against a mutant, in order. */
+export const testsOf = (mutant: EngineMutant): ReadonlyArray<string> => {
   const [subject] = mutant.name.split(":")
   const tests = {
     liveness: LIVENESS,
@@ -81,10 +85,33 @@ const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string
     symbolic: SYMBOLIC,
     obsolete: OBSOLETE,
   }[subject as string] ?? TESTS
-  for (const name of tests) {
-    const said = await checker.ask({ _tag: "Test", tests: [`test/model-check/engine/${name}.test.ts`], change })
-    if (said._tag !== "Tested") return said._tag === "Silent" ? "it never returns" : said.reason
-    if (said.failing !== undefined) return said.failing
+  return tests.map((name) => `test/model-check/engine/${name}.test.ts`)
+}
+
+/** The first failure in a test file, if there is one. */
+const failureIn = async (checker: Checker, test: string, change?: Change): Promise<string | undefined> => {
+  const said = await checker.ask({ _tag: "Test", tests: [test], change })
+  return said._tag === "Tested" ? said.failing : said._tag === "Silent" ? "it never returns" : said.reason
+}
+
+/** The test files that are known to pass on the unchanged engine. */
+const passing = new Set<string>()
+
+/**
+ * The first test that notices a change; nothing if none does.
+ *
+ * @throws if that test also fails without the change, and so would notice every mutant.
+ */
+const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string | undefined> => {
+  const changed = changeOf(mutant)
+  const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: kernelModule(changed) } : changed
+  for (const test of testsOf(mutant)) {
+    const failure = await failureIn(checker, test, change)
+    if (failure === undefined) continue
+    const anyway = passing.has(test) ? undefined : await failureIn(checker, test)
+    if (anyway !== undefined) throw new Error(`${test} fails on the unchanged engine: ${anyway}`)
+    passing.add(test)
+    return failure
   }
   return undefined
 }
