@@ -82,7 +82,7 @@ export const DELTA_CACHE = 1 << 17
 export const MEMOISED_RUNS = 1 << 20
 
 /** The kernel begins when so many states have been expanded. */
-export const KERNEL_AFTER = 10_000
+export const KERNEL_AFTER = 1_000
 /** The bytes of its first heap, and the most that one may have. */
 export const SMALLEST_HEAP = 2 ** 22
 export const LARGEST_HEAP = 2 ** 28
