@@ -1,6 +1,7 @@
 /**
- * A user's project with the files that release 0.3.0 wrote. That release ran in the folder `/project`, and wrote a
- * checkpoint at the end of each level. Never regenerate or reformat the files: later versions must open them as they are.
+ * A user's project with the files that an earlier version wrote. 0.3.0 ran in the folder `/project`, and wrote a
+ * checkpoint at the end of each level. 0.4.0 was stopped within a level. Never regenerate or reformat the files: later
+ * versions must open them as they are.
  *
  * @module
  */
@@ -12,10 +13,10 @@ import { afterAll } from "vitest"
 import { root } from "../model-check/touchstone.ts"
 
 /** Copies the files to a new folder, in which `touchstone` means the sources. It is removed after the tests. */
-export const releasedProject = (): string => {
+export const releasedProject = (version = "0.3.0"): string => {
   const project = realpathSync(mkdtempSync(join(tmpdir(), "touchstone-release-")))
   afterAll(() => rmSync(project, { recursive: true }))
-  cpSync(join(import.meta.dirname, "0.3.0"), project, { recursive: true })
+  cpSync(join(import.meta.dirname, version), project, { recursive: true })
   const installed = join(project, "node_modules/touchstone")
   mkdirSync(installed, { recursive: true })
   writeFileSync(join(installed, "package.json"), JSON.stringify({ type: "module", exports: "./index.js" }))

@@ -63,6 +63,22 @@ describe("a checkpoint of 0.3.0", () => {
   })
 })
 
+const later = releasedProject("0.4.0")
+
+it.each([
+  [3, "safe", 38, { verdict: "holds", distinct: 112, generated: 449, depth: 17 }, ["holds"]],
+  [4, "live", 91, { distinct: 432, generated: 1_729, depth: 17 }, ["holds", "holds", "holds", "violated"]],
+] as const)("a checkpoint of 0.4.0 in format %i resumes", async (format, name, stored, whole, verdicts) => {
+  const model = (await import(pathToFileURL(join(later, "models.mjs")).href))[name] as Model<any>
+  const folder = join(later, "checkpoints", name)
+  expect(JSON.parse(readFileSync(join(folder, "search.json"), "utf8"))).toMatchObject({ format })
+  const options = { checkpoint: { folder }, keepGoing: true }
+  expect((await Effect.runPromise(check(model, { ...options, maxDepth: 1 }))).distinct).toBe(stored)
+  const report = await Effect.runPromise(check(model, options))
+  expect(report).toMatchObject(whole)
+  expect(report.properties.map(({ verdict }) => verdict)).toEqual(verdicts)
+})
+
 it("a history of 0.3.0 has the same verdict", async () => {
   const { stdout } = await run("judge", join(project, "history.jsonl"), "--as", "register", "--json")
   expect(JSON.parse(stdout)).toMatchObject({
