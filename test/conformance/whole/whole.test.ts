@@ -4,7 +4,7 @@ import { observe, type Observed } from "../../../docs/demo/observed.ts"
 import type { Chosen } from "../../../docs/demo/settings.ts"
 import type { Trouble } from "../../../docs/demo/troubles.ts"
 import { explain } from "../../../model-check/oracle/index.ts"
-import { models, replay } from "../../replay.ts"
+import { all, models, replay } from "../../replay.ts"
 
 /** For so many seconds there is trouble where all is right; a minute with `TOUCHSTONE_MODELS=60`. */
 const SECONDS = models(8)
@@ -37,12 +37,16 @@ describe("processes of the operating system that are killed, paused and cut off"
     ["givenTwice", { system: "lock", clients: 3, sabotage: "givenTwice" }, ["killed"]],
     ["anyVersion", { system: "shop", clients: 3, sabotage: "anyVersion" }, ["paused"]],
   ]
-  it.each(broken)(
+  // These wait for a lucky fault, which can take minutes.
+  it.each(all ? broken : [])(
     "do not where they break a rule, and the oracle says which answers show it: %s",
     async (_, chosen, kinds) => {
       const { verdict } = await run(chosen, PATIENCE, kinds)
       expect(verdict.verdict).toBe("inconsistent")
-      expect(explain(verdict)).toMatch(/^No order of the operations.* explains the results\.\n.* conflict, whatever/)
+      // In a long history, shrinking may hit its limit.
+      expect(explain(verdict)).toMatch(
+        /^No order .* explains the results\.\n.* conflict(, whatever|ing results are among)/,
+      )
     },
   )
 })
