@@ -79,7 +79,9 @@ const everything = (): Model<any> => {
 }
 
 const explored = (options: SearchOptions, memory = new Memory()): Report => {
-  const search = new ExplicitSearch(everything(), { maxStates: 4_000, keepGoing: true, ...options }, { memory })
+  // The kernel's heap would be most of the peak, and few limits below it would stop the search.
+  const parts = { memory, kernel: Infinity }
+  const search = new ExplicitSearch(everything(), { maxStates: 4_000, keepGoing: true, ...options }, parts)
   while (!search.run(1_000));
   return search.report()
 }
