@@ -53,6 +53,14 @@ const isInBoth = (name: string): boolean => /\b(models|everyKind|slow)\(/.test(t
 const needsVite = (name: string): boolean => /\bvi\.mock\(|import\(`example:/.test(textOf(name))
 const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
 
+/**
+ * The compiler, the solver and the site's generator stay in the heap of a worker, and every major garbage collection
+ * marks them again. So the files that load them have workers of their own.
+ */
+const loadsTools = (name: string): boolean =>
+  /from "(typescript|happy-dom|.*\/(compiler\.ts|docs\/generator\/.*|model-check\/proof\/.*))"/.test(textOf(name))
+const slowFiles = files.filter((name) => isSlow(name) || isInBoth(name))
+
 /** The two projects of a tier: `NAME` and `NAME-vite`. */
 const tier = (name: string, include: Array<string>, env = {}): Array<TestProjectInlineConfiguration> => [
   { extends: true, test: { name, env, include: include.filter((file) => !needsVite(file)), ...NATIVE } },
@@ -68,7 +76,8 @@ export default defineConfig({
   test: {
     projects: [
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
-      ...tier("slow", files.filter((name) => isSlow(name) || isInBoth(name))),
+      ...tier("slow", slowFiles.filter((name) => !loadsTools(name))),
+      ...tier("slow-tools", slowFiles.filter(loadsTools)),
       { extends: true, test: { name: "package", include: [PACKAGE] } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
