@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { doors } from "./doors.ts"
 import { emptyFolder, install, installNode, pack } from "./packed-package.ts"
 import { all } from "./replay.ts"
+import { long } from "./slow.ts"
 
 const root = new URL("..", import.meta.url).pathname
 const execute = (file: string, args: ReadonlyArray<string>, cwd: string) =>
@@ -360,7 +361,7 @@ describe("installed into an empty folder", () => {
     })
   })
 
-  it("is a command that names the Node that it needs, on one that is older", async () => {
+  long("is a command that names the Node that it needs, on one that is older", async () => {
     const old = await installNode("20.0.0")
     const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
     expect(await execute(old, [main, "check", "./model.ts"], folder)).toEqual({
@@ -398,7 +399,7 @@ describe("installed into an empty folder", () => {
     )
   })
 
-  it("is a command that on Node 26 names what is code, and no type that could be left out", async () => {
+  long("is a command that on Node 26 names what is code, and no type that could be left out", async () => {
     write("enum.ts", `enum Size { One = 1 }\n${model}`)
     const node = await installNode("26.15.1")
     const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")

@@ -1,13 +1,19 @@
 /**
- * Single slow tests in a file of quick ones.
+ * Single tests that belong to a later tier than their file.
  *
  * @module
  */
 import { it } from "vitest"
-import { isSlice } from "./replay.ts"
+import { all, isSlice } from "./replay.ts"
 
 /** Declares a test that `npm run test:slow` runs, and `npm test` does not. A file that uses it is in both tiers. */
 export const slow = (name: string, test: () => unknown, timeout?: number): void => {
   // oxlint-disable-next-line vitest/expect-expect, vitest/no-conditional-tests, vitest/valid-title -- the caller's test
   if (!isSlice) it(name, test, timeout)
+}
+
+/** Declares a test that runs only with `TOUCHSTONE_ALL=true`, as it is each night. */
+export const long = (name: string, test: () => unknown, timeout?: number): void => {
+  // oxlint-disable-next-line vitest/expect-expect, vitest/no-conditional-tests, vitest/valid-title -- the caller's test
+  if (all) it(name, test, timeout)
 }

@@ -19,6 +19,8 @@ jobs:
       - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
       - run: npm ci
       - run: npm run test:long
+      - run: TOUCHSTONE_ALL=true npm run test:conformance
+        if: ${{ !cancelled() }}
 
   # The command uses unstable parts of effect. This job notices when a new release changes them.
   newest-effect:

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import type { CheckResult } from "../../../model-check/report/result-schema.ts"
+import { long } from "../../slow.ts"
 import { root, type Run, start, touchstone, touchstoneWith } from "../touchstone.ts"
 
 const fixture = (name: string): string => `test/model-check/fixtures/${name}`
@@ -436,7 +437,7 @@ describe.concurrent("bad input", () => {
     }
   })
 
-  it("ends before JavaScript's own heap is full, and reports what was found", async () => {
+  long("ends before JavaScript's own heap is full, and reports what was found", async () => {
     const { status, stdout } = await touchstoneWith(
       { NODE_OPTIONS: "--max-old-space-size=64" },
       "check",

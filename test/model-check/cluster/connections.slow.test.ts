@@ -10,6 +10,7 @@ import { check } from "../../../model-check/check/check.ts"
 import { addressWarnings } from "../../../model-check/cluster/http-server.ts"
 import { type ClusterOptions, joinCluster, type Runners } from "../../../model-check/cluster/index.ts"
 import { TwoPhase } from "../../../spec/tla/index.ts"
+import { long } from "../../slow.ts"
 import { freePorts } from "../../src/runtime/free-ports.ts"
 import { run } from "../cli/in-process.ts"
 import { touchstone, touchstoneWith } from "../touchstone.ts"
@@ -137,7 +138,7 @@ it("gives up a connection on which a peer says nothing, and opens another", asyn
 })
 
 describe("a runner that dies at the end", () => {
-  it("is replaced, where its last letter has reached only one of the others", async () => {
+  long("is replaced, where its last letter has reached only one of the others", async () => {
     const runners = await addresses(3)
     const [first, dying, third] = await Promise.all(runners.map((self) => joined({ runners, self })))
     const { fetch } = globalThis

@@ -8,6 +8,7 @@ import { type Model, names, type Properties, range, record, variables } from "..
 import { modelDescription, randomModel } from "../../random-model.ts"
 import { largeModel, largeModelDescription, randomValueModel, valueModelDescription } from "../../random-value-model.ts"
 import { models, replay } from "../../replay.ts"
+import { slow } from "../../slow.ts"
 
 /** How long it took, and what tables there were at the moment when they were weighed, may differ. */
 const said = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakMemoryBytes: 0 })
@@ -68,7 +69,7 @@ it.each([
   )
 }, 600_000)
 
-it("does not depend on slices where functions read too much for their trees", () => {
+slow("does not depend on slices where functions read too much for their trees", () => {
   const place = Schema.Literals(range(0, 79))
   const { action, always, model, refines, step } = variables({ x: place, y: place, moves: Schema.Int })
   const grid = (properties: Properties) =>

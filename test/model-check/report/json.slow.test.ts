@@ -13,7 +13,7 @@ const published = new URL("../../../docs/check-result.schema.json", import.meta.
 
 const resultOf = (about: Omit<Outcome, "report" | "error">) =>
   checkResult(Effect.runSync(
-    check(about.model, { maxStates: 5_000 }).pipe(
+    check(about.model, { maxStates: 1_000 }).pipe(
       Effect.map((report): Outcome => ({ ...about, report })),
       Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
     ),

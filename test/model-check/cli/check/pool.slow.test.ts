@@ -3,6 +3,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
 import type { CheckResult } from "../../../../model-check/report/result-schema.ts"
+import { long } from "../../../slow.ts"
 import { startWith } from "../../touchstone.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-pool-"))
@@ -45,7 +46,7 @@ describe.concurrent("a pool of workers", () => {
     expect(status).toBe(2)
   })
 
-  it("repeats a configuration alone if its neighbour has taken the memory", async () => {
+  long("repeats a configuration alone if its neighbour has taken the memory", async () => {
     const { attempts, run } = check(["modest", "greedy"], "--memory", "600M")
     expect(linesOf((await run).stdout)).toEqual(["loaded", "modest: holds", "greedy: memory"])
     expect(attempts("modest")).toEqual(["memory", "holds"])

@@ -2,12 +2,13 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
+import { slow } from "../../../slow.ts"
 
 const namesFor = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
   (await Effect.runPromise(suitesFor(targets))).map(({ name }) => name)
 
 describe("the suites that are loaded", () => {
-  it("are few, and the one that is asked for is among them, by whichever name", async () => {
+  slow("are few, and the one that is asked for is among them, by whichever name", async () => {
     for (const { aliases, configurations, name } of suites) {
       for (const asked of [name, ...aliases]) {
         expect(await namesFor(asked)).toContain(name)
