@@ -4,7 +4,6 @@ import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { all } from "../replay.ts"
-import { long } from "../slow.ts"
 import { bugsAtFiveNodes, nodesOf, PROTOCOLS, type SeededBug } from "./five-nodes.ts"
 import { search } from "./fuzz.ts"
 
@@ -19,7 +18,7 @@ const missed = (bugs: ReadonlyArray<SeededBug>, walks: number): ReadonlyArray<st
 describe("with five nodes, the fuzzer finds", () => {
   const bugs = bugsAtFiveNodes()
 
-  long("half of the seeded bugs of a sample within 200 walks each", () => {
+  it("half of the seeded bugs of a sample within 200 walks each", () => {
     // By name, so that a new configuration does not change the rest of the sample.
     const sample = bugs.filter(({ name }) => hashOf("sample", name) % 40 === 0)
     expect(sample.length).toBeGreaterThan(5)

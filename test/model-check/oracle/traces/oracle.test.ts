@@ -98,7 +98,6 @@ describe("the judge of traces", () => {
       { numRuns: models(120), ...replay },
     )
     expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(models(120) / 20)
-    console.log(turnedRound)
     expect(Math.min(turnedRound.consistent, turnedRound.inconsistent)).toBeGreaterThan(0)
   }, 7_200_000)
 
