@@ -65,10 +65,12 @@ describe("a checkpoint of 0.3.0", () => {
 
 const later = releasedProject("0.4.0")
 
-it.each([
-  [3, "safe", 38, { verdict: "holds", distinct: 112, generated: 449, depth: 17 }, ["holds"]],
-  [4, "live", 91, { distinct: 432, generated: 1_729, depth: 17 }, ["holds", "holds", "holds", "violated"]],
-] as const)("a checkpoint of 0.4.0 in format %i resumes", async (format, name, stored, whole, verdicts) => {
+it.each(
+  [
+    [3, "safe", 38, { verdict: "holds", distinct: 112, generated: 449, depth: 17 }, ["holds"]],
+    [4, "live", 91, { distinct: 432, generated: 1_729, depth: 17 }, ["holds", "holds", "holds", "violated"]],
+  ] as const,
+)("a checkpoint of 0.4.0 in format %i resumes", async (format, name, stored, whole, verdicts) => {
   const model = (await import(pathToFileURL(join(later, "models.mjs")).href))[name] as Model<any>
   const folder = join(later, "checkpoints", name)
   expect(JSON.parse(readFileSync(join(folder, "search.json"), "utf8"))).toMatchObject({ format })
