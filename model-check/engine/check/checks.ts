@@ -155,8 +155,8 @@ export class Checks {
   }
 
   /** @throws InitialStateOutside when an initial state is not within the constraint. */
-  refuseOutside(words: Int32Array, base: number, index: number): void {
-    this.predicates.refuseOutside(words, base, index)
+  refuseOutside(words: Int32Array, index: number): void {
+    this.predicates.refuseOutside(words, index)
   }
 
   /**

@@ -202,8 +202,8 @@ export class Predicates implements KnownByOutcome {
   }
 
   /** @throws InitialStateOutside when an initial state is not within the constraint. */
-  refuseOutside(words: Int32Array, base: number, index: number): void {
-    if (this.isWithin(words, base)) return
+  refuseOutside(words: Int32Array, index: number): void {
+    if (this.isWithin(words, 0)) return
     throw new InitialStateOutside({ model: this.#model, number: index + 1, trace: this.#questions.trace() })
   }
 

@@ -30,7 +30,6 @@ export class Discovery {
     batch: { count: 1, lo: new Int32Array(1), hi: new Int32Array(1), found: new Int32Array(1) },
     fingerprint: new Int32Array(2),
   }
-  #vector = new Int32Array(0)
 
   /** @param initial - the number of initial states. */
   constructor(components: Components, options: SearchOptions, kernel: KernelDriver | undefined, initial: number) {
@@ -59,14 +58,12 @@ export class Discovery {
 
   /** Discovers the initial states that have not been looked at. */
   seed(): void {
-    const { checks, counts, facts, initial, transitions: { layout, questions } } = this.#components
+    const { checks, counts, facts, initial, transitions: { questions } } = this.#components
     initial.pack(checks)
     if (counts.distinct === 0 && facts !== undefined) initial.assertSymmetric(facts)
     while (this.#initial < this.#end) {
       const index = this.#initial
-      if (this.#vector.length !== layout.stride) this.#vector = new Int32Array(layout.stride)
-      const words = this.#vector
-      initial.copy(index, words)
+      const words = initial.vector(index)
       questions.about(-1, index)
       if (this.#found === 0) this.#discoverInitial(index, words)
       if (this.#found > 0) checks.initial(words, counts.distinct - 1)
@@ -151,7 +148,7 @@ export class Discovery {
     page.words[base + HI] = hi
     page.words[base + NUMBER] = number
     page.words[base + DEPTH] = 1
-    for (let word = 0; word < words.length; word++) page.words[base + HEADER + word] = words[word]!
+    page.words.set(words, base + HEADER)
     this.#found = 1
   }
 

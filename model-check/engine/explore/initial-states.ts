@@ -53,10 +53,10 @@ export class InitialStates {
       const index = this.#packed
       questions.about(-1, index)
       if (index === this.#count) {
-        const writes = this.#transitions.initialWrites(this.#model, index)
-        this.#transitions.pack(writes, this.#words, this.#count++ * this.#stride)
+        const vector = this.#transitions.initial(this.#model, index)
+        this.#words.set(vector, this.#count++ * this.#stride)
       }
-      checks.refuseOutside(this.#words, index * this.#stride, index)
+      checks.refuseOutside(this.vector(index), index)
       this.#packed++
     }
   }
@@ -64,11 +64,6 @@ export class InitialStates {
   /** One of them. It is valid until the layout settles. */
   vector(index: number): Int32Array {
     return this.#words.subarray(index * this.#stride, (index + 1) * this.#stride)
-  }
-
-  /** Copies one of them, which is faster than making a {@link vector}. */
-  copy(index: number, target: Int32Array): void {
-    for (let word = 0; word < this.#stride; word++) target[word] = this.#words[index * this.#stride + word]!
   }
 
   get #vectors(): ReadonlyArray<Int32Array> {

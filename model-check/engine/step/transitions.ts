@@ -50,8 +50,6 @@ interface BoundInstance extends Instance {
 /** Shared by all instances that have written nothing; never modified. */
 const NO_WRITES = new Set<number>()
 
-const NO_PARAMETERS = Object.freeze({})
-
 /** What an instance takes, in bytes. */
 const INSTANCE = 1_200
 
@@ -267,18 +265,9 @@ export class Transitions implements KnownByOutcome {
    * @param index - which of them.
    * @throws a ModelError that names it, and the variable.
    */
-  initial(model: Model<any>, index: number): Int32Array {
-    const writes = this.initialWrites(model, index)
-    const words = new Int32Array(this.layout.stride)
-    this.pack(writes, words, 0)
-    return words
-  }
-
-  /** The fields of an initial state, as {@link initial} would pack them. The next call of a function overwrites them. */
-  initialWrites({ initial, name }: Model<any>, index: number): Writes {
-    const asked: Asked = initial.length === 1
-      ? { kind: "initial state", name, parameters: NO_PARAMETERS }
-      : { kind: "initial state", name, parameters: NO_PARAMETERS, number: index + 1 }
+  initial({ initial, name }: Model<any>, index: number): Int32Array {
+    const which = initial.length === 1 ? {} : { number: index + 1 }
+    const asked: Asked = { kind: "initial state", name, parameters: {}, ...which }
     const writes = this.#writes.clear()
     try {
       this.updates.initial(asked, initial[index], writes)
@@ -286,12 +275,11 @@ export class Transitions implements KnownByOutcome {
       throw this.questions.error(asked, cause)
     }
     this.layout.settle()
-    return writes
-  }
-
-  /** Writes these fields to a vector of zeros. */
-  pack({ length, list }: Writes, words: Int32Array, base: number): void {
-    for (let at = 0; at < length; at += 2) this.layout.set(words, base, list[at]!, list[at + 1]!)
+    const words = new Int32Array(this.layout.stride)
+    for (let at = 0; at < writes.length; at += 2) {
+      this.layout.set(words, 0, writes.list[at] as number, writes.list[at + 1] as number)
+    }
+    return words
   }
 
   /** Runs an instance on the recorder's view, and numbers its outcome. */

@@ -108,7 +108,7 @@ export class Examiner {
   /** Checks an initial state against the constraint and the refinements. */
   initial(state: State, index: number): void {
     this.#initial = state
-    this.predicates.refuseOutside(this.#sets.settled(state), 0, index)
+    this.predicates.refuseOutside(this.#sets.settled(state), index)
     for (const refinement of this.#refinements) {
       if (!this.#isOpen(refinement.property) || refinement.initial(this.#sets.settled(state))) continue
       this.findings.set(refinement.property, { state, instance: -1 })
