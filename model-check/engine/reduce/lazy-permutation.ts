@@ -26,7 +26,7 @@ export class LazyPermutation {
   readonly #group: SymmetricNames["group"]
   readonly #backtracking = new Backtracking()
   readonly #options: Int32Array
-  /** Per choice of the current run, and beyond those of the run before: the name, and its image. */
+  /** Per depth: the name and the image that were chosen there most recently. */
   readonly #chosen: Int32Array
 
   constructor({ group }: SymmetricNames) {
