@@ -1,5 +1,5 @@
 /**
- * Mutants of a search on several machines. Random models, whose runners are killed, notice all but the last two.
+ * Mutants of a search on several machines.
  *
  * @module
  */

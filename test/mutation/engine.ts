@@ -8,19 +8,19 @@
 import { readFileSync } from "node:fs"
 import { endWhenOutputCloses } from "../../model-check/cli/closed-output.ts"
 import { ASSEMBLY, BINARY, kernelModule } from "../../model-check/engine/kernel/build.ts"
-import { Checker } from "./checker.ts"
 import { type EngineMutant, engineMutants } from "./engine-mutants.ts"
 import { writeMeasured } from "./measured.ts"
 import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
+import { ScratchCopy } from "./scratch-copy.ts"
 
 /** The tests that are asked about what must happen in the end: those that try random models come first. */
 const LIVENESS = ["random-promises", "liveness", "mistakes", "partial-graphs", "phases", "checkpoints.slow"]
   .map((name) => `liveness/${name}`)
-/** The test that is asked about several threads. Of these, the one that begins has the mistake. */
-const THREADS = ["threads/parallel-search"]
-/** The test that is asked about searches that survive their process. */
-const CHECKPOINTS = ["threads/checkpoint.slow"]
+/** The tests of search with several threads. */
+const THREADS = ["threads/state-transfer", "threads/parallel-search"]
+/** The tests of checkpoints. */
+const CHECKPOINTS = ["threads/checkpoint.slow", "threads/suspension.slow"]
 /** The test that is asked about several machines. */
 const CLUSTER = ["cluster/cluster-search.slow"]
 /** The test that is asked about the kernel. */
@@ -55,8 +55,6 @@ const TESTS = [
   "explore/parts",
   "walk/walk",
 ]
-/** Milliseconds without a word after which a process never returns, where one test takes minutes. */
-const PATIENCE = 20_000
 
 /**
  * The change that a mutant makes.
@@ -88,30 +86,13 @@ export const testsOf = (mutant: EngineMutant): ReadonlyArray<string> => {
   return tests.map((name) => `test/model-check/engine/${name}.test.ts`)
 }
 
-/** The first failure in a test file, if there is one. */
-const failureIn = async (checker: Checker, test: string, change?: Change): Promise<string | undefined> => {
-  const said = await checker.ask({ _tag: "Test", tests: [test], change })
-  return said._tag === "Tested" ? said.failing : said._tag === "Silent" ? "it never returns" : said.reason
-}
-
-/** The test files that are known to pass on the unchanged engine. */
-const passing = new Set<string>()
-
-/**
- * The first test that notices a change; nothing if none does.
- *
- * @throws if that test also fails without the change, and so would notice every mutant.
- */
-const noticedBy = async (checker: Checker, mutant: EngineMutant): Promise<string | undefined> => {
+/** The first test that notices a mutant; nothing if none does. */
+const noticedBy = async (copy: ScratchCopy, mutant: EngineMutant): Promise<string | undefined> => {
   const changed = changeOf(mutant)
   const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: kernelModule(changed) } : changed
   for (const test of testsOf(mutant)) {
-    const failure = await failureIn(checker, test, change)
-    if (failure === undefined) continue
-    const anyway = passing.has(test) ? undefined : await failureIn(checker, test)
-    if (anyway !== undefined) throw new Error(`${test} fails on the unchanged engine: ${anyway}`)
-    passing.add(test)
-    return failure
+    const failure = await copy.failure(test, change)
+    if (failure !== undefined) return failure
   }
   return undefined
 }
@@ -133,16 +114,16 @@ if (import.meta.main) {
   endWhenOutputCloses()
   const words = process.argv.slice(2)
   const chosen = engineMutants.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)))
-  // What fails need not be made smaller.
-  process.env["TOUCHSTONE_SHRINK"] = "no"
-  const checker = new Checker(PATIENCE)
+  if (chosen.length === 0) throw new Error(`no mutant has ${words.join(" or ")} in its name`)
+  // Without a handler, a signal would skip the clean-up at exit.
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1))
+  const copy = new ScratchCopy()
   const noticed = new Map<EngineMutant, string | undefined>()
   for (const mutant of chosen) {
-    const by = await noticedBy(checker, mutant)
+    const by = await noticedBy(copy, mutant)
     noticed.set(mutant, by)
     console.log(`${by === undefined ? "SURVIVED" : "noticed "}  ${mutant.name}${by === undefined ? "" : `: ${by}`}`)
   }
-  checker.end()
   if (words.length === 0) writeMeasured("engine-mutants.md", page(noticed))
   process.exitCode = [...noticed.values()].includes(undefined) ? 1 : 0
 }
