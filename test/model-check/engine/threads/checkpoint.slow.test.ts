@@ -9,7 +9,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type OpenFolder, openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
-import { Part } from "../../../../model-check/engine/threads/checkpoint.ts"
+import { lastOf, Part } from "../../../../model-check/engine/threads/checkpoint.ts"
 import { storedIdentityOf } from "../../../../model-check/engine/threads/identity.ts"
 import { onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
@@ -206,21 +206,44 @@ it.each(
   )
 }, 7_200_000)
 
+const GRAPH = {
+  kind: "graphs",
+  described: { edges: Array.from({ length: 40 }, (_, at) => [at + 1, 2 * at, 3 * at + 1]), bad: 60, goal: 60 },
+} as const
+
+it("falls back to the previous checkpoint if a thread's part of the last one is missing", () => {
+  const folder = join(root, "missing-part")
+  const search = kept(load(GRAPH), {}, { folder, threads: helpers[1], given: GRAPH })
+  until(() => search.run(0) || search.progress().distinct >= 50)
+  search.stop("interrupted")
+  ended(search)
+  const place = { folder, run: "run-1" }
+  const numbers = () => lastOf(place)!.map((part) => (part.close(), part.header.number))
+  const [last] = numbers() as [number]
+  expect(numbers()).toEqual([last, last])
+  fs.rmSync(join(folder, "run-1", `1.${last % 2}`))
+  expect(numbers()).toEqual([last - 1, last - 1])
+})
+
 slow("loses no state where a level ends while a thread that rests looks at the world", () => {
   // Whenever the others wake this thread, its time to wait is just over.
   const { wait } = Atomics
+  let wakeUps = 0
   vi.spyOn(Atomics, "wait").mockImplementation((...given) => {
-    wait(...given)
+    if (wait(...given) !== "timed-out") wakeUps++
     return "timed-out"
   })
-  const edges = Array.from({ length: 40 }, (_, at) => [at + 1, 2 * at, 3 * at + 1])
-  const given = { kind: "graphs", described: { edges, bad: 60, goal: 60 } } as const
-  const model = load(given)
+  const model = load(GRAPH)
   const one = whole(model, {})
-  for (let states = 5; states < 100; states += 5) {
+  for (let round = 0; round < 20; round++) {
     fs.rmSync(join(root, "kept"), { recursive: true, force: true })
-    const search = kept(model, {}, { threads: helpers[2], given })
-    until(() => search.run(0) || search.progress().distinct >= states)
+    const search = kept(model, {}, { threads: helpers[2], given: GRAPH })
+    until(() => search.run(0) || search.progress().distinct >= 10 + 2 * round)
+    wakeUps = 0
+    until(() => search.run(0) || wakeUps > 0)
+    // This thread writes its part of the new level, and the others get time for theirs.
+    search.run(0)
+    wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20)
     // Not an interrupt, which would write one more checkpoint.
     search.stop("error")
     ended(search)

@@ -122,3 +122,29 @@ it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
   },
   7_200_000,
 )
+
+/** Ten states of one level violate the invariant. */
+const GRID = {
+  kind: "grids",
+  described: { bounds: [3, 3, 3], blocked: [], sum: 3, violated: ["state"], isConstrained: false },
+} as const
+
+it("reports a canonical counterexample that does not depend on the order in which states are found", () => {
+  const model = load(GRID)
+  const advance = model.actions["advance"]!
+  const reversed = { ...model, actions: { advance: { ...advance, parameters: { name: ["z", "y", "x"] } } } }
+  const lastState = (model: Model<any>, canonical: boolean) => {
+    const { sizes, ...rest } = help(new Threads(0), model, GRID)
+    const search = new ParallelSearch(model, {}, { ...rest, sizes: { ...sizes!, canonical } })
+    return ended(search).properties[0]!.trace!.steps.at(-1)!.state
+  }
+  expect(lastState(reversed, false)).not.toEqual(lastState(model, false))
+  expect(lastState(reversed, true)).toEqual(lastState(model, true))
+})
+
+it("says that a counterexample may vary, if several threads found it and the search is too large to repeat", () => {
+  const model = load(GRID)
+  const remarks = (again: number) => ended(new ParallelSearch(model, {}, help(helpers[0]!, model, GRID, again))).remarks
+  expect(remarks(0)).toEqual([expect.stringContaining("the next run may show a different one")])
+  expect(remarks(Infinity)).toBeUndefined()
+})
