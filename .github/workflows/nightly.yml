@@ -21,6 +21,8 @@ jobs:
       - run: npm run test:long
       - run: TOUCHSTONE_ALL=true npm run test:conformance
         if: ${{ !cancelled() }}
+      - run: TOUCHSTONE_ALL=true npm run docs
+        if: ${{ !cancelled() }}
 
   # The command uses unstable parts of effect. This job notices when a new release changes them.
   newest-effect:

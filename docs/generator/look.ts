@@ -1,10 +1,11 @@
 /**
  * Tests the built site in a browser. No guide or specification page scrolls sideways on a phone, no specification page
- * is too long, and one page of each kind passes axe's accessibility rules.
+ * is too long, and one page of each kind passes axe's accessibility rules. A page takes half a second, so without
+ * `TOUCHSTONE_ALL=true` only the largest guides and specifications are measured.
  *
  * @module
  */
-import { globSync, readFileSync } from "node:fs"
+import { globSync, readFileSync, statSync } from "node:fs"
 import { createRequire } from "node:module"
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
@@ -34,10 +35,15 @@ const KINDS = [
 /** Between them, these use every colour. */
 const DARK_TOO = new Set(["index.html", "explore.html", "specifications/balance-round-robin.html"])
 
+const SAMPLE = process.env["TOUCHSTONE_ALL"] === "true" ? Infinity : 5
+
+const largest = (folder: string): ReadonlyArray<string> =>
+  globSync(`${folder}/*.html`).filter((page) => !page.endsWith("-source.html"))
+    .toSorted((one, other) => statSync(other).size - statSync(one).size).slice(0, SAMPLE)
+
 const problems: Array<string> = []
 await inBrowser(async ({ open, resize, showAs, until, value }) => {
-  const pages = globSync(["guides/*.html", "specifications/*.html"]).filter((page) => !page.endsWith("-source.html"))
-  for (const page of new Set([...KINDS, ...pages.toSorted()])) {
+  for (const page of new Set([...KINDS, ...largest("guides"), ...largest("specifications")])) {
     await resize(LARGE, 900)
     await open(pathToFileURL(resolve(page)).href)
     if (page === "explore.html") await until(`document.title.includes("step")`)

@@ -28,9 +28,7 @@ class Program implements AsyncDisposable {
   }
 
   #start(): ChildProcess {
-    const child = fork(join(import.meta.dirname, "node.ts"), [JSON.stringify(this.#settings)], {
-      env: { ...process.env, NODE_COMPILE_CACHE: this.#settings.directory },
-    })
+    const child = fork(join(import.meta.dirname, "node.ts"), [JSON.stringify(this.#settings)])
     child.on("message", (news: News) => {
       if (news._tag === "Decided") {
         this.outcomes.set(news.transaction, (this.outcomes.get(news.transaction) ?? new Set()).add(news.outcome))

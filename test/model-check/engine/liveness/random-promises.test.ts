@@ -239,7 +239,7 @@ it("walks report only fair lassos that no bound causes, and find most violations
         if (verdict !== undefined) seen.found++
       }
     }),
-    { numRuns: models(30), ...replay },
+    { numRuns: models(60, 2), ...replay },
   )
   expect(Math.min(seen.holds, seen.incomplete)).toBeGreaterThan(inFull(0))
   expect(seen.found).toBeGreaterThan(inFull(0.9 * seen.violated))

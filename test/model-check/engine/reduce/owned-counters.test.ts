@@ -159,7 +159,7 @@ it("explores one state per class of renumberings, and rejects functions that mix
       expect(explore()).toMatchObject({ distinct: states.size, generated })
       if (isOwned) seen.owned++
     }),
-    { numRuns: models(24), ...replay },
+    { numRuns: models(48, 2), ...replay },
   )
   expect(Math.min(seen.owned, seen.rejected)).toBeGreaterThan(inFull(1))
 }, 7_200_000)

@@ -13,7 +13,7 @@ it("agrees with explicit search in verdicts, trace lengths and counts on random 
         fc.pre(agree(modelOf(), limits, 200, reached))
         reached.add(what)
       }),
-      { numRuns: models(24), ...replay },
+      { numRuns: models(48, 2), ...replay },
     )
   }
   const cases = [...KINDS.flatMap((kind) => [`${kind} holds`, `${kind} violated`]), "long traces", "over 20 states"]

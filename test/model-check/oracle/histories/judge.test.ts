@@ -83,7 +83,7 @@ describe.each(subjects)("of $name", (subject) => {
         const expected = explained === undefined ? "unknown" : explained ? "consistent" : "inconsistent"
         expect(judge(subject.object, history, { consistency, staleness }).verdict).toBe(expected)
       }),
-      { numRuns: models(200), ...replay },
+      { numRuns: models(400, 10), ...replay },
     )
     expect(Math.min(yes, no)).toBeGreaterThan(inFull(0))
   })

@@ -54,6 +54,7 @@ describe("the judge of traces", () => {
   )
 
   it("agrees with it on the logs of several machines, between which only messages are known to be in order", () => {
+    const runs = models(240, 6)
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     const turnedRound = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(
@@ -95,9 +96,9 @@ describe("the judge of traces", () => {
         seen[verdict.verdict]++
         return explained(verdict, wrong) === naivelyExplained(model, wrong, 0)
       }),
-      { numRuns: models(120), ...replay },
+      { numRuns: runs, ...replay },
     )
-    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(models(120) / 20)
+    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(runs / 20)
     expect(Math.min(turnedRound.consistent, turnedRound.inconsistent)).toBeGreaterThan(0)
   }, 7_200_000)
 

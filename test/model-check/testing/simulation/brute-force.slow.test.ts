@@ -11,7 +11,7 @@ const maxExecutions = all ? 1_000 : 400
 // The long tier multiplies the count by ten, which gives 2,000 programs without shared memory.
 it.each([
   { shares: false, numRuns: models(all ? 200 : 50) },
-  { shares: true, numRuns: models(all ? 50 : 25) },
+  { shares: true, numRuns: models(50) },
 ])("finds the outcomes of a brute-force enumeration (shared memory: $shares)", async ({ numRuns, shares }) => {
   const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
   await fc.assert(
