@@ -10,7 +10,7 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    # The conformance tests use Debian's servers, and .ci/run installs Debian's Chromium.
+    # .ci/run installs Debian's Chromium.
     container: node:24-bookworm
     timeout-minutes: 40
     steps:

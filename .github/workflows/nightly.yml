@@ -11,7 +11,7 @@ permissions:
 jobs:
   long:
     runs-on: ubuntu-latest
-    # The conformance tests use Debian's servers, and .ci/run installs Debian's Chromium.
+    # The tests use Debian's servers and Chromium.
     container: node:24-bookworm
     timeout-minutes: 360
     steps:
@@ -21,13 +21,15 @@ jobs:
       - run: npm run test:long
       - run: TOUCHSTONE_ALL=true npm run test:conformance
         if: ${{ !cancelled() }}
+      # It needs the packages that the conformance tests have installed.
+      - run: npx tsc -p test/conformance/packages
+        if: ${{ !cancelled() }}
       - run: TOUCHSTONE_ALL=true npm run docs
         if: ${{ !cancelled() }}
 
   # The command uses unstable parts of effect. This job notices when a new release changes them.
   newest-effect:
     runs-on: ubuntu-latest
-    # The conformance tests use Debian's servers, and .ci/run installs Debian's Chromium.
     container: node:24-bookworm
     timeout-minutes: 20
     steps:

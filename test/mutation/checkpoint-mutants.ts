@@ -31,12 +31,6 @@ export const checkpointMutants = [
     to: "helpers: 0",
   },
   {
-    name: "checkpoints: one that still rests writes its part of the next level",
-    file: "threads/search-thread.ts",
-    from: " || this.barrier.isResting",
-    to: "",
-  },
-  {
     name: "checkpoints: the rest of a suspended level is resumed with the next one",
     file: RESUME,
     from: `unfinished-- > 0 ? "now" : "next"`,

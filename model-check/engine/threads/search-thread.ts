@@ -182,7 +182,7 @@ export class SearchThread {
     else if (isNearlyFull(exploration.memory) || this.#set.isNearlyFull) barrier.suspend("memory")
     // All threads are told the same at the end of a level, and before they expand anything of the next one.
     const number = Atomics.load(words, Word.checkpoint)
-    // One that still rests has not begun that level: its part would have none of the states that wait.
+    // An idle thread waits until it is woken: the thread that ends the level may still be admitting helpers.
     if (number === this.#checkpoint || this.barrier.isResting) return
     this.#checkpoint = number
     const began = clock()

@@ -8,6 +8,7 @@ import type { Report } from "../../../model-check/engine/report.ts"
 import { Layout } from "../../../model-check/engine/state/layout.ts"
 import { add, append, bag, type Model, range, remove, set, tail, variables } from "../../../src/index.ts"
 import { slots } from "../../../src/model/slot.ts"
+import { long } from "../../slow.ts"
 
 describe("the memory of an exploration", () => {
   it("holds what is allocated, and while an array grows its copy too", () => {
@@ -224,7 +225,7 @@ describe("a large set", () => {
     },
   )
 
-  it("of ten thousand elements is explored to its end", { timeout: 120_000 }, () => {
+  long("of ten thousand elements is explored to its end", () => {
     const { distinct, peakMemoryBytes, verdict } = searched(10_000, "one by one")
     expect({ distinct, verdict }).toEqual({ distinct: 10_001, verdict: "holds" })
     expect(peakMemoryBytes).toBeLessThan(100 * 2 ** 20)

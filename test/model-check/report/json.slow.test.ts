@@ -8,6 +8,7 @@ import { checkResultJsonSchema } from "../../../model-check/report/result-schema
 import { jsonPieces } from "../../../model-check/report/result.ts"
 import { suites } from "../../../model-check/suites/index.ts"
 import { variables } from "../../../src/index.ts"
+import { long } from "../../slow.ts"
 
 const published = new URL("../../../docs/check-result.schema.json", import.meta.url)
 
@@ -46,7 +47,7 @@ describe("a result as JSON", () => {
     expect(accepts({ ...results[0], verdict: "unknown" })).toBe(false)
   })
 
-  it("is written in pieces, which may come to more than a string can hold", () => {
+  long("is written in pieces, which may come to more than a string can hold", () => {
     const step = { action: "grow", parameters: {}, state: { text: "x".repeat(6_000) } }
     const property = { name: "short", kind: "always", verdict: "violated", trace: { steps: [step, step] } }
     const result = { suite: "file.ts", properties: [property, { ...property, name: "long" }], coverage: [], depth: 2 }

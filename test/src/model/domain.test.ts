@@ -17,7 +17,7 @@ import {
   variables,
 } from "../../../src/index.ts"
 import { naiveTwin } from "../../naive-twin.ts"
-import { slow } from "../../slow.ts"
+import { long, slow } from "../../slow.ts"
 
 const listed = <A>(schema: Schema.Schema<A>): ReadonlyArray<A> => Result.getOrThrow(values(schema))
 const refused = (schema: Schema.Top): string => Result.getOrThrow(Result.flip(values(schema as Schema.Schema<unknown>)))
@@ -273,7 +273,7 @@ describe("the values of a finite Schema", () => {
     expect(refused(schema)).toMatch(reason)
   })
 
-  slow("may be more where somebody asks for it", () => {
+  long("may be more where somebody asks for it", () => {
     expect(range(1, 70_000, { most: 70_000 })).toHaveLength(70_000)
     expect(() => range(1, 70_001, { most: 70_000 })).toThrow(
       "it has 70001 values, more than the limit of 70000; raise the limit with",

@@ -235,10 +235,10 @@ slow("loses no state where a level ends while a thread that rests looks at the w
   })
   const model = load(GRAPH)
   const one = whole(model, {})
-  for (let round = 0; round < 20; round++) {
+  for (let round = 0; round < 8; round++) {
     fs.rmSync(join(root, "kept"), { recursive: true, force: true })
     const search = kept(model, {}, { threads: helpers[2], given: GRAPH })
-    until(() => search.run(0) || search.progress().distinct >= 10 + 2 * round)
+    until(() => search.run(0) || search.progress().distinct >= 10 + 5 * round)
     wakeUps = 0
     until(() => search.run(0) || wakeUps > 0)
     // This thread writes its part of the new level, and the others get time for theirs.

@@ -4,11 +4,14 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { DEPTH } from "../../../../model-check/engine/abi.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
+import { LevelFrontier } from "../../../../model-check/engine/threads/level-frontier.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
+import { range } from "../../../../src/index.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
 import { ended, said } from "./said.ts"
 
@@ -86,6 +89,18 @@ it("makes progress within a level, also where a resumed search has a lower depth
   }
   expect(new Set(depths).size).toBeLessThan(depths.length / 2)
   expect(said(search({}))).toEqual(whole)
+})
+
+it("finishes a suspended level before it starts the next, so that threads keep paths shortest", () => {
+  search({ maxStates: 100 })
+  const { turn } = LevelFrontier.prototype
+  const levels: Array<ReadonlyArray<number>> = []
+  vi.spyOn(LevelFrontier.prototype, "turn").mockImplementation(function(this: LevelFrontier) {
+    turn.call(this)
+    levels.push([...new Set(this.waiting.map(({ words }) => words[DEPTH]!))])
+  })
+  search({})
+  expect(levels).toEqual(range(5, whole.depth).map((depth) => [depth]))
 })
 
 it("writes a checkpoint before the table of fingerprints is full", () => {

@@ -7,7 +7,7 @@ import { encode, names, NoInitialState, range, record, variables, variant } from
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { long } from "../../../slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })
@@ -115,7 +115,7 @@ describe("a guided walk", () => {
     expect(opensWithin(5_000, guidedWalks(lock, { bursts: true }))).toBe(true)
   })
 
-  slow("goes on when there are more places than it remembers", () => {
+  long("goes on when there are more places than it remembers", () => {
     const { action, model } = variables({ n: Schema.Int })
     const endless = model({
       name: "endless",
