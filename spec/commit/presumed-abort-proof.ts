@@ -46,7 +46,9 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
     ),
     validity: always(
       "A participant commits only if all have voted yes, or only read.",
-      (s) => !someoneCommitted(s) || participants.every((p) => ["yes", "readOnly"].includes(s.ghost(p, "vote"))),
+      (s) =>
+        !someoneCommitted(s) ||
+        participants.every((p) => s.ghost(p, "vote") === "yes" || s.ghost(p, "vote") === "readOnly"),
     ),
     stability: step(
       "A decision never changes.",

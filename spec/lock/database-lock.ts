@@ -42,7 +42,8 @@ export const databaseUpdates = (system: DatabaseLocked, entries: number): Proper
     ),
     holdsWhoWaits: step(
       { c: Client },
-      (before, after, { c }) => after.phase[c] !== "holding" || ["holding", "waiting"].includes(before.phase[c]),
+      (before, after, { c }) =>
+        after.phase[c] !== "holding" || before.phase[c] === "holding" || before.phase[c] === "waiting",
     ),
     mayCommit: reachable((s) => Client.every((client) => s.committed[client] === entries)),
   }

@@ -22,7 +22,7 @@ export const fencedLeaseProof: Proof = proof({ name: "lock/fenced-lease", module
   const lease = { lease: any.integer("lease", 1), term: any.integer("term", 1) }
   const { always, lemma, step } = any.system({
     processes: fencedLeaseProcesses(clients, lease, "all", any.integer("requests", 0)),
-    ghosts: { sections: { ...withSections.ghost, of: ["resource"] } },
+    ghosts: { sections: { ...withSections.ghost, of: ["resource"] as const } },
   })
 
   const isGranted = (s: ViewOf<typeof always>, client: string, token: number) =>

@@ -18,7 +18,7 @@ import type {
   StateOf,
   Step,
 } from "../../src/index.ts"
-import type { LockPhase, redlockClient } from "../../src/lock/index.ts"
+import { type LockPhase, type redlockClient, RedlockMessage } from "../../src/lock/index.ts"
 import { lockClientsOf, lockServersOf, type LockSystem } from "./mutual-exclusion.ts"
 
 /**
@@ -53,7 +53,7 @@ export const failuresGiveBack = (
         _tag: "Envelope",
         from: client,
         to: node,
-        message: { _tag: "Del", request: requests } as Envelope["message"],
+        message: RedlockMessage.cases.Del.make({ request: requests }),
       })
     )
   })

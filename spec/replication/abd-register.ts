@@ -19,6 +19,7 @@ import {
   type Properties,
   type RecordOf,
   register,
+  type RegisterResult,
   type StateOf,
 } from "../../src/index.ts"
 import { type abdClient, type abdRegister, type AbdVersion, isLaterVersion } from "../../src/replication/index.ts"
@@ -83,7 +84,7 @@ export const abdProperties = (
       `mayRead ${String(value)}`,
       reachable(({ history }) =>
         Object.values(history).some(({ completed }) =>
-          completed.some(({ result }) => encode(result) === encode({ _tag: "ReadOk", value }))
+          completed.some(({ result }) => encode(result) === encode({ _tag: "ReadOk", value } satisfies RegisterResult))
         )
       ),
     ])),

@@ -120,7 +120,7 @@ export const viewsChange = (
 ): Properties => ({
   fewViews: always(({ state }) => (state[views] as Views).view.number <= 1 + changes),
   leadsComplete: always(({ state }) => {
-    const { complete, members: [leading = ""] } = (state[views] as Views).view
-    return complete.includes(leading)
+    const { complete, members } = (state[views] as Views).view
+    return complete.includes(members[0]!)
   }),
 })

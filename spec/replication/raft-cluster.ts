@@ -21,6 +21,7 @@ import {
   type SequentialObject,
   type State,
   type StateOf,
+  type TimerOf,
 } from "../../src/index.ts"
 import { type raftClient, type RaftLogEntry, raftObject, type raftServer } from "../../src/replication/index.ts"
 import { waits } from "../timer-discipline.ts"
@@ -34,6 +35,7 @@ import { isWaiting, type ServiceVariables } from "./replicated-service.ts"
 export type RaftClusterVariables = Pick<CommonVariables<Processes>, "state" | "timers"> & ServiceVariables
 
 type Server = StateOf<ReturnType<typeof raftServer>>
+type Timer = TimerOf<ReturnType<typeof raftServer>>
 type Log = ReadonlyArray<RaftLogEntry>
 
 /** Whether one log is a prefix of another. */
@@ -226,8 +228,8 @@ export const achievesWhileLed = (
         isMajorityOf(stateOf(name), up.filter((voter) => isUpToDate(stateOf(name), stateOf(voter))))
       )
       const isExhausted = (name: string) => {
-        const last = terms[name] ?? "unbounded"
-        return last !== "unbounded" && stateOf(name).currentTerm >= last
+        const last = terms[name]
+        return typeof last === "number" && stateOf(name).currentTerm >= last
       }
       return electable.length === 0 ? up.length < servers.length : electable.some(isExhausted)
     }
@@ -302,7 +304,7 @@ export const leaseIsExclusive = (
   always({ one: servers, other: servers }, ({ state, timers }, { one, other }) => {
     const [holder, rival] = [state[one] as Server, state[other] as Server]
     if (holder.role._tag !== "Leader" || holder.role.lease !== "held" || rival.role._tag !== "Leader") return true
-    const isOver = timers.where({ _tag: "Timer", process: one, timer: "lease" }).some(({ at }) =>
+    const isOver = timers.where({ _tag: "Timer", process: one, timer: "lease" satisfies Timer }).some(({ at }) =>
       at !== null && at <= 0
     )
     return isOver || rival.currentTerm <= holder.currentTerm

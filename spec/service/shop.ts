@@ -6,7 +6,7 @@
  * @module
  */
 import type { CommonVariables, Language, Processes, Properties } from "../../src/index.ts"
-import type { KeyedAnswer, Reservations, ShopOrder } from "../../src/service/index.ts"
+import type { KeyedAnswer, OrderResult, Reservations, ShopOrder } from "../../src/service/index.ts"
 
 /**
  * The variables that these properties read: the states of the stores' servers and of the customers.
@@ -27,15 +27,20 @@ export interface Shop extends Pick<Language<ShopVariables>, "always" | "eventual
 /** What customers `c1`, `c2`, … have ordered. */
 type Orders = ReadonlyArray<ShopOrder>
 
+type Outcome = typeof OrderResult.Type
+
 /** How much there is of each item and on each card before anybody orders. */
 type AtFirst = { readonly [item: string]: number }
+
+/** The fields of an order service that hold its latest request to each store. */
+type OrderService = Record<"inventory.asked" | "payment.asked", { readonly sequence: number } | null>
 
 const keyOf = (customer: string) => `order of ${customer}`
 
 /** What a customer was told in the end. */
-const toldTo = ({ state }: any, customer: string) => {
+const toldTo = ({ state }: any, customer: string): Outcome | undefined => {
   const answer: KeyedAnswer | null = state[customer].answer
-  return answer?._tag === "Completed" ? answer.result : undefined
+  return answer?._tag === "Completed" ? answer.result as Outcome : undefined
 }
 
 /** The servers of a store that have its state. */
@@ -140,7 +145,8 @@ export const orderProperties = (
   },
 ): Properties => ({
   fewRequests: always({ service: services }, ({ state }, { service }) => {
-    const asked = (store: "inventory" | "payment"): number => (state as any)[service][`${store}.asked`]?.sequence ?? 0
+    const asked = (store: "inventory" | "payment"): number =>
+      (state[service] as OrderService)[`${store}.asked`]?.sequence ?? 0
     return asked("inventory") <= 3 * orders.length && asked("payment") <= 2 * orders.length
   }),
   mayBeTold: reachable(
@@ -175,7 +181,7 @@ export const ordersFinish = (
   orders: Orders,
 ): Properties => {
   const keys = orders.map((_, index) => keyOf(`c${index + 1}`))
-  const has = (s: unknown, store: "inventory" | "payment", key: string, state: string): boolean =>
+  const has = (s: unknown, store: "inventory" | "payment", key: string, state: ReturnType<typeof stateOf>): boolean =>
     serversOf(system, store).some((server) => stateOf(copyOf(s, server), key) === state)
   return {
     neverBlocked: system.deadlockFree((s) =>

@@ -21,6 +21,7 @@ import {
   type Model,
   named,
   names,
+  type RegisterResult,
   system,
   unordered,
 } from "../../src/index.ts"
@@ -165,7 +166,10 @@ export const linearizableRegister = (
     linearizable: always((s) => isLinearizable(unwritten, s.history)),
     valueChosen: reachable((s) =>
       Object.values(s.history).some(({ completed }) =>
-        completed.some(({ result }) => (result as { readonly value?: string }).value?.startsWith("C") === true)
+        completed.some(({ result }) => {
+          const answer = result as RegisterResult
+          return answer._tag === "ReadOk" && answer.value !== UNWRITTEN
+        })
       )
     ),
   })

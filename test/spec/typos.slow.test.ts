@@ -111,7 +111,7 @@ describe("a typo in an action or a property", () => {
     expect(sources.flatMap(({ functions }) => functions.flatMap(({ places }) => places)).length).toBeGreaterThan(500)
   })
 
-  it("does not compile", { timeout: 300_000 }, () => {
+  it("does not compile", () => {
     expect(unseen()).toEqual([])
   })
 })

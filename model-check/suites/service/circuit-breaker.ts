@@ -26,6 +26,7 @@ import {
   type GhostStep,
   named,
   names,
+  type StateOf,
   system,
   unordered,
   view,
@@ -123,9 +124,10 @@ const callerRestarts = (bug: Change = {}) => ({ failures }: Constants) => {
   })
   return model({
     ownAnswer: always(({ latest: { c1 } }) => c1.answer === null || c1.answer === c1.request),
-    answeredAfterRestart: reachable(({ latest, state }) =>
-      state.c1.restarts === 1 && state.c1.id % 2 === 1 && latest.c1.answer !== null
-    ),
+    answeredAfterRestart: reachable(({ latest, state }) => {
+      const c1 = state.c1 as StateOf<ReturnType<typeof caller>>
+      return c1.restarts === 1 && c1.id % 2 === 1 && latest.c1.answer !== null
+    }),
   })
 }
 
