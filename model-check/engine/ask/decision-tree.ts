@@ -62,7 +62,10 @@ export class DecisionTrees {
    */
   shape = 0
 
-  /** Changes whenever what nodes lead to has changed, because an element turned up that they did not read; who knows nodes compares it. */
+  /**
+   * Changes whenever copies of nodes and answers become invalid: an element has appeared that a path did not read, or a
+   * tree was forgotten, so that its marks no longer watch for such elements.
+   */
   changes = 0
 
   /** The bytes of all trees. */
@@ -368,6 +371,7 @@ export class DecisionTrees {
         0
     this.#entriesOf[tree] = 0
     this.#reads[tree] = this.#readsOfZero[tree] = NO_READS
+    this.changes++
     this.#reshape(tree)
   }
 
