@@ -112,7 +112,7 @@ const modelOf = (suite: string, configuration: string, constants: object): Model
 
 /** Fails with a shrunk counterexample if a walk violates a property, and also if no walk reaches a witness. */
 const fuzz = (model: Model<any>, enough: number, depth: number): void => {
-  const effort = { walks: Math.max(enough, 300), enough, depth, seed: replay.seed, shrinks: true }
+  const effort = { walks: Math.max(enough, 10_000), enough, depth, seed: replay.seed, shrinks: true }
   const { counterexample, unreached } = search(model, effort)
   expect(counterexample?.toString()).toBeUndefined()
   expect(unreached).toEqual([])

@@ -4,7 +4,7 @@
  * @module
  */
 import { suites } from "../../model-check/suites/index.ts"
-import type { Model } from "../../src/index.ts"
+import { type Model, ValueOutsideDomain } from "../../src/index.ts"
 import { BUDGETS } from "./five-nodes.ts"
 import { search } from "./fuzz.ts"
 
@@ -73,8 +73,16 @@ export interface Found {
   readonly steps: number | undefined
 }
 
-/** Searches for a violation in at most `bound` walks. */
+/**
+ * Searches for a violation in at most `bound` walks. A value outside its variable's domain is one too, as it violates
+ * `TypeOK` in TLA+; it ends the search without a count, so it is reported with the whole bound.
+ */
 export const find = (model: Model<any>, seed: number, bound: number, shrinks: boolean): Found | undefined => {
-  const { counterexample, walks } = search(model, { walks: bound, depth: STEPS, seed, shrinks })
-  return counterexample && { runs: walks, steps: shrinks ? counterexample.steps.length - 1 : undefined }
+  try {
+    const { counterexample, walks } = search(model, { walks: bound, depth: STEPS, seed, shrinks })
+    return counterexample && { runs: walks, steps: shrinks ? counterexample.steps.length - 1 : undefined }
+  } catch (error) {
+    if (!(error instanceof ValueOutsideDomain)) throw error
+    return { runs: bound, steps: undefined }
+  }
 }

@@ -6,10 +6,9 @@ import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import type { Model, Property, Trace } from "../../src/index.ts"
 import { naiveTwin } from "../naive-twin.ts"
-import { all, replay as replaying } from "../replay.ts"
 
-/** The states within which the engine finds what is left to the twin, which is slow. */
-const MOST = all ? Infinity : 150
+/** The twin is slow, so it gets only the bugs that the engine finds within this many states. */
+const MOST = 5_000
 
 const isFoundSoon = (model: Model<any>): boolean => {
   const search = new ExplicitSearch(model, { maxStates: MOST })
@@ -23,10 +22,8 @@ const sabotaged = suites
       expected.verdict === "violated" ? [{ name: `${name}/${variant}`, model: model(constants), expected }] : []
     )
   )
-/** Each takes its time, so the seed chooses every third, where not all are tried. What must happen in the end is decided by definition elsewhere, on small graphs. */
-const tried = sabotaged.filter(({ expected: { property }, model }, index) =>
-  model.properties[property]?.about !== "cycles" && (all || index % 3 === replaying.seed % 3)
-)
+/** Liveness is compared with its definition elsewhere, on small graphs. */
+const tried = sabotaged.filter(({ expected: { property }, model }) => model.properties[property]?.about !== "cycles")
 const soon = tried.filter(({ model }) => isFoundSoon(model))
 const endless = sabotaged.filter(({ expected: { property }, model }) => model.properties[property]?.about === "cycles")
 
@@ -43,7 +40,7 @@ describe("each counterexample that goes on for ever is a fair behaviour that nev
 
 describe("each sabotaged variant has a shortest counterexample of the length given, as the naive twin finds", () => {
   it("many of them are left to the twin", () => {
-    expect(soon.length).toBeGreaterThan(tried.length / 3)
+    expect(soon.length).toBeGreaterThan(tried.length * 2 / 3)
   })
 
   it.each(soon)("$name", ({ expected: { property, steps = 0 }, model }) => {

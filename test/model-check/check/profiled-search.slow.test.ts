@@ -24,7 +24,7 @@ import {
   unordered,
   variables,
 } from "../../../src/index.ts"
-import { modelDescription, randomModel } from "../../random-model.ts"
+import { randomModel, soundDescription } from "../../random-model.ts"
 import { models, replay } from "../../replay.ts"
 
 const checked = (model: Model<any>, options: CheckOptions = {}): Report => Effect.runSync(check(model, options))
@@ -125,7 +125,7 @@ describe("a profile", () => {
   it("changes nothing else in a report", () => {
     const rest = (report: Report) => ({ ...report, profile: [], seconds: 0 })
     fc.assert(
-      fc.property(modelDescription, (description) => {
+      fc.property(soundDescription, (description) => {
         const [on, off] = [true, false].map((profile) => checked(randomModel(description), { profile, maxStates: 200 }))
         expect(rest(on!)).toEqual(rest(off!))
         expect([on!.profile === undefined, off!.profile]).toEqual([false, undefined])
