@@ -262,8 +262,10 @@ export const supervise = async (): Promise<number> => {
     }
     const { watched } = supervisor
     if (watched === undefined) return status
+    // The signal handlers are installed before the line invites Ctrl-C.
+    const isChanged = changed(watched, began)
     process.stderr.write("waiting for changes; press Ctrl-C to stop\n")
-    if (!await changed(watched, began)) return status
+    if (!await isChanged) return status
     if (isKnown) before = supervisor
   }
 }
