@@ -125,6 +125,12 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
+    name: "trees: joint trees keep the answers of a forgotten tree",
+    file: "ask/decision-tree.ts",
+    from: "NO_READS\n    this.changes++\n",
+    to: "NO_READS\n",
+  },
+  {
     name: "trees: what is spliced in is not read",
     file: "ask/decision-tree.ts",
     from: "      this.#reading(mark.tree, 2 * field + mark.side)\n",

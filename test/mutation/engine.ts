@@ -41,6 +41,7 @@ const OBSOLETE = ["reduce/random-obsolete.slow", "reduce/obsolete"]
 const TESTS = [
   "small-thresholds",
   "step/successors",
+  "step/abandoned-trees",
   "step/instance-groups",
   "step/outcome-tables",
   "check/step-table",
