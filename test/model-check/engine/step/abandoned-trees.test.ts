@@ -49,10 +49,13 @@ it.each([1_200, 1_300])(
   },
 )
 
-const RUNS = { graphs: 0, models: 40, "models of rich values": 10, systems: 20, "symmetric models": 10 }
+// The other kinds rarely have a tree with enough paths.
+const KINDS = everyKind({ models: 40, systems: 20, "symmetric models": 40 }).filter(({ kind }) =>
+  ["models", "systems", "symmetric models"].includes(kind)
+)
 
 // Low thresholds abandon trees before any table has copied from them. Here it happens when the tables are in use.
-it.each(everyKind(RUNS).filter(({ runs }) => runs > 0))(
+it.each(KINDS)(
   "abandoning trees at random moments changes no result, in $runs random $kind",
   ({ described, kind, runs }) => {
     let abandoned = 0
