@@ -3,7 +3,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
-import { exampleModules } from "./test/docs/examples.ts"
+import type * as Examples from "./test/docs/examples.ts"
 import { doors } from "./test/doors.ts"
 
 // Inherited by the workers and by every process that a test starts. Node validates each entry against its source.
@@ -66,6 +66,18 @@ const tier = (name: string, include: Array<string>, env = {}): Array<TestProject
   { extends: true, test: { name, env, include: include.filter((file) => !needsVite(file)), ...NATIVE } },
   { extends: true, test: { name: `${name}-vite`, env, include: include.filter(needsVite) } },
 ]
+
+/** Lets `import("example:NAME")` run an example of a doc comment. Only that import loads the compiler. */
+const exampleModules = {
+  name: "examples",
+  resolveId: (id: string) => id.startsWith("example:") ? `\0${id}` : undefined,
+  load: async (id: string) => {
+    if (!id.startsWith("\0example:")) return undefined
+    const { examples, moduleOf } = await import(source("test/docs/examples.ts")) as typeof Examples
+    const example = examples.find(({ name }) => id === `\0example:${name}`)
+    return example && moduleOf(example)
+  },
+}
 
 export default defineConfig({
   plugins: [exampleModules],

@@ -41,7 +41,9 @@ const declarations = (statement: ts.Statement): ReadonlyArray<readonly [name: st
 ]
 
 const examplesOf = (file: string): ReadonlyArray<Example> => {
-  const source = ts.createSourceFile(file, readFileSync(join(root, file), "utf8"), ts.ScriptTarget.Latest, true)
+  const text = readFileSync(join(root, file), "utf8")
+  if (!text.includes("@example")) return []
+  const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true)
   return source.statements.flatMap(declarations).flatMap(([name, node]) =>
     ts.getJSDocTags(node)
       .filter(({ tagName }) => tagName.text === "example")
@@ -98,16 +100,8 @@ export const tested = ({ code, name }: Example): string => {
   return ["import { expect } from \"vitest\"", ...statements, ""].join("\n")
 }
 
-const SCHEME = "example:"
-
-/** Lets `import("example:…")` run an example, named as in {@link examples}. */
-export const exampleModules = {
-  name: "examples",
-  resolveId: (id: string) => id.startsWith(SCHEME) ? `\0${id}` : undefined,
-  load: (id: string) => {
-    const example = examples.find(({ name }) => id === `\0${SCHEME}${name}`)
-    if (example === undefined) return undefined
-    const compilerOptions = { target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, verbatimModuleSyntax: true }
-    return ts.transpileModule(tested(example), { compilerOptions }).outputText
-  },
+/** The JavaScript of an example, with its tests. */
+export const moduleOf = (example: Example): string => {
+  const compilerOptions = { target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, verbatimModuleSyntax: true }
+  return ts.transpileModule(tested(example), { compilerOptions }).outputText
 }
