@@ -125,6 +125,19 @@ const changesOfValue = (name: string, before: unknown, after: unknown): Readonly
     : [`${name}: ${showValue(before)} → ${showValue(after)}`]
 }
 
+/** Every step of a trace needs the slots of its model. */
+const printedSlots = new WeakMap<Model<any>, ReadonlyArray<Slot>>()
+
+/** The slots of a model, with one for each list: that of its length, which stands for the whole list. */
+const slotsOf = (model: Model<any>): ReadonlyArray<Slot> => {
+  const all = printedSlots.get(model) ?? slots(model.variables).flatMap((slot): ReadonlyArray<Slot> => {
+    if (slot.place === undefined) return [slot]
+    return slot.place === "length" ? [{ ...slot, path: slot.path.slice(0, -1) }] : []
+  })
+  printedSlots.set(model, all)
+  return all
+}
+
 /**
  * The slots to print for these states. An observed field of a process is a separate variable that mirrors the local
  * state, so it is omitted if the two agree in all the given states.
@@ -138,11 +151,7 @@ export const shownSlots = (model: Model<any>, ...states: ReadonlyArray<PlainStat
       return isPlain(local) && field in local && encode(local[field]) === encode(at(state, path))
     })
   }
-  return slots(model.variables).flatMap((slot): ReadonlyArray<Slot> => {
-    // A list is shown whole: by the slot of its length, which says how much of it there is.
-    if (slot.place !== undefined) return slot.place === "length" ? [{ ...slot, path: slot.path.slice(0, -1) }] : []
-    return isSystem && repeats(slot) ? [] : [slot]
-  })
+  return slotsOf(model).filter((slot) => slot.place !== undefined || !isSystem || !repeats(slot))
 }
 
 /** Where a variable has one value in all states, there is nothing to show. */

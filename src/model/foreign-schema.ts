@@ -30,10 +30,16 @@ export const parts = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
 
 const kinds: ReadonlyMap<string, unknown> = new Map(Object.entries(SchemaAST))
 
+/** Nodes that are ours, with all their parts. Schemas share nodes, and a record has one Schema for all its keys. */
+const ours = new WeakSet<SchemaAST.AST>()
+
 // `Schema.isSchema` is true of every copy; only classes tell them apart. Another version may have other tags.
 const isForeign = (ast: SchemaAST.AST): boolean => {
+  if (ours.has(ast)) return false
   const kind = kinds.get(ast._tag)
-  return !(typeof kind === "function" && ast instanceof kind) || parts(ast).some(isForeign)
+  if (!(typeof kind === "function" && ast instanceof kind) || parts(ast).some(isForeign)) return true
+  ours.add(ast)
+  return false
 }
 
 /** The reason to reject a Schema from another copy of `effect`, or undefined if it is from ours. */

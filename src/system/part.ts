@@ -12,23 +12,25 @@ import type { Unforced } from "./unforced.ts"
 /** A part of a system's state other than the states of its processes. */
 export type Part = Envelope | AgedEnvelope | Aged | Channel | Timer | Reply | Unforced
 
-/** The tags and fields of all parts. */
-const PARTS: ReadonlySet<string> = new Set([
-  "Envelope: _tag, from, message, to",
-  "Envelope: _tag, age, from, message, to",
-  "Aged: _tag, age, message",
-  "Channel: _tag, from, to",
-  "Timer: _tag, at, process, timer",
-  "Reply: _tag, from, value",
-  "Unforced: _tag, before, process",
+/** The fields of each kind of part, besides its tag. */
+const FIELDS: ReadonlyMap<unknown, ReadonlyArray<ReadonlyArray<string>>> = new Map([
+  ["Envelope", [["from", "to", "message"], ["from", "to", "message", "age"]]],
+  ["Aged", [["age", "message"]]],
+  ["Channel", [["from", "to"]]],
+  ["Timer", [["at", "process", "timer"]]],
+  ["Reply", [["from", "value"]]],
+  ["Unforced", [["before", "process"]]],
 ])
 
 /** The value as a {@link Part}, if it is one. */
-export const partOf = (value: unknown): Part | undefined =>
-  typeof value === "object" && value !== null && "_tag" in value &&
-    PARTS.has(`${String(value._tag)}: ${Object.keys(value).toSorted().join(", ")}`)
-    ? value as Part
-    : undefined
+export const partOf = (value: unknown): Part | undefined => {
+  const shapes = typeof value === "object" && value !== null && "_tag" in value ? FIELDS.get(value._tag) : undefined
+  if (shapes === undefined) return undefined
+  const keys = Object.keys(value as object)
+  const isPart = keys.includes("_tag") &&
+    shapes.some((fields) => keys.length === fields.length + 1 && fields.every((field) => keys.includes(field)))
+  return isPart ? value as Part : undefined
+}
 
 /** Wraps a message from a channel in an envelope. */
 export const inEnvelope = ({ from, to }: Pick<Channel, "from" | "to">, held: Tagged | Aged): Envelope => {
