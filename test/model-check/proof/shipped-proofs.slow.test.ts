@@ -10,13 +10,14 @@ import { all, models, replay } from "../../replay.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
 import { resultOf } from "./solver.ts"
 
-/** The test of the packed package proves these, with the command. */
+/** The protocols whose seeded bugs are within the subset that the prover translates. */
 const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
 
 const claimsOf = (proof: Proof) =>
   proof.summary().statements.filter(({ kind }) => kind !== "lemma").map(({ name }) => name)
 
-describe.each(proofs.filter(({ name }) => all || !CORE.test(name)))("$name", (proof) => {
+// The test of the packed package proves the lease, with the command.
+describe.each(proofs.filter(({ name }) => all || name !== "lock/fenced-lease"))("$name", (proof) => {
   it.each(all ? [0, 1, 2, 3, 4] : [0])("is proved with the solver seed %i", async (seed) => {
     expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved" })
   })
