@@ -141,7 +141,7 @@ describe("a check", () => {
     expect(await looks(0)).toBeGreaterThan(5)
   })
 
-  it("finds the same exactly, with another seed and depth-first", async () => {
+  slow("finds the same exactly, with another seed and depth-first", async () => {
     const counts = { verdict: "holds", distinct: 3_921, generated: 23_563 }
     const model = Paxos({ acceptors: 3, values: 2, ballots: 2 })
     for (const options of [{ exact: true }, { seed: 12_345 }, { search: "dfs" }] as const) {
@@ -349,7 +349,7 @@ describe("a check that is cancelled", () => {
     expect(await Effect.runPromise(fiber)).toMatchObject({ _tag: "None" })
   })
 
-  it("by a timeout, where each call takes its time, as does a graph", async () => {
+  slow("by a timeout, where each call takes its time, as does a graph", async () => {
     let calls = 0
     const slow = integers.model({
       name: "slow",

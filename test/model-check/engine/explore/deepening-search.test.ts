@@ -10,6 +10,7 @@ import { naiveReplay } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 
 const finished = (search: ExplicitSearch | DeepeningSearch, slice = 1_000): Report => {
   while (!search.run(slice));
@@ -122,7 +123,7 @@ describe("iterative deepening", () => {
     })
   })
 
-  it("says incomplete where a limit is reached, and does not depend on its slices", () => {
+  slow("says incomplete where a limit is reached, and does not depend on its slices", () => {
     expect(finished(new DeepeningSearch(TwoPhase({ rms: 3 }), { maxDepth: 5 }))).toMatchObject({
       verdict: "incomplete",
       stopped: "max-depth",

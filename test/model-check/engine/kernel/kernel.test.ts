@@ -9,6 +9,7 @@ import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { add, fault, type Model, range, record, set, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 import { models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { everyKind, load } from "../threads/random-source.ts"
 import { withSecondRound } from "./second-round.ts"
 
@@ -194,7 +195,7 @@ it("does not expand a state before it is known to be within the constraint", () 
   expect(said(bounded, {}, 0)).toMatchObject({ distinct: 1 + 8 + 28 + 56 + 70 + 56, outside: 56 })
 })
 
-it("does without the kernel where there is no WebAssembly", () => {
+slow("does without the kernel where there is no WebAssembly", () => {
   drawn.now = {}
   const model = TwoPhase({ rms: 5 })
   const listed = vi.spyOn(Kernel.prototype, "list")

@@ -190,7 +190,7 @@ it("does not call a function asymmetric that only has too many permutations to v
   )
 })
 
-it("verifies a refinement mapping in every state, also after the mapping has lost its decision tree", () => {
+slow("verifies a refinement mapping in every state, also after the mapping has lost its decision tree", () => {
   const ps = symmetric(names("p", 2))
   const Flag = variables({ isRaised: Schema.Boolean })
   const neverRaised = Flag.model({ name: "flag", initial: { isRaised: false }, actions: {}, properties: {} })

@@ -284,7 +284,7 @@ it("tells states apart where it must, and says why", () => {
   }
 })
 
-it("counts participants of a protocol as alike where it is asked to, but for those whom a fault may hit", () => {
+slow("counts participants of a protocol as alike where it is asked to, but for those whom a fault may hit", () => {
   const states = (of: ReadonlyArray<string>, symmetry: boolean) => {
     const faults = of.length === 0 ? {} : { crashStop: { total: 1, of } }
     const { model } = twoPhaseCommit({ participants: 3, maxDecisionRequests: 0, network: unordered(), faults })

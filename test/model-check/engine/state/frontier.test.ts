@@ -6,6 +6,7 @@ import { PagedFrontier } from "../../../../model-check/engine/state/frontier.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { set } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
+import { models } from "../../../replay.ts"
 
 const layout = () => new Layout(slots({ n: Schema.Int, seen: set(Schema.Int) }), 0)
 
@@ -71,7 +72,7 @@ describe("the frontier", () => {
         expect(taken).toEqual(expected)
         expect(most).toBeLessThanOrEqual(order === "bfs" ? 1_024 : 32)
       }),
-      { numRuns: 50 },
+      { numRuns: models(50, 10) },
     )
   })
 

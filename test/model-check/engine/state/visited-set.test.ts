@@ -14,6 +14,7 @@ import {
 } from "../../../../model-check/engine/state/visited-set.ts"
 import { range } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
+import { slow } from "../../../slow.ts"
 
 type Fingerprint = readonly [lo: number, hi: number]
 
@@ -116,14 +117,14 @@ describe("a set of fingerprints", () => {
       return [early, memory.held] as const
     }
 
-    it("has its last size early, and loses none", () => {
+    slow("has its last size early, and loses none", () => {
       const [[small, last], [early, late]] = [held(0), held(all.length)]
       expect(small).toBeLessThan(last / 4)
       expect(early).toBeGreaterThan(0.9 * last)
       expect(late).toBeLessThan(1.1 * last)
     })
 
-    it("grows as ever where the number is far too large, or too small, or memory is not ample", () => {
+    slow("grows as ever where the number is far too large, or too small, or memory is not ample", () => {
       const usual = held(0)
       expect([held(1e9), held(100), held(all.length, 2 * usual[1])]).toEqual([usual, usual, usual])
     })
@@ -167,7 +168,7 @@ describe("an exact set", () => {
     }))
   })
 
-  it("keeps what it has when it grows", () => {
+  slow("keeps what it has when it grows", () => {
     const of = layout()
     const set = new ExactSet(of)
     const pairs = range(0, 9_999).map((n) => [n % 100, Math.floor(n / 100)] as const)

@@ -14,6 +14,7 @@ import { Transitions } from "../../../../src/history/transitions.ts"
 import type { Entry } from "../../../../src/history/witness.ts"
 import type { SequentialObject } from "../../../../src/index.ts"
 import { models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 
 /** An object that is copied to each process, and what is drawn for it. */
 const subjects: ReadonlyArray<{
@@ -89,7 +90,7 @@ it("finds out how a queue was copied, though most of the orders lead nowhere", (
   expect(judged.verdict).toBe("consistent")
 })
 
-it("takes up again what it would have taken long to know", () => {
+slow("takes up again what it would have taken long to know", () => {
   const entry = (operation: object, result: object): Entry => ({
     operation,
     answer: { result },

@@ -19,6 +19,7 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { encode, register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import {
   type Asked,
   bruteForce,
@@ -170,7 +171,7 @@ describe("a history", () => {
     expect(judge(register(0), [...writes, wrong])).toMatchObject({ verdict: "inconsistent", core: [wrong] })
   })
 
-  it("may be wrong after thousands of answers that were right", () => {
+  slow("may be wrong after thousands of answers that were right", () => {
     const reads = Array.from({ length: 6_000 }, () => [{ _tag: "Read" }, { _tag: "ReadOk", value: 0 }] as const)
     const inTurn = [...reads, [{ _tag: "Add", amount: 1 }, { _tag: "AddOk" }] as const, ...reads.slice(0, 1)]
     const history = operationsOf<CounterOperation, CounterResult>([

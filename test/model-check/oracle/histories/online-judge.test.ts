@@ -10,6 +10,7 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
 /** What happened, in its order. */
@@ -41,7 +42,7 @@ describe("judging while it happens", () => {
     expect(Math.min(yes, no)).toBeGreaterThan(inFull(10))
   })
 
-  it("needs no more memory for a long history than for a short one", () => {
+  slow("needs no more memory for a long history than for a short one", () => {
     const online = new OnlineJudge<RegisterOperation, RegisterResult>(register(0), { ways: 50 })
     for (let value = 0; value < 20_000; value++) {
       online.record({ process: "a", _tag: "Invoked", operation: { _tag: "Write", value } })

@@ -7,6 +7,7 @@ import { add, fifo, type Model, record, remove, set, unordered, variables } from
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
@@ -125,7 +126,7 @@ describe("the logs of several machines", () => {
     expect(verdicts).toEqual(["consistent", "consistent"])
   })
 
-  it("of a coordinator and 16 participants are judged, right or wrong", () => {
+  slow("of a coordinator and 16 participants are judged, right or wrong", () => {
     const participants = Array.from({ length: 16 }, (_, index) => `p${index + 1}`)
     const received = (from: string, to: string, _tag: string): TraceEvent => ({
       action: "deliver",
