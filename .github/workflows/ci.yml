@@ -16,3 +16,13 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: bash .ci/run
+
+  # Our own servers under random faults. The conformance tests of other people's servers and packages run each night.
+  whole-systems:
+    runs-on: ubuntu-latest
+    container: node:24-bookworm
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - run: npm ci
+      - run: npx vitest run --project conformance conformance/whole
