@@ -117,7 +117,7 @@ describe("a set of fingerprints", () => {
       return [early, memory.held] as const
     }
 
-    slow("has its last size early, and loses none", () => {
+    it("has its last size early, and loses none", () => {
       const [[small, last], [early, late]] = [held(0), held(all.length)]
       expect(small).toBeLessThan(last / 4)
       expect(early).toBeGreaterThan(0.9 * last)
