@@ -12,7 +12,10 @@ import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../random
 import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
 
 /** Models that a failing test prints as their descriptions. */
-const modelsOf = <A>(descriptions: fc.Arbitrary<A>, make: (described: A) => Model<any>): fc.Arbitrary<Model<any>> =>
+export const modelsOf = <A>(
+  descriptions: fc.Arbitrary<A>,
+  make: (described: A) => Model<any>,
+): fc.Arbitrary<Model<any>> =>
   descriptions.map((described) => ({ ...make(described), [fc.toStringMethod]: () => fc.stringify(described) }))
 
 const strength = fc.constantFrom("weak" as const, "strong" as const, "weak" as const, undefined)

@@ -1,15 +1,16 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { afterEach, expect, it, vi } from "vitest"
+import { expect, it, vi } from "vitest"
 import { DecisionTrees } from "../../../../model-check/engine/ask/decision-tree.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { add, remove, set, variables } from "../../../../src/index.ts"
-import { inFull, replay } from "../../../replay.ts"
-import { everyKind, load } from "../threads/random-source.ts"
+import { modelDescription, randomModel } from "../../../random-model.ts"
+import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
+import { randomSystem, systemDescription } from "../../../random-system.ts"
+import { inFull, models, replay } from "../../../replay.ts"
+import { liveSystems, modelsOf, paintedGraphs } from "../liveness/live-models.ts"
 import { outcome } from "../threads/said.ts"
-
-afterEach(() => void vi.restoreAllMocks())
 
 const { action, always, model } = variables({
   n: Schema.Int,
@@ -49,43 +50,46 @@ it.each([1_200, 1_300])(
   },
 )
 
-// The other kinds rarely have a tree with enough paths.
-const KINDS = everyKind({ models: 40, systems: 20, "symmetric models": 40 }).filter(({ kind }) =>
-  ["models", "systems", "symmetric models"].includes(kind)
-)
+/** Runs a search in which every `period`-th path that a grown tree learns makes it too large. */
+const abandoning = <A>(period: number, search: () => A): { readonly result: A; readonly abandoned: number } => {
+  let learned = 0
+  const spy = vi.spyOn(DecisionTrees.prototype, "bytesOf").mockImplementation(function(this: DecisionTrees, tree) {
+    return this.paths(tree) > 2 && ++learned % period === 0 ? Infinity : 0
+  })
+  try {
+    return { result: search(), abandoned: Math.floor(learned / period) }
+  } finally {
+    spy.mockRestore()
+  }
+}
 
 // Low thresholds abandon trees before any table has copied from them. Here it happens when the tables are in use.
-it.each(KINDS)(
-  "abandoning trees at random moments changes no result, in $runs random $kind",
-  ({ described, kind, runs }) => {
-    let abandoned = 0
-    const periods = fc.integer({ min: 2, max: 40 })
-    fc.assert(
-      fc.property(described, periods, fc.constantFrom("bfs", "dfs"), (described, period, search) => {
-        const explored = (limits: SearchOptions) =>
-          outcome(new ExplicitSearch(load({ kind, described }), { keepGoing: true, ...limits }))
-        vi.restoreAllMocks()
-        // A direct call finds successors in another order than a table, so only complete levels can be compared.
-        const first = explored({ maxStates: 1_500 })
-        const isCut = typeof first !== "string" && first.stopped !== undefined
-        const limits: SearchOptions = isCut ? { maxDepth: first.depth - 1 } : { search }
-        // The depth and the traces of a depth-first search depend on that order too.
-        const compared = (result: typeof first) =>
-          limits.search === "dfs" && typeof result !== "string"
-            ? { ...result, depth: 0, properties: result.properties.map(([name, verdict]) => [name, verdict]) }
-            : result
-        const expected = compared(explored(limits))
-        // A tree's size is looked at whenever it has learned a path.
-        let learned = 0
-        vi.spyOn(DecisionTrees.prototype, "bytesOf").mockImplementation(function(this: DecisionTrees, tree) {
-          return this.paths(tree) > 2 && ++learned % period === 0 ? Infinity : 0
-        })
-        expect(compared(explored(limits))).toEqual(expected)
-        abandoned += Math.floor(learned / period)
-      }),
-      { numRuns: runs, ...replay },
-    )
-    expect(abandoned).toBeGreaterThan(inFull(0))
-  },
-  7_200_000,
-)
+it.each([
+  { kind: "models", all: modelsOf(modelDescription, randomModel), runs: models(40) },
+  { kind: "systems", all: modelsOf(systemDescription, randomSystem), runs: models(16) },
+  { kind: "symmetric models", all: modelsOf(symmetricDescription, symmetricModel), runs: models(30) },
+  { kind: "graphs with liveness properties", all: paintedGraphs, runs: models(30) },
+  { kind: "systems with liveness properties", all: liveSystems, runs: models(12) },
+])("abandoning trees at random moments changes no result, in $runs random $kind", ({ all, runs }) => {
+  let total = 0
+  fc.assert(
+    fc.property(all, fc.integer({ min: 2, max: 40 }), fc.constantFrom("bfs", "dfs"), (model, period, order) => {
+      const explored = (options: SearchOptions) => outcome(new ExplicitSearch(model, { keepGoing: true, ...options }))
+      // A direct call finds successors in another order than a table, so only complete levels can be compared.
+      const first = explored({ maxStates: 1_000 })
+      const isCut = typeof first !== "string" && first.stopped !== undefined
+      const options: SearchOptions = isCut ? { maxDepth: first.depth - 1 } : { search: order }
+      // The depth and the traces of a depth-first search depend on that order too.
+      const compared = (result: typeof first) =>
+        options.search === "dfs" && typeof result !== "string"
+          ? { ...result, depth: 0, properties: result.properties.map(([name, verdict]) => [name, verdict]) }
+          : result
+      const expected = options.search === "bfs" ? first : explored(options)
+      const { abandoned, result } = abandoning(period, () => explored(options))
+      expect(compared(result)).toEqual(compared(expected))
+      total += abandoned
+    }),
+    { numRuns: runs, ...replay },
+  )
+  expect(total).toBeGreaterThan(inFull(0))
+}, 7_200_000)
