@@ -288,7 +288,7 @@ describe("installed into an empty folder", () => {
   })
 
   it("names the packages that proofs need, and with them proves core protocols", async () => {
-    // The slow tests prove the other protocols from the sources.
+    // The slow tests prove all of them from the sources.
     const core = [
       "lock/fenced-lease",
       ...all ? ["commit/two-phase-commit", "consensus/single-decree-paxos", "lock/optimistic-lock"] : [],
@@ -323,7 +323,7 @@ describe("installed into an empty folder", () => {
       .toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
   })
 
-  long("is a command that begins a project, which works by what it prints", async () => {
+  it("is a command that begins a project, which works by what it prints", async () => {
     const command = join(folder, "node_modules/.bin/touchstone")
     const begun = await execute(command, ["init", "my-protocol"], folder)
     expect(begun.output).toBe([
@@ -374,7 +374,7 @@ describe("installed into an empty folder", () => {
   const types = ["commonjs", "none", "module"]
   describe.each([
     { version: "22.19.0", type: "commonjs" },
-    ...all ? [{ version: "24.0.0", type: "none" }] : [],
+    { version: "24.0.0", type: "none" },
     { version: process.versions.node, type: "module" },
   ])("is a command that on Node $version", ({ type, version }) => {
     let node = process.execPath

@@ -17,12 +17,14 @@ jobs:
       - uses: actions/checkout@v4
       - run: bash .ci/run
 
-  # Our own servers under random faults. The conformance tests of other people's servers and packages run each night.
-  whole-systems:
+  # The conformance tests of other people's servers and packages run each night.
+  package-and-servers:
     runs-on: ubuntu-latest
     container: node:24-bookworm
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v4
       - run: npm ci
+      - run: npm run test:package
       - run: npx vitest run --project conformance conformance/whole
+        if: ${{ !cancelled() }}

@@ -3,6 +3,7 @@ import { expect, it } from "vitest"
 import { check, type ThreadOptions } from "../../model-check/check/check.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
 import { InvalidDefinition } from "../../src/index.ts"
+import { long } from "../slow.ts"
 
 const module = new URL("fixtures/announced-model.ts", import.meta.url)
 
@@ -28,7 +29,7 @@ it("searches with several threads what has many states", async () => {
   expect(report.userCalls).toBeGreaterThan(alone.userCalls)
 })
 
-it("says why nobody helps", async () => {
+long("says why nobody helps", async () => {
   const { remarks, verdict } = await helped(undefined)
   expect(verdict).toBe("holds")
   expect(remarks).toEqual([

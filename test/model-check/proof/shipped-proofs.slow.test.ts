@@ -16,8 +16,7 @@ const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
 const claimsOf = (proof: Proof) =>
   proof.summary().statements.filter(({ kind }) => kind !== "lemma").map(({ name }) => name)
 
-// The test of the packed package proves the lease, with the command.
-describe.each(proofs.filter(({ name }) => all || name !== "lock/fenced-lease"))("$name", (proof) => {
+describe.each(proofs)("$name", (proof) => {
   it.each(all ? [0, 1, 2, 3, 4] : [0])("is proved with the solver seed %i", async (seed) => {
     expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved" })
   })
