@@ -35,8 +35,8 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** The package as users install it. It needs a registry. */
-const PACKAGE = "test/packed-package.test.ts"
+/** The package as users install it, which needs a registry, and as they bundle it. */
+const PACKAGE = ["test/packed-package.test.ts", "test/bundle.test.ts"]
 
 /** Real servers, which `npm run test:conformance` fetches first. */
 const CONFORMANCE = "test/conformance/**/*.test.ts"
@@ -44,7 +44,7 @@ const CONFORMANCE = "test/conformance/**/*.test.ts"
 /** Slow tests that only `npm run test:long` runs. */
 const LONG = process.env["TOUCHSTONE_ALL"] === "true" ? [] : ["test/**/*.long.test.ts"]
 
-const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, PACKAGE, ...LONG] })
+const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, ...PACKAGE, ...LONG] })
 const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
 /** Files in both tiers: the quick one runs a slice of their random tests (`test/replay.ts`), and none of `test/slow.ts`. */
 const isInBoth = (name: string): boolean => /\b(models|everyKind|slow)\(/.test(textOf(name))
@@ -90,7 +90,7 @@ export default defineConfig({
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
       ...tier("slow", slowFiles.filter((name) => !loadsTools(name))),
       ...tier("slow-tools", slowFiles.filter(loadsTools)),
-      { extends: true, test: { name: "package", include: [PACKAGE] } },
+      { extends: true, test: { name: "package", include: PACKAGE } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
     setupFiles: ["test/replay.ts", "test/globals.ts"],

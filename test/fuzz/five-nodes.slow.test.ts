@@ -15,7 +15,7 @@ const missed = (bugs: ReadonlyArray<SeededBug>, walks: number): ReadonlyArray<st
     return search(checked, { walks, depth: 150, seed: 1 }).counterexample === undefined
   }).map(({ name }) => name)
 
-describe("with five nodes, the fuzzer finds", () => {
+describe.each(all ? ["with five nodes, the fuzzer finds"] : [])("%s", () => {
   const bugs = bugsAtFiveNodes()
 
   it("half of the seeded bugs of a sample within 200 walks each", () => {
@@ -26,7 +26,7 @@ describe("with five nodes, the fuzzer finds", () => {
   }, 600_000)
 
   // A bug that cannot occur at this size counts as missed, so the true share is at least as high.
-  it.each(all ? [10_000] : [])("90 %% of the seeded bugs within %d walks each", { timeout: 4 * 3_600_000 }, (walks) => {
+  it.each([10_000])("90 %% of the seeded bugs within %d walks each", { timeout: 4 * 3_600_000 }, (walks) => {
     expect(missed(bugs, walks)).toSatisfy((names: ReadonlyArray<string>) => names.length <= bugs.length / 10)
   })
 })

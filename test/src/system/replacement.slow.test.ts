@@ -17,6 +17,7 @@ import {
   system,
   unordered,
 } from "../../../src/index.ts"
+import { long } from "../../slow.ts"
 import { distinct, enabledWhere, seen, steps } from "../explored.ts"
 
 const Note = Schema.TaggedStruct("Note", {})
@@ -156,8 +157,11 @@ describe("an acceptor of Paxos", () => {
     return agreement && [agreement.verdict, agreement.trace && agreement.trace.steps.length - 1]
   }
 
-  it("may crash, but not be replaced: a promise that is forgotten is broken", { timeout: 120_000 }, () => {
+  long("may crash, since its promise is durable", () => {
     expect(found({ crashRecovery: { total: 2, of: ["a1"] } })).toEqual(["holds", undefined])
+  })
+
+  it("may not be replaced: a promise that is forgotten is broken", () => {
     // A decision takes a quorum of two through both phases, each with an answer: 8 steps. The second one takes 8 more, with
     // the acceptor that the quorums share wiped and replaced in between.
     expect(found({ replacement: { total: 1, of: ["a1"] } })).toEqual(["violated", 18])
