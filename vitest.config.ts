@@ -3,8 +3,6 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
-import type * as Examples from "./test/docs/examples.ts"
-import { doors } from "./test/doors.ts"
 
 // Inherited by the workers and by every process that a test starts. Node validates each entry against its source.
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "touchstone-compile-cache")
@@ -50,7 +48,7 @@ const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
 const isInBoth = (name: string): boolean => /\b(models|everyKind|slow)\(/.test(textOf(name))
 
 /** Node runs the tests as they are, in a third less time than Vite does. Only Vite can replace a module. */
-const needsVite = (name: string): boolean => /\bvi\.mock\(|import\(`example:/.test(textOf(name))
+const needsVite = (name: string): boolean => /\bvi\.mock\(/.test(textOf(name))
 const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
 
 /**
@@ -67,24 +65,7 @@ const tier = (name: string, include: Array<string>, env = {}): Array<TestProject
   { extends: true, test: { name: `${name}-vite`, env, include: include.filter(needsVite) } },
 ]
 
-/** Lets `import("example:NAME")` run an example of a doc comment. Only that import loads the compiler. */
-const exampleModules = {
-  name: "examples",
-  resolveId: (id: string) => id.startsWith("example:") ? `\0${id}` : undefined,
-  load: async (id: string) => {
-    if (!id.startsWith("\0example:")) return undefined
-    const { examples, moduleOf } = await import(source("test/docs/examples.ts")) as typeof Examples
-    const example = examples.find(({ name }) => id === `\0example:${name}`)
-    return example && moduleOf(example)
-  },
-}
-
 export default defineConfig({
-  plugins: [exampleModules],
-  // The examples import the package by its name.
-  resolve: {
-    alias: Array.from(doors, ([name, file]) => ({ find: new RegExp(`^${name}$`), replacement: source(file) })),
-  },
   test: {
     projects: [
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),

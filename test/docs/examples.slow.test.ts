@@ -1,15 +1,33 @@
 import { readFileSync } from "node:fs"
+import { registerHooks } from "node:module"
 import { join } from "node:path"
-import { describe, expect, it } from "vitest"
+import { pathToFileURL } from "node:url"
+import { afterAll, describe, expect, it } from "vitest"
 import { problemsOf } from "../compiler.ts"
 import { doors } from "../doors.ts"
-import { examples, tested } from "./examples.ts"
+import { examples, moduleOf, tested } from "./examples.ts"
 
 const root = new URL("../../", import.meta.url).pathname
 
+/** Each example runs as a module in the root folder, from which it imports the sources by the package's name. */
+const modules = new Map(examples.map((example, at) => [pathToFileURL(join(root, `example-${at}.js`)).href, example]))
+
+const hooks = registerHooks({
+  resolve: (specifier, context, next) => {
+    if (modules.has(specifier)) return { url: specifier, shortCircuit: true }
+    const entryPoint = modules.has(context.parentURL ?? "") ? doors.get(specifier) : undefined
+    return next(entryPoint === undefined ? specifier : `./${entryPoint}`, context)
+  },
+  load: (url, context, next) => {
+    const example = modules.get(url)
+    return example ? { format: "module", source: moduleOf(example), shortCircuit: true } : next(url, context)
+  },
+})
+afterAll(() => hooks.deregister())
+
 describe("the examples in doc comments, and on the pages about limits and state explosion", () => {
-  it.each(examples)("$name", async ({ name }) => {
-    await expect(import(`example:${name}`)).resolves.toBeDefined()
+  it.each(Array.from(modules, ([url, { name }]) => ({ name, url })))("$name", async ({ url }) => {
+    await expect(import(url)).resolves.toBeDefined()
   })
 })
 
