@@ -253,8 +253,8 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
     if (usedMemory() > memory || isHeapFull(MOST)) search.stop("memory")
     const over = yield* worked(model, search, slice)
     if (!over) return yield* Effect.as(Effect.yieldNow, undefined)
+    if (!isFirst) return search.report()
     const report = withGrowth(model, search)
-    if (!isFirst) return report
     // After a complete exploration the safety properties have verdicts, even if the liveness check was cut short.
     const isExplored = report.stopped !== undefined && report.vacuous !== undefined
     const isHurried = HURRIED.has(report.stopped)
