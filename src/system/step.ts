@@ -287,7 +287,7 @@ export class SystemSteps {
       this.reacting(s, name, event, reaction, seen, besides),
       { [MILESTONES]: [...reachedBy(name, event), ...this.#blueprint.definition.remarks ?? []] },
     )
-    return this.arrivals === undefined ? update : merged(update, this.arrivals.after(s, name, update))
+    return merged(update, this.arrivals?.after(s, name, update) ?? {})
   }
 
   /** The update for a reaction without a crash, excluding the tracking of undelivered messages. */
@@ -299,9 +299,7 @@ export class SystemSteps {
     seen: ReadonlyArray<Observation>,
     besides: Update,
   ): Update {
-    const update = this.#goesOn(s, name, reaction, seen, besides)
-    const hasGhosts = this.#blueprint.ghosts.get(name)!.length > 0
-    return hasGhosts ? merged(update, this.#ghosts(s, name, event, reaction)) : update
+    return merged(this.#goesOn(s, name, reaction, seen, besides), this.#ghosts(s, name, event, reaction))
   }
 
   /**
