@@ -26,8 +26,8 @@ describe.each(all ? ["with five nodes, the fuzzer finds"] : [])("%s", () => {
   }, 600_000)
 
   // A bug that cannot occur at this size counts as missed, so the true share is at least as high.
-  it.each([10_000])("90 %% of the seeded bugs within %d walks each", { timeout: 4 * 3_600_000 }, (walks) => {
-    expect(missed(bugs, walks)).toSatisfy((names: ReadonlyArray<string>) => names.length <= bugs.length / 10)
+  it("90 % of the seeded bugs within 10,000 walks each", { timeout: 4 * 3_600_000 }, () => {
+    expect(missed(bugs, 10_000)).toSatisfy((names: ReadonlyArray<string>) => names.length <= bugs.length / 10)
   })
 })
 

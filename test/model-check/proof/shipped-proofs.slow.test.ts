@@ -10,7 +10,7 @@ import { all, models, replay } from "../../replay.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
 import { resultOf } from "./solver.ts"
 
-/** The protocols whose seeded bugs are within the subset that the prover translates. */
+/** The protocols in which the solver must refute at least one seeded bug. */
 const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
 
 const claimsOf = (proof: Proof) =>
