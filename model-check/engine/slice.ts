@@ -8,15 +8,13 @@
  *
  * @module
  */
+import { SLICE_WORK } from "./thresholds.ts"
 
 /** The slice is over. Only who began it catches this. */
 export class Paused extends Error {}
 
 /** There is one, since to note where it was made would take longer than many a call. */
 const PAUSED = new Paused()
-
-/** The clock is looked at when units of so much work have been done. */
-const LOOK_EVERY = 1 << 18
 
 /**
  * Reading the clock costs as much as a short call. So after `QUICK_STREAK` looks in a row that came within `QUICK`
@@ -95,7 +93,7 @@ export class Slice {
     this.unit++
     this.#done++
     this.#work += work
-    if (this.#work > LOOK_EVERY) {
+    if (this.#work > SLICE_WORK) {
       this.#work = 0
       this.#look()
     }

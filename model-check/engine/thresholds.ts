@@ -25,10 +25,31 @@ export const WORTHWHILE = 3 / 4
 export const FEW_BYTES = 2 ** 20
 /** Of paths that read the whole state, more than so many are enough. */
 export const FEW_WHOLES = 1_024
+/** A path of more reads than this is long, and a tree with long paths is judged once it has `LONG_PATHS` paths. */
+export const LONG_PATH = 64
+export const LONG_PATHS = 16
+/** A tree of more bytes than this is always abandoned. */
+export const MAX_TREE_BYTES = 2 ** 26
+/** All trees together may take this many bytes, or `TREE_ALLOWANCE` each, but at most this share of the memory. */
+export const ALL_TREES_BYTES = 2 ** 26
+export const TREE_ALLOWANCE = 2 ** 13
+export const ALL_TREES_SHARE = 1 / 8
+/** A tree within its allowance is not judged while it has at most this many paths. */
+export const YOUNG_PATHS = 8
+/** The initial number of words for the nodes of all trees; a multiple of 128. */
+export const SMALLEST_POOL = 4_096
+/** Entries of forgotten trees are swept once they are this fraction of all entries, so sweeping takes linear time. */
+export const SWEEP_AT = 1 / 4
 /** The tree of a refinement's steps is worth a table when it has so many paths. */
 export const TABULATED_PATHS = 64
 /** When the trees of a refinement's steps take more bytes than this, what they know is forgotten. */
 export const REFINEMENT_BYTES = 2 ** 26
+/**
+ * A refinement's path that reads this share of all fields rarely recurs, and learning it costs more than the check.
+ * Once there are many, a step whose last path was that long learns one miss in `LEARN_EVERY`.
+ */
+export const LONG_PATH_SHARE = 2 / 3
+export const LEARN_EVERY = 8
 
 /** Instances of actions are looked up together if they depend on no more bits than this between them … */
 export const CLUSTER_BITS = 12
@@ -37,10 +58,21 @@ export const SMALL_BITS = 8
 /** Tables are built when the trees have kept their shape for a quarter of the states expanded, within these bounds. */
 export const STABLE_LEAST = 64
 export const STABLE_MOST = 4_096
+/** Tables count their visits in 32 bits, so they are rebuilt after at most this many states. */
+export const MAX_VISITS = 2 ** 30
+/**
+ * Rebuilding the tables costs about as much per instance without a gate as expanding a state does. So beyond this many,
+ * each delays it by one state.
+ */
+export const FEW_UNGATED = 1_024
+/** Instances over the members of sets are clustered only if there are no more of them than this. */
+export const FEW_GATED = 256
 
 /** The instances of an action are asked in groups if it has at least this many, down to groups of this size. */
 export const GROUPED_INSTANCES = 256
 export const SMALLEST_GROUP = 4
+/** Different states may split a group differently. On average, an instance is in at most this many splits. */
+export const MAX_SPLITS = 32
 
 /** A table of outcomes depends on at most so many bits … */
 export const OUTCOME_BITS = 31
@@ -50,18 +82,33 @@ export const STEP_BITS = 12
 export const GROUP_BITS = 12
 /** … and one of a refinement's steps on so many. */
 export const TABULATED_BITS = 20
+/** A table of outcomes includes a field if one in this many of its instances reads it. */
+export const INSTANCES_PER_READER = 4
+/** The maximum number of tables of outcomes, since every state consults each, and of their cells in total. */
+export const MAX_OUTCOME_TABLES = 64
+export const MAX_OUTCOME_CELLS = 1 << 22
 
 /** If a step affects this many state predicates, they are grouped only once their trees are stable. */
 export const MANY_PREDICATES = 128
+/** Grouping predicates costs as much as evaluating them in this many states, so that long a wait precedes it. */
+export const GROUPING_COST = 64
+/** The number of sets of written fields whose groups of predicates are cached. */
+export const MAX_FIELD_SETS = 1_024
+/** The number of earlier steps from a state among which an equal step is sought. */
+export const LOOK_BACK = 8
 
 /** After so many states, a function is made for look-ups that are the same in each. */
 export const WORTH_COMPILING = 512
 
 /** When joint trees are out of date, they are made anew after so many states for each branch that they had. */
 export const REST = 1
+/** The maximum number of words in a joint tree. */
+export const MAX_JOINT_WORDS = 1 << 24
 
 /** The steps of a state are sorted by insertion while that takes at most this many moves per step. */
 export const SORT_MOVES = 8
+/** Otherwise their range is scanned, if at least one in this many of its instances is enabled. */
+export const DENSE_RANGE = 16
 
 /** Successors are looked up when so many have been listed. */
 export const BATCH = 2_048
@@ -69,10 +116,29 @@ export const BATCH = 2_048
 export const RECENT = 1 << 14
 /** The states on a page of the frontier. */
 export const FRONTIER_PAGE = 1_024
+/** Depth-first search takes at most this many states of a page. More would be faster, but less deep. */
+export const DFS_PAGE = 32
+/** The number of empty pages that are kept for reuse. */
+export const SPARE_PAGES = 4
 /** The visited set has first room for two to the power of so many fingerprints. */
 export const VISITED_LOG2 = 12
+/** A visited set grows to the expected size once it has this share of the states, and memory for this many such sets. */
+export const PRESIZE_SHARE = 1 / 64
+export const PRESIZE_HEADROOM = 4
+/** All threads wait while their set grows, so it quadruples up to this binary logarithm of its size, and then doubles. */
+export const QUADRUPLE_LOG2 = 24
 /** The states on a page of the exact set. */
 export const EXACT_PAGE = 1 << 14
+/** The binary logarithm of the states in a chunk of the trace store; small models should not clear much memory. */
+export const TRACE_CHUNK_LOG2 = 12
+/** The same for the vectors from which threads choose a canonical path. */
+export const VECTOR_CHUNK_LOG2 = 12
+/** The states that this choice rebuilds between two points at which it can pause. */
+export const REBUILD_WORK = 1_024
+/** The fingerprints of a checkpoint that are looked up in one batch. */
+export const RESUME_BATCH = 2 ** 16
+/** A time slice reads the clock after this much work. */
+export const SLICE_WORK = 1 << 18
 
 /** Symmetry reduction caches the signatures of names for about this many word contents. */
 export const SIGNATURE_CACHE = 1 << 16
@@ -80,6 +146,21 @@ export const SIGNATURE_CACHE = 1 << 16
 export const DELTA_CACHE = 1 << 17
 /** The proof of symmetry memoises runs in a trie of at most this many nodes. */
 export const MEMOISED_RUNS = 1 << 20
+/** The share of the memory limit that this trie may take. */
+export const MEMOISED_SHARE = 1 / 16
+/** A node of it lists this many children, which mostly share cache lines. Others are hashed. */
+export const LISTED_CHILDREN = 8
+/** With at most this many unassigned names, looking for automorphisms costs more than it saves. */
+export const FEW_NAMES = 3
+/** A fact with at most this many images stores their deltas in an array instead of a map. */
+export const DENSE_IMAGES = 1_024
+/** Permutations are encoded as integers if all codes stay below this. */
+export const MAX_PERMUTATION_CODE = 2 ** 31
+/** The maximum number and length of strings whose split into names is cached. */
+export const SPLIT_TEXTS = 2 ** 14
+export const SPLIT_LENGTH = 200
+/** Under a view, the amounts by which a value's numbers are lowered form a numeric key if all are below this. */
+export const VIEW_RADIX = 64
 
 /** The kernel begins when so many states have been expanded. */
 export const KERNEL_AFTER = 1_000
@@ -88,6 +169,33 @@ export const SMALLEST_HEAP = 2 ** 22
 export const LARGEST_HEAP = 2 ** 28
 /** It builds so many states at once. */
 export const BUILT = 1_024
+/** A heap takes at most this share of the remaining memory. */
+export const HEAP_SHARE = 1 / 8
+/** A heap doubles if it fills before one state has been expanded per this many of its bytes. */
+export const HEAP_BYTES_PER_STATE = 16
+/** After each this many futile calls of the kernel in a row, one more is skipped between two, up to the maximum. */
+export const BACK_OFF_AFTER = 4
+export const MAX_BACK_OFF = 63
+
+/** The first cycle check follows the level that contains this state. A smaller search ends soon enough without one. */
+export const FIRST_CHECK = 2 ** 18
+/** A cycle check that is short of time or memory always covers this many states, and then grows by this factor. */
+export const FIRST_PREFIX = 256
+export const PREFIX_GROWTH = 4
+/** In its turns, the liveness search stays about this factor behind the safety search. */
+export const LIVENESS_LAG = 8
+/** A cycle check expands this many entry states together; it reaches most of the others from them. */
+export const ENTRY_BATCH = 64
+/** After this many subgraphs, it builds the whole graph once. */
+export const MAX_SUBGRAPHS = 2
+/** The states of its breadth-first search between two points at which it can pause. */
+export const STEM_WORK = 1 << 16
+/** The same for the steps of its search for fair components. */
+export const COMPONENT_WORK = 1 << 20
+
+/** A walker is replaced once it has more outcomes than this, or its trees have more bytes. */
+export const WALKER_OUTCOMES = 2 ** 16
+export const WALKER_BYTES = 2 ** 26
 
 /** The initial size of the tables of decision diagrams; a power of two. */
 export const DIAGRAM_TABLE = 1 << 10
@@ -99,6 +207,21 @@ export const COLLECT_AFTER = 1 << 22
 export const DIAGRAM_WORK = 1 << 12
 /** The walks before a round of symbolic search end after this many steps without a new path. */
 export const WARM_UP_STEPS = 3_000
+/** The maximum length of such a walk, and the steps that each new path adds to the budget. */
+export const WARM_UP_DEPTH = 60
+export const WARM_UP_REWARD = 20
+/** The total steps of one warm-up, as a multiple of its budget. In an infinite state space, walks never stop learning. */
+export const MAX_WARM_UP = 16
+/** Completing an input searches the whole set. After this many, it is cheaper to project onto more fields. */
+export const MAX_COMPLETIONS = 8
+/** A group of checks gets its own projection if it needs less than this fraction of the levels of the enclosing one. */
+export const PROJECTION_SHARE = 0.7
+/** The levels are reordered, and saturation restarts, when the number of fields has grown by this factor. */
+export const REORDER_GROWTH = 2
+/** Steps and deadlocks are examined in the last round, and in this round and its doubles in case there is no last. */
+export const FIRST_FULL_ROUND = 8
+/** The iterations of the FORCE heuristic, which orders the levels. */
+export const FORCE_ITERATIONS = 30
 /**
  * Symbolic search leaves a property undecided after this many calls of its functions, or this many cases in one set. Unlike
  * the other thresholds, these two can turn a verdict into `incomplete`.

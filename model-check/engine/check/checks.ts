@@ -14,12 +14,10 @@ import type { Frontier } from "../state/frontier.ts"
 import type { Labeller } from "../step/observer.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
+import { LOOK_BACK } from "../thresholds.ts"
 import { type Predicate, type PredicateGroup, Predicates } from "./predicates.ts"
 import { Refinement } from "./refinement.ts"
 import { StepTable } from "./step-table.ts"
-
-/** The number of earlier steps from a state among which an equal step is sought. */
-const LOOK_BACK = 8
 
 /** How to check. */
 export interface CheckOptions {

@@ -24,16 +24,12 @@ import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { GROUP_BITS, MANY_PREDICATES } from "../thresholds.ts"
+import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../thresholds.ts"
 
 /** What one group takes besides its table, in bytes. */
 const GROUP = 500
 /** In place of a tree: the constraint, an end predicate or the set of predicates has changed. */
 const OTHER = -1
-/** Grouping predicates costs as much as evaluating them in this many states, so that long a wait precedes it. */
-const GROUPING_COST = 64
-/** The number of sets of written fields whose groups are cached. */
-const MOST_FIELD_SETS = 1_024
 const show = (answer: number): string => (answer === TRUE ? "true" : "false")
 
 /** What a question of truth is about, where that is not a state as it is. */
@@ -300,7 +296,7 @@ export class Predicates implements KnownByOutcome {
     const name = [...found].toSorted((one, other) => one - other).join()
     const groups = this.#groups.get(name) ?? this.#group(found)
     this.#groups.set(name, groups)
-    if (this.#groupsByFields.size < MOST_FIELD_SETS) this.#groupsByFields.set(written, groups)
+    if (this.#groupsByFields.size < MAX_FIELD_SETS) this.#groupsByFields.set(written, groups)
     return this.#affected.set(outcome, groups)
   }
 

@@ -28,7 +28,14 @@ import { denseBits } from "../step/look-up-table.ts"
 import { after, ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
 import { compile, type Instance, type Transitions } from "../step/transitions.ts"
-import { FEW_WHOLES, REFINEMENT_BYTES, TABULATED_BITS, TABULATED_PATHS } from "../thresholds.ts"
+import {
+  FEW_WHOLES,
+  LEARN_EVERY,
+  LONG_PATH_SHARE,
+  REFINEMENT_BYTES,
+  TABULATED_BITS,
+  TABULATED_PATHS,
+} from "../thresholds.ts"
 import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 
 /** A part of the abstract state: a value, or a set as a whole. */
@@ -57,14 +64,6 @@ interface AbstractStep {
   /** How many more misses go by without being learned. */
   unlearned: number
 }
-
-/**
- * A path that reads this part of all fields is rarely taken again, and learning it costs more than the check. Once there
- * are many, a step whose last path was that long learns one miss in `LEARN_EVERY`: a path that does recur is learned
- * soon enough.
- */
-const LONG_PATH = 2 / 3
-const LEARN_EVERY = 8
 
 /** A vector of this length: the given one if it fits. Its contents are undefined. */
 const sized = (vector: Int32Array, length: number): Int32Array =>
@@ -406,7 +405,7 @@ export class Refinement implements KnownByOutcome {
       recorder.written = NOTHING_WRITTEN
     }
     for (let at = 0; at < looked; at++) this.#readInstance(allowing[at] as number, read)
-    const isLong = recorder.log.length >= 2 * LONG_PATH * this.#questions.layout.fieldCount
+    const isLong = recorder.log.length >= 2 * LONG_PATH_SHARE * this.#questions.layout.fieldCount
     step.unlearned = isLong && ++this.#longPaths > FEW_WHOLES ? LEARN_EVERY - 1 : 0
     if (this.#trees.bytes > REFINEMENT_BYTES) {
       this.#trees.clear()

@@ -4,10 +4,7 @@
  *
  * @module
  */
-
-/** After each this many futile attempts in a row, one more attempt is skipped between two, up to the maximum. */
-const PATIENCE = 4
-const MOST_SKIPPED = 63
+import { BACK_OFF_AFTER, MAX_BACK_OFF } from "../thresholds.ts"
 
 /** Decides which attempts to make, from the success of earlier ones. */
 export class BackOff {
@@ -24,6 +21,6 @@ export class BackOff {
   /** Records the result of an attempt. */
   attempted(hasAdvanced: boolean): void {
     this.#futile = hasAdvanced ? 0 : this.#futile + 1
-    this.#skipped = Math.min(MOST_SKIPPED, Math.floor(this.#futile / PATIENCE))
+    this.#skipped = Math.min(MAX_BACK_OFF, Math.floor(this.#futile / BACK_OFF_AFTER))
   }
 }

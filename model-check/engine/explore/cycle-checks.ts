@@ -13,16 +13,11 @@
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { Stopped } from "../report.ts"
+import { FIRST_CHECK, FIRST_PREFIX, PREFIX_GROWTH } from "../thresholds.ts"
 import type { Components } from "./components.ts"
 import { Expanders } from "./expanders.ts"
 import type { CycleSchedule } from "./parts.ts"
 
-/** The first check follows the level that contains this state. A smaller search ends soon enough without one. */
-export const FIRST_CHECK = 2 ** 18
-
-/** A check that is short of time or memory looks at this many states, whatever that takes, and then at ever more. */
-const FIRST_PREFIX = 256
-const GROWTH = 4
 /** The bytes that a check may take beyond the memory limit that stopped the search. */
 const ALLOWANCE = 2 ** 22
 
@@ -132,7 +127,7 @@ export class CycleChecks {
       memory.lift()
       memory.limit = limit
     }
-    for (let states = Math.max(FIRST_PREFIX, 2 * this.#checked);; states *= GROWTH) {
+    for (let states = Math.max(FIRST_PREFIX, 2 * this.#checked);; states *= PREFIX_GROWTH) {
       const check = findings.findLassos(this.#expanders.apart(Math.min(states, this.#liveness.states)))
       let turn = check.next()
       for (; turn.done !== true; turn = check.next()) {

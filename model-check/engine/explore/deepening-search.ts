@@ -9,7 +9,7 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
-import { FIRST_CHECK } from "./cycle-checks.ts"
+import { FIRST_CHECK } from "../thresholds.ts"
 import { ExplicitSearch } from "./explicit-search.ts"
 import type { Sample } from "./levels.ts"
 import { type Faults, NONE } from "./minimal-faults.ts"

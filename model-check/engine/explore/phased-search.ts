@@ -14,7 +14,7 @@ import { NotSymmetric } from "../../../src/model/errors.ts"
 import { isLiveness } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
-import { FIRST_CHECK } from "./cycle-checks.ts"
+import { FIRST_CHECK, LIVENESS_LAG } from "../thresholds.ts"
 import type { Sample } from "./levels.ts"
 import type { Faults } from "./minimal-faults.ts"
 import type { Search } from "./search.ts"
@@ -56,9 +56,6 @@ export interface PhaseSizes {
 }
 
 const SIZES: PhaseSizes = { headStart: 2 ** 12, alone: 500_000, width: 2 ** 14, firstCheck: FIRST_CHECK }
-
-/** In its turns, the liveness search stays about this factor behind the safety search. */
-const LAG = 8
 
 /** The searches of a check in two phases. */
 export interface Phases {
@@ -161,7 +158,7 @@ export class PhasedSearch implements Search {
   get #isTurnOfLiveness(): boolean {
     if (this.#safety === undefined || this.#isLivenessOver || this.#stopped !== undefined) return false
     const { firstCheck } = this.#sizes
-    return this.#safety.progress().distinct >= firstCheck + LAG * (this.#liveness.nextCheck - firstCheck)
+    return this.#safety.progress().distinct >= firstCheck + LIVENESS_LAG * (this.#liveness.nextCheck - firstCheck)
   }
 
   #turn(milliseconds: number): void {

@@ -7,15 +7,9 @@ import type { Lookout } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
 import { HeapFull } from "../heap.ts"
-import { LARGEST_HEAP, SMALLEST_HEAP } from "../thresholds.ts"
+import { HEAP_BYTES_PER_STATE, HEAP_SHARE, LARGEST_HEAP, SMALLEST_HEAP } from "../thresholds.ts"
 import { instantiate } from "./instance.ts"
 import { Kernel, type Searching } from "./kernel.ts"
-
-/** A heap takes at most this part of the memory that is left: states need it more. */
-const PART = 1 / 8
-
-/** A heap that is full before one state has been expanded for so many of its bytes is too small. */
-const BYTES_PER_STATE = 16
 
 /** The kernels of one search. */
 export class Accelerator implements Lookout {
@@ -41,7 +35,7 @@ export class Accelerator implements Lookout {
     const { layout: { memory }, questions: { states } } = this.#searching.transitions
     this.#kernel?.turn()
     if (this.#kernel !== undefined || states < this.#from) return
-    const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / PART)
+    const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
       ? instantiate(this.#bytes)
       : undefined
     this.#from = instance === undefined ? Infinity : states
@@ -58,7 +52,7 @@ export class Accelerator implements Lookout {
       if (!(error instanceof HeapFull)) throw error
       const { layout: { memory }, questions: { states } } = this.#searching.transitions
       memory.give(this.#bytes)
-      if (BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
+      if (HEAP_BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
       return this.#kernel = undefined
     }
   }

@@ -8,6 +8,7 @@ import type { Fairness } from "../../../src/model/action.ts"
 import type { LivenessKind } from "../../../src/model/liveness.ts"
 import type { Lasso } from "../check/checks.ts"
 import type { Transitions } from "../step/transitions.ts"
+import { ENTRY_BATCH, MAX_SUBGRAPHS, STEM_WORK } from "../thresholds.ts"
 import { type Expander, type Follow, NOWHERE, UNKNOWN } from "./expander.ts"
 import { FairComponents } from "./fair-components.ts"
 import { Cycles } from "./lasso.ts"
@@ -37,13 +38,6 @@ export interface Escape {
   readonly avoids?: (from: number, to: number) => boolean
 }
 
-/** States that are looked at between two moments at which others may have their turn. */
-const TURN = 1 << 16
-/** Where behaviours may begin to stay, so many are expanded together: most others are reached from them. */
-const TOGETHER = 64
-
-/** Who has looked more often than this is given all states. */
-const SELDOM = 2
 /** What these take at most while they are put together, in bytes. */
 const PER_STATE = 64
 const PER_STEP = 24
@@ -210,7 +204,7 @@ export class Escapes {
   *#graph(escape: Escape): Generator<undefined, StepGraph> {
     if (this.#all !== undefined) return this.#all
     const { states, steps } = this.#explored
-    const isOften = ++this.#looked > SELDOM && this.#transitions.layout.memory.fits(bytesFor(states, steps))
+    const isOften = ++this.#looked > MAX_SUBGRAPHS && this.#transitions.layout.memory.fits(bytesFor(states, steps))
     const everything: Escape = {
       isWithin: always,
       isEntry: (state) => state < this.#explored.level(1),
@@ -236,7 +230,7 @@ export class Escapes {
     for (let state = 0; state < this.#explored.states; state++) {
       if (!isEntry(state) || !isWithin(state) || !isNew(state)) continue
       expander.add(state)
-      if (++waiting % TOGETHER === 0) yield* expander.run(follow)
+      if (++waiting % ENTRY_BATCH === 0) yield* expander.run(follow)
     }
     yield* expander.run(follow)
     graph.order()
@@ -268,7 +262,7 @@ export class Escapes {
           before[to] = state
           queue[count++] = to
         }
-        if (at % TURN === 0) yield
+        if (at % STEM_WORK === 0) yield
       }
       ends.push(end)
     }

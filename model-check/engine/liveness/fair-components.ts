@@ -19,11 +19,9 @@
  * @module
  */
 import type { Memory } from "../memory.ts"
+import { COMPONENT_WORK } from "../thresholds.ts"
 import type { Obligations, Role } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
-
-/** Steps that are looked at between two moments at which others may have their turn. */
-const TURN = 1 << 20
 
 /** The part of all states that are a fair component by themselves: there may be many. */
 const ALONE = -1
@@ -151,7 +149,7 @@ export class FairComponents {
         const step = this.#next[state] as number
         if (step < this.#graph.end(state)) {
           this.#next[state] = step + 1
-          if (++this.#looked % TURN === 0) yield
+          if (++this.#looked % COMPONENT_WORK === 0) yield
           const to = this.#graph.to[step] as number
           if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
           if (this.#index[to] === 0) enter(to)

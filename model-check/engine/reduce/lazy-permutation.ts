@@ -5,10 +5,8 @@
  * @module
  */
 import { type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symmetric-names.ts"
+import { FEW_NAMES } from "../thresholds.ts"
 import { Backtracking } from "./backtracking.ts"
-
-/** With at most this many unassigned names, looking for automorphisms costs more than it saves. */
-const FEW = 3
 
 /** A partial permutation that grows during a run, and backtracks between runs. */
 export class LazyPermutation {
@@ -82,7 +80,7 @@ export class LazyPermutation {
         while (at < count && classes?.[options[at] as number] !== classes?.[other]) at++
         if (at === count) options[count++] = other
       }
-      if (count > FEW) this.isWide = true
+      if (count > FEW_NAMES) this.isWide = true
       this.#choose(options[this.#backtracking.index(count)] as number, name)
     }
   }
@@ -100,7 +98,7 @@ export class LazyPermutation {
     const { classes, images } = this
     let count = 0
     for (let at = 0; at < names.length; at++) if (images[names[at] as number] === UNASSIGNED) count++
-    if (count > FEW) this.isWide = true
+    if (count > FEW_NAMES) this.isWide = true
     if (count === 0) return
     if (classes === undefined || count === 1) return this.chooseImages(names)
     for (let at = 0; at < names.length; at++) {

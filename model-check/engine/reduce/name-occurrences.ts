@@ -9,18 +9,14 @@
 import { type Key, key } from "../state/fingerprint.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Permutation } from "../state/symmetric-names.ts"
-import { DELTA_CACHE, SIGNATURE_CACHE } from "../thresholds.ts"
+import { DELTA_CACHE, DENSE_IMAGES, MAX_PERMUTATION_CODE, SIGNATURE_CACHE } from "../thresholds.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 
 /** Marks a fact without names, and one that has not been examined. */
 const NEUTRAL = -1
 const UNKNOWN = 0
-/** A fact with at most this many images stores their deltas in an array instead of a map. */
-const DENSE_IMAGES = 1_024
 /** The size of an occurrence without that array, in bytes. */
 const OCCURRENCE = 400
-/** Permutations are encoded as integers if all codes stay below this. */
-const MAX_CODE = 2 ** 31
 /**
  * The header of a content's record: the word's id and the content. Three arrays indexed by name follow: both lanes of
  * the signatures, and the number of facts shared with other names.
@@ -97,7 +93,7 @@ export class NameOccurrences {
     this.#sizes = Int32Array.from(facts.names.group, ({ length }) => length)
     this.#recordLength = HEAD + 3 * this.#count
     this.#contents = memory.words(64 * this.#recordLength)
-    if (this.#groups.reduce((codes, { length }) => codes * length ** length, 1) < MAX_CODE) {
+    if (this.#groups.reduce((codes, { length }) => codes * length ** length, 1) < MAX_PERMUTATION_CODE) {
       this.#deltas = memory.words(DELTA_CACHE * DELTA)
     }
   }

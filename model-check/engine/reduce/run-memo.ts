@@ -10,7 +10,7 @@
  */
 import { Children } from "../../../src/model/children.ts"
 import type { Memory } from "../memory.ts"
-import { MEMOISED_RUNS } from "../thresholds.ts"
+import { LISTED_CHILDREN, MEMOISED_RUNS, MEMOISED_SHARE } from "../thresholds.ts"
 
 /** The node of all runs that the memo has no room for. It stays {@link UNKNOWN}. */
 export const UNRECORDED = 0
@@ -28,10 +28,6 @@ export const DEPENDENT = 4
 
 /** The words of a node: its kind and datum, the edge that leads to it, its first child, and its next sibling. */
 const [KIND, DATUM, EDGE, CHILD, SIBLING, NODE] = [0, 1, 2, 3, 4, 5]
-/** A node lists this many children, which were mostly allocated together and so share cache lines. Others are hashed. */
-const LISTED = 8
-/** The share of the memory limit that the nodes may take. */
-const SHARE = 1 / 16
 
 /** The tries of all questions of one model. */
 export class RunMemo {
@@ -50,7 +46,7 @@ export class RunMemo {
 
   /** A new node without a parent. */
   add(): number {
-    this.#isFull ||= this.#count > MEMOISED_RUNS || 4 * NODE * this.#count > SHARE * this.#memory.limit
+    this.#isFull ||= this.#count > MEMOISED_RUNS || 4 * NODE * this.#count > MEMOISED_SHARE * this.#memory.limit
     if (this.#isFull) return UNRECORDED
     this.#nodes = this.#memory.grown(this.#nodes, NODE * (this.#count + 1))
     return this.#count++
@@ -65,12 +61,12 @@ export class RunMemo {
     for (let child; (child = nodes[link] as number) !== 0; link = NODE * child + SIBLING, listed++) {
       if (nodes[NODE * child + EDGE] === edge) return child
     }
-    const known = listed < LISTED ? 0 : this.#children.get(node, edge)
+    const known = listed < LISTED_CHILDREN ? 0 : this.#children.get(node, edge)
     if (known !== 0) return known
     const child = this.add()
     if (child === UNRECORDED) return child
     this.#nodes[NODE * child + EDGE] = edge
-    if (listed < LISTED) this.#nodes[link] = child
+    if (listed < LISTED_CHILDREN) this.#nodes[link] = child
     else this.#children.set(node, edge, child)
     return child
   }

@@ -14,7 +14,7 @@ import type { DecisionTrees } from "../ask/decision-tree.ts"
 import type { Question } from "../ask/question.ts"
 import { after, type Written } from "../step/outcomes.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { DIAGRAM_WORK } from "../thresholds.ts"
+import { DIAGRAM_WORK, MAX_COMPLETIONS, PROJECTION_SHARE } from "../thresholds.ts"
 import { EMPTY, type Task } from "./diagrams.ts"
 import { cofactors, project } from "./projection.ts"
 import { ANY } from "./relation.ts"
@@ -36,11 +36,6 @@ export interface Check {
 
 /** Interrupts a check that reads a field outside the projection. Preallocated, to avoid capturing a stack trace. */
 const UNPROJECTED = new Error("the field is not in the projection")
-
-/** Completing an input searches the whole set. After this many, it is cheaper to project onto more fields. */
-const MOST_COMPLETIONS = 8
-/** A group of checks gets its own projection if it needs less than this fraction of the levels of the enclosing one. */
-const NARROWER = 0.7
 
 /** A field that splits the projection, its cofactors, and the position of the current one. */
 interface Split {
@@ -255,7 +250,7 @@ export class CaseAnalysis {
       const levels = new Set<number>()
       for (const one of planned) for (const level of one.levels) levels.add(level)
       const isUniform = planned[0].key === planned[planned.length - 1].key
-      const narrows = levels.size < (isUniform ? width : NARROWER * width)
+      const narrows = levels.size < (isUniform ? width : PROJECTION_SHARE * width)
       projection = narrows ? yield* project(diagrams, from, levels) : from
       if (isUniform) {
         for (const { check } of planned) if (!(yield* this.#enumerate(check, projection, levels))) again.push(check)
@@ -289,7 +284,7 @@ export class CaseAnalysis {
         isComplete = false
       }
       if (questions.userCalls > calls || ++cases % DIAGRAM_WORK === 0) yield
-    } while (!check.isOver() && (isComplete || this.#completions < MOST_COMPLETIONS) && this.#nextCase())
+    } while (!check.isOver() && (isComplete || this.#completions < MAX_COMPLETIONS) && this.#nextCase())
     for (const { field } of this.#splits.splice(0)) this.#values[field] = ANY
     this.#check = undefined
     if (isComplete && check.passed !== undefined && !check.isOver()) {

@@ -20,6 +20,7 @@ import { Memory } from "../memory.ts"
 import type { Stopped } from "../report.ts"
 import { faulty } from "../step/step-kind.ts"
 import { compile, type Transitions } from "../step/transitions.ts"
+import { FIRST_FULL_ROUND, REORDER_GROWTH } from "../thresholds.ts"
 import { cardinality, matches, rounded } from "./counting.ts"
 import { Cubes } from "./cubes.ts"
 import { type Diagrams, EMPTY, type Task } from "./diagrams.ts"
@@ -30,11 +31,6 @@ import { image, saturate } from "./saturation.ts"
 import { type State, StateSets } from "./state-sets.ts"
 import { extendedOrder, variableOrder } from "./variable-order.ts"
 import { WarmUp } from "./warm-up.ts"
-
-/** The levels are reordered, and saturation restarts, when the number of fields has grown by this factor. */
-const REORDER = 2
-/** Steps and deadlocks are examined in the last round, and in this round and its doubles in case there is no last. */
-const FIRST_FULL_ROUND = 8
 
 /** The replayed trace that decides a property. */
 export interface Evidence {
@@ -240,7 +236,7 @@ export class Reachability {
     diagrams.hold(() => [added])
     for (let round = 1, fullRound = FIRST_FULL_ROUND; !this.#isViolated; round++) {
       added = EMPTY
-      if (round === 1 || layout.fieldCount > REORDER * this.#ordered) this.#reorder()
+      if (round === 1 || layout.fieldCount > REORDER_GROWTH * this.#ordered) this.#reorder()
       const examined = this.#reached
       if (examined === EMPTY) this.#reached = yield* this.#initialSet()
       const moves = yield* this.#moves()

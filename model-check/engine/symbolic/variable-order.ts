@@ -10,6 +10,7 @@
  */
 import type { Layout } from "../state/layout.ts"
 import type { Transitions } from "../step/transitions.ts"
+import { FORCE_ITERATIONS } from "../thresholds.ts"
 
 /** The fields that an instance uses, and how much it matters that they are close. */
 interface Edge {
@@ -17,7 +18,6 @@ interface Edge {
   readonly weight: number
 }
 
-const ITERATIONS = 30
 /**
  * The order by process has each local state above the observed fields that it determines. That is worth more than lowering
  * the steps by less than this fraction.
@@ -141,7 +141,7 @@ const widthOf = ({ instances, questions: { trees } }: Transitions, order: Readon
 const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): ReadonlyArray<number> => {
   const degrees = degreesOf(edges, start.length)
   let [order, best, least] = [start, start, measure(edges, start).span]
-  for (let iteration = 0; iteration < ITERATIONS; iteration++) {
+  for (let iteration = 0; iteration < FORCE_ITERATIONS; iteration++) {
     const positions = inverse(order)
     const pulled = pulls(edges, degrees, positions).map((pull, field) => Number.isNaN(pull) ? positions[field] : pull)
     order = order.toSorted((one, other) => pulled[one] - pulled[other])

@@ -8,17 +8,11 @@ import { DISABLED } from "../abi.ts"
 import type { Predicates } from "../check/predicates.ts"
 import { Gates } from "../step/gates.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { WARM_UP_STEPS } from "../thresholds.ts"
+import { MAX_WARM_UP, WARM_UP_DEPTH, WARM_UP_REWARD, WARM_UP_STEPS } from "../thresholds.ts"
 import type { Task } from "./diagrams.ts"
 import { mix } from "./operation-cache.ts"
 import { type State, type StateSets, successor } from "./state-sets.ts"
 
-/** The maximum number of steps in a walk. */
-const DEPTH = 60
-/** The steps that a newly learned path adds to the budget. */
-const REWARD = 20
-/** The total steps of one warm-up, as a multiple of its budget. In an infinite state space, walks never stop learning. */
-const LONGEST = 16
 /** One step in this many repeats the call of an action, to detect impure functions. */
 const CROSS_CHECK = 64
 
@@ -52,11 +46,11 @@ export class WarmUp {
     // A small model needs only a few steps.
     const budget = (): number => Math.min(WARM_UP_STEPS, 4 * questions.userCalls + 1)
     let state: State | undefined
-    for (let steps = 0, idle = 0, depth = 0; idle < budget() && steps < LONGEST * WARM_UP_STEPS; steps++) {
-      if (state === undefined || depth++ === DEPTH) [state, depth] = [start(), 0]
+    for (let steps = 0, idle = 0, depth = 0; idle < budget() && steps < MAX_WARM_UP * WARM_UP_STEPS; steps++) {
+      if (state === undefined || depth++ === WARM_UP_DEPTH) [state, depth] = [start(), 0]
       const calls = questions.userCalls
       const outcomes = yield* this.#changing(state, steps % CROSS_CHECK === 0)
-      idle = questions.userCalls > calls && steps % CROSS_CHECK !== 0 ? Math.max(0, idle - REWARD) : idle + 1
+      idle = questions.userCalls > calls && steps % CROSS_CHECK !== 0 ? Math.max(0, idle - WARM_UP_REWARD) : idle + 1
       state = outcomes.length === 0
         ? undefined
         : successor(layout, state, this.#transitions.outcomes[outcomes[this.draw(outcomes.length)]])

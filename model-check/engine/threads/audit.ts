@@ -17,15 +17,13 @@ import { LimitReached } from "../memory.ts"
 import { PagedFrontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { type Batch, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { RESUME_BATCH } from "../thresholds.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import { ofAnotherSearch, Stored } from "./checkpoint.ts"
 import { FAR } from "./far-traces.ts"
 
 /** The first states are all sampled, and a 32nd as many of the rest, with their ancestors. */
 export const AUDITED = 2 ** 15
-
-/** The fingerprints that are looked up in one batch. */
-const BATCH = 2 ** 16
 
 /** What one search contributes to an audit. A state's id is its number, plus `FAR` times the runner that found it. */
 export interface AuditSample {
@@ -189,8 +187,8 @@ export function* audit(
   const differs = (how: string) => ofAnotherSearch(folder, `the model behaves differently now (${how})`)
   const { decided, isComplete, outside } = explore(model, options, search, samples)
   if (!isComplete) throw differs("it no longer reaches a stored state")
-  for (let from = 0; from < outside.length; from += 2 * BATCH) {
-    const count = Math.min(BATCH, (outside.length - from) / 2)
+  for (let from = 0; from < outside.length; from += 2 * RESUME_BATCH) {
+    const count = Math.min(RESUME_BATCH, (outside.length - from) / 2)
     const lane = (offset: number) => Int32Array.from({ length: count }, (_, at) => outside[from + 2 * at + offset] ?? 0)
     const batch = { count, lo: lane(0), hi: lane(1), found: new Int32Array(count) }
     yield batch

@@ -18,15 +18,13 @@ import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import { KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import { after, type Written } from "../step/outcomes.ts"
+import { REBUILD_WORK } from "../thresholds.ts"
 import { nameOf, NoSuchStep } from "./portable-trace.ts"
 import { identify, parentOf, type SearchTree, type StateId } from "./search-tree.ts"
 import { VectorStore } from "./vector-store.ts"
 
 /** Work that yields regularly, so that it can be done in time slices. */
 type Task<A = void> = Generator<undefined, A>
-
-/** The states that are rebuilt or scanned between two yields. */
-const RUN = 1_024
 
 /** The vectors of the scratch store: the state whose predecessor is sought, and a successor of a candidate. */
 const [TARGET, TRIAL] = [0, 1]
@@ -158,7 +156,7 @@ export class CanonicalPaths {
 
   /** Rebuilds some states of a thread whose parents are among the first `known`, and returns the next one. */
   #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
-    const end = Math.min(from + RUN, (this.#trees[thread] as SearchTree).steps.length / 2)
+    const end = Math.min(from + REBUILD_WORK, (this.#trees[thread] as SearchTree).steps.length / 2)
     const store = this.#vectors[thread] as VectorStore
     for (let state = from; state < end; state++) {
       const parent = parentOf(this.#trees, { thread, state })
@@ -231,7 +229,7 @@ export class CanonicalPaths {
       this.#rebuild(id.thread, id.state, parentOf(this.#trees, id), this.#scratch, TRIAL)
       const ranked = this.#ranked(id, 0, this.#scratch, TRIAL)
       if (least === undefined || precedes(ranked, least)) least = ranked
-      if (index % RUN === 0) yield
+      if (index % REBUILD_WORK === 0) yield
     }
     return least
   }
@@ -244,7 +242,7 @@ export class CanonicalPaths {
     let best = this.#nextCandidate(parent.thread, parent.state, parent.state + 1, Infinity) as Ranked
     for (const [thread, end] of (this.#ends[depth] as ReadonlyArray<number>).entries()) {
       for (let from = this.#ends[depth - 1]?.[thread] as number; from < end; yield) {
-        const to = Math.min(end, from + 16 * RUN)
+        const to = Math.min(end, from + 16 * REBUILD_WORK)
         const candidate = this.#nextCandidate(thread, from, to, best.distance)
         from = candidate === undefined ? to : candidate.state + 1
         if (candidate !== undefined && precedes(candidate, best) && this.#leadsToTarget(candidate)) best = candidate

@@ -13,6 +13,7 @@ import type { Exploration } from "../explore/exploration.ts"
 import { LimitReached } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { type Batch, FULL } from "../state/visited-set.ts"
+import { RESUME_BATCH } from "../thresholds.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import { ofAnotherSearch, type Part, RECORD, Stored } from "./checkpoint.ts"
 import { FAR } from "./far-traces.ts"
@@ -21,9 +22,6 @@ import { enter } from "./partial-report.ts"
 import { leadsTo, nameOf } from "./portable-trace.ts"
 import { knownIn, revived } from "./portable.ts"
 import type { Numbered } from "./state-transfer.ts"
-
-/** The states that are looked up at once. */
-const BATCH = 2 ** 16
 
 /** How many frontier pages are sampled; the paths to the sampled states are replayed to check that they still lead there. */
 const TRIED = 32
@@ -117,11 +115,16 @@ class Resumption {
   *#enterStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search
     const initial = part.thread === 0 ? traces.count : 0
-    const batch = { count: 0, lo: new Int32Array(BATCH), hi: new Int32Array(BATCH), found: new Int32Array(BATCH) }
+    const batch = {
+      count: 0,
+      lo: new Int32Array(RESUME_BATCH),
+      hi: new Int32Array(RESUME_BATCH),
+      found: new Int32Array(RESUME_BATCH),
+    }
     let state = 0
     for (const records of part.states()) {
-      for (let from = 0; from < records.length; from += RECORD * BATCH) {
-        batch.count = Math.min(BATCH, (records.length - from) / RECORD)
+      for (let from = 0; from < records.length; from += RECORD * RESUME_BATCH) {
+        batch.count = Math.min(RESUME_BATCH, (records.length - from) / RECORD)
         for (let index = 0; index < batch.count; index++) {
           batch.lo[index] = records[from + RECORD * index + Stored.lo] as number
           batch.hi[index] = records[from + RECORD * index + Stored.hi] as number

@@ -8,7 +8,8 @@
  * @module
  */
 import { FRESH } from "../abi.ts"
-import { AMPLE, type Batch, BELIEVED, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { type Batch, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { PRESIZE_HEADROOM, PRESIZE_SHARE, QUADRUPLE_LOG2 } from "../thresholds.ts"
 import type { LevelBarrier } from "./level-barrier.ts"
 import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
 
@@ -18,9 +19,6 @@ const LOAD = 0.75
 const LAST_LOAD = 0.95
 /** A search with checkpoints is suspended before that. */
 const NEARLY_FULL = 0.92
-
-/** All stand still while it grows, so it does that seldom: up to so many places, as a power of two, it gets four times as large; beyond them twice. */
-const FOURFOLD = 24
 
 /** Milliseconds after which one that waits looks again. */
 const LOOK_EVERY = 10
@@ -138,9 +136,9 @@ export class SharedSet implements VisitedSet {
   /** How many times the table doubles at once. More than once only where there is room for far more: it is to take nothing that states may need. */
   #doublings(log2: number): number {
     const needed = Math.ceil(Math.log2(this.#expected / LOAD)) - log2
-    const isBelieved = LOAD * 2 ** log2 >= BELIEVED * this.#expected
-    if (needed > 0 && isBelieved && this.#canGrow(needed + Math.log2(AMPLE))) return needed
-    return log2 + 2 <= FOURFOLD && this.#canGrow(4) ? 2 : 1
+    const isBelieved = LOAD * 2 ** log2 >= PRESIZE_SHARE * this.#expected
+    if (needed > 0 && isBelieved && this.#canGrow(needed + Math.log2(PRESIZE_HEADROOM))) return needed
+    return log2 + 2 <= QUADRUPLE_LOG2 && this.#canGrow(4) ? 2 : 1
   }
 
   /** Whether there is room to double the table so many times. */

@@ -5,10 +5,7 @@
  */
 import { LimitReached, type Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
-
-/** The vectors in a chunk, as a power of two. */
-const LOG2 = 12
-const CHUNK = 1 << LOG2
+import { VECTOR_CHUNK_LOG2 } from "../thresholds.ts"
 
 /** Vectors by number. A chunk, and a position in it, are valid until the layout settles. */
 export class VectorStore {
@@ -28,8 +25,8 @@ export class VectorStore {
       this.#stride = stride
       try {
         this.#chunks.forEach((chunk, index) => {
-          const moved = this.#chunks[index] = memory.words(CHUNK * stride)
-          for (let at = 0; at < CHUNK; at++) relocate(chunk, at * before, moved, at * stride)
+          const moved = this.#chunks[index] = memory.words(stride << VECTOR_CHUNK_LOG2)
+          for (let at = 0; at < (1 << VECTOR_CHUNK_LOG2); at++) relocate(chunk, at * before, moved, at * stride)
           memory.free(chunk)
         })
       } catch (error) {
@@ -46,15 +43,15 @@ export class VectorStore {
    * @throws LimitReached
    */
   chunk(vector: number): Int32Array {
-    const chunk = this.#chunks[vector >> LOG2]
+    const chunk = this.#chunks[vector >> VECTOR_CHUNK_LOG2]
     if (chunk !== undefined) return chunk
     if (this.#isLost) throw new LimitReached()
-    return this.#chunks[vector >> LOG2] = this.#memory.words(CHUNK * this.#layout.stride)
+    return this.#chunks[vector >> VECTOR_CHUNK_LOG2] = this.#memory.words(this.#layout.stride << VECTOR_CHUNK_LOG2)
   }
 
   /** The position of a vector in its chunk. */
   base(vector: number): number {
-    return (vector & (CHUNK - 1)) * this.#stride
+    return (vector & ((1 << VECTOR_CHUNK_LOG2) - 1)) * this.#stride
   }
 
   /** Frees all vectors, for good. */

@@ -30,6 +30,7 @@ import type { Written } from "../step/outcomes.ts"
 import { kindOf } from "../step/step-kind.ts"
 import type { Choice, Chosen } from "../step/successors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
+import { WALKER_BYTES, WALKER_OUTCOMES } from "../thresholds.ts"
 
 /**
  * A property that a walk violates.
@@ -58,10 +59,6 @@ export interface Walk {
   /** The states and steps of the walk, computed on demand. */
   readonly trace: Trace
 }
-
-/** A walker is full with more outcomes than this, or with larger decision trees. */
-const MOST_OUTCOMES = 2 ** 16
-const MOST_BYTES = 2 ** 26
 
 /** A number of 32 bits from a choice and a hash: the finalizer of MurmurHash3. */
 const mix = (choice: number, hash: number): number => {
@@ -206,7 +203,7 @@ export class Walker {
   /** Whether its caches are so large that it should be replaced. */
   get full(): boolean {
     const { outcomes, questions } = this.#transitions
-    return outcomes.length > MOST_OUTCOMES || questions.trees.bytes > MOST_BYTES
+    return outcomes.length > WALKER_OUTCOMES || questions.trees.bytes > WALKER_BYTES
   }
 
   /** @throws a ModelError. */

@@ -26,7 +26,8 @@ const drawn = vi.hoisted(() => ({ bits: 1, states: 0, contents: 4 }))
 
 // Each value more than one makes its field wider. Pages are full and sets grow at once, tables are built as soon as may be, and trees are
 // given up early.
-vi.mock("../../../model-check/engine/thresholds.ts", () => ({
+vi.mock("../../../model-check/engine/thresholds.ts", async (original) => ({
+  ...await original<object>(),
   get WORD_BITS() {
     return drawn.bits
   },
