@@ -1,0 +1,36 @@
+/**
+ * Runs a fast-check property for our own searches, in the same way on fast-check 4 and 5.
+ *
+ * @module
+ */
+import type * as FastCheck from "fast-check"
+
+/**
+ * Generates values until `test` returns `"failed"`, and then shrinks that value. `"stop"` ends the search or the
+ * shrinking. The caller keeps the failures that it needs; the last one is the smallest.
+ *
+ * @param fc - the package, which is an optional peer dependency.
+ * @throws what `test` or the arbitrary throws.
+ */
+export const runProperty = async <A>(
+  fc: typeof FastCheck,
+  arbitrary: FastCheck.Arbitrary<A>,
+  seed: number,
+  test: (value: A) => Promise<"passed" | "failed" | "stop">,
+): Promise<void> => {
+  let thrown: { readonly error: unknown } | undefined
+  const property = fc.asyncProperty(arbitrary, async (value) => {
+    const outcome = await test(value).catch((error: unknown) => {
+      thrown = { error }
+      return "stop"
+    })
+    if (outcome === "stop") throw new fc.PreconditionFailure(true)
+    return outcome === "passed"
+  })
+  // The global configuration is meant for the user's own properties. Its timeouts would abandon a running execution.
+  const unset = Object.fromEntries(Object.keys(fc.readConfigureGlobal()).map((key) => [key, undefined]))
+  // The default reporter throws on a failure. It is an option in version 4, and a plugin in version 5.
+  const silent = { reporter: (): void => {}, noDefaultPlugins: true, noGlobalPlugins: true }
+  await fc.assert(property, { ...unset, ...silent, seed, numRuns: Number.MAX_SAFE_INTEGER })
+  if (thrown !== undefined) throw thrown.error
+}
