@@ -120,9 +120,15 @@ module.exports = {
     ),
     only(
       "tests-drive-systems",
-      "^model-check/testing/",
+      "^model-check/testing/(?!conformance/)",
       "^(src/(model|history|system)|model-check/(engine|report|oracle|proof|testing))/|^model-check/(check|suite-definition)/",
       "what is called from tests knows no protocol and no command",
+    ),
+    only(
+      "kits-know-specifications",
+      "^model-check/testing/conformance/",
+      "^(src/(model|history|system)|spec|model-check/(engine|check|suite-definition|report|oracle|testing))/",
+      "a kit checks the specification of a problem, not equality with a protocol",
     ),
     only(
       "the-explorer-shows-one-model",

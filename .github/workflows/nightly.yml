@@ -22,7 +22,7 @@ jobs:
       - run: TOUCHSTONE_ALL=true npm run test:conformance
         if: ${{ !cancelled() }}
       # It needs the packages that the conformance tests have installed.
-      - run: npx tsc -p test/conformance/packages
+      - run: npx tsc -p test/conformance/packages && npx tsc -p test/conformance/applications
         if: ${{ !cancelled() }}
       - run: TOUCHSTONE_ALL=true npm run docs
         if: ${{ !cancelled() }}
