@@ -1,7 +1,7 @@
 /**
  * A user's project with the files that an earlier version wrote. 0.3.0 ran in the folder `/project`, and wrote a
- * checkpoint at the end of each level. 0.4.0 was stopped within a level. Never regenerate or reformat the files: later
- * versions must open them as they are.
+ * checkpoint at the end of each level. 0.4.0 ran in `/tmp/project`; its checkpoints `safe` and `live` end within a
+ * level. Never regenerate or reformat the files: later versions must open them as they are.
  *
  * @module
  */
@@ -12,6 +12,12 @@ import { pathToFileURL } from "node:url"
 import { afterAll } from "vitest"
 import { root } from "../model-check/touchstone.ts"
 
+const ENTRY_POINTS = {
+  index: "src/index.ts",
+  oracle: "model-check/oracle/index.ts",
+  replication: "src/replication/index.ts",
+}
+
 /** Copies the files to a new folder, in which `touchstone` means the sources. It is removed after the tests. */
 export const releasedProject = (version = "0.3.0"): string => {
   const project = realpathSync(mkdtempSync(join(tmpdir(), "touchstone-release-")))
@@ -19,8 +25,11 @@ export const releasedProject = (version = "0.3.0"): string => {
   cpSync(join(import.meta.dirname, version), project, { recursive: true })
   const installed = join(project, "node_modules/touchstone")
   mkdirSync(installed, { recursive: true })
-  writeFileSync(join(installed, "package.json"), JSON.stringify({ type: "module", exports: "./index.js" }))
-  writeFileSync(join(installed, "index.js"), `export * from "${pathToFileURL(join(root, "src/index.ts")).href}"`)
+  const exports = { ".": "./index.js", "./*": "./*.js" }
+  writeFileSync(join(installed, "package.json"), JSON.stringify({ type: "module", exports }))
+  for (const [name, source] of Object.entries(ENTRY_POINTS)) {
+    writeFileSync(join(installed, `${name}.js`), `export * from "${pathToFileURL(join(root, source)).href}"`)
+  }
   symlinkSync(join(root, "node_modules/effect"), join(project, "node_modules/effect"))
   return project
 }

@@ -36,3 +36,14 @@ it("resumes a user's file that 0.3.0 started, wherever the project and the check
   appendFileSync(join(project, "models.mjs"), "// edited\n")
   expect(touchstoneIn(project, "resume", "moved").stderr).toContain("the file models.mjs has changed")
 })
+
+const later = releasedProject("0.4.0")
+
+it.each([
+  ["system-safe", { verdict: "holds", distinct: 1_117, generated: 3_546, depth: 10 }],
+  ["system-live", { properties: [{ verdict: "holds" }, { verdict: "violated" }], distinct: 1_117, generated: 3_546 }],
+  ["raft", { verdict: "holds", distinct: 860, generated: 4_215, depth: 19 }],
+  ["primary-backup", { verdict: "holds", distinct: 1_372, generated: 3_485, depth: 21 }],
+])("resumes a system that 0.4.0 started: %s", (name, result) => {
+  expect(touchstoneIn(later, "resume", join("checkpoints", name))).toMatchObject(result)
+})
