@@ -538,8 +538,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "frontier: the oldest are taken from the stack",
     file: "state/frontier.ts",
-    from: "page.words.subarray(page.count * this.stride, (page.count + YOUNGEST) * this.stride)",
-    to: "page.words.subarray(0, YOUNGEST * this.stride)",
+    from: "page.words.subarray(page.count * this.stride, (page.count + DFS_PAGE) * this.stride)",
+    to: "page.words.subarray(0, DFS_PAGE * this.stride)",
   },
   {
     name: "layout: learns only one number of the interner",

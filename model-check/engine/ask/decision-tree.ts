@@ -17,7 +17,7 @@ import { ARITY, CHILDREN, FIELD } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
-import { MOST_CHILDREN } from "../thresholds.ts"
+import { MOST_CHILDREN, SMALLEST_POOL, SWEEP_AT } from "../thresholds.ts"
 import type { Recorder } from "./recorder.ts"
 
 /** Two runs of a function with the same reads went on differently: it is not pure. */
@@ -26,14 +26,11 @@ export class Inconsistent extends Error {}
 /** The numbers in a chunk: there is room for any node. */
 const LOG2 = 7
 const CHUNK = 1 << LOG2
-const SMALLEST_POOL = 4_096
 /** The bytes of an empty tree with its question, of a set of reads, of one read, and of a mark. */
 const TREE = 300
 const READS = 200
 const READ = 50
 const MARK = 80
-/** Entries of forgotten trees are swept once they are this fraction of all entries, so sweeping takes linear time. */
-const SWEEP_AT = 1 / 4
 
 /** Shared by all trees that have read nothing; never modified. */
 const NO_READS = new Set<number>()

@@ -31,24 +31,23 @@ import { Slice } from "../slice.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
-import { FEW_BYTES, FEW_WHOLES, WORTHWHILE } from "../thresholds.ts"
+import {
+  ALL_TREES_BYTES,
+  ALL_TREES_SHARE,
+  FEW_BYTES,
+  FEW_WHOLES,
+  LONG_PATH,
+  LONG_PATHS,
+  MAX_TREE_BYTES,
+  TREE_ALLOWANCE,
+  WORTHWHILE,
+  YOUNG_PATHS,
+} from "../thresholds.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
 import { PartsGiven } from "./parts-given.ts"
 import { ComparedWhole, Recorder, Sought } from "./recorder.ts"
 import { Undeclared } from "./views.ts"
 
-/** A path of more reads than this is long: to walk it saves little, and when there are so many it is known what they save. */
-const LONG_PATH = 64
-const LONG_PATHS = 16
-/** A tree of more bytes is always given up: memory stays bounded. */
-const MANY_BYTES = 2 ** 26
-/** All trees together take too much where they take more bytes than this, or than this part of what may be held. */
-const TOO_MUCH = 2 ** 26
-const TOO_LARGE_A_PART = 1 / 8
-/** With many trees, the first of these limits is this many bytes per tree instead. */
-const TREE_ALLOWANCE = 2 ** 13
-/** A tree within that allowance is too young to judge while it has at most this many paths. */
-const YOUNG_PATHS = 8
 /** The answers that are asked for twice at once, per function. */
 const ASKED_TWICE = 8
 
@@ -452,13 +451,13 @@ export class Questions {
   #isWorthless({ tree, wholes }: Question): boolean {
     if (wholes > FEW_WHOLES && wholes > WORTHWHILE * this.states) return true
     const bytes = this.trees.bytesOf(tree)
-    if (bytes > MANY_BYTES) return true
+    if (bytes > MAX_TREE_BYTES) return true
     const paths = this.trees.paths(tree)
     if (paths <= WORTHWHILE * this.states) return false
     if (bytes > FEW_BYTES || (paths > LONG_PATHS && this.recorder.log.length > 2 * LONG_PATH)) return true
     if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
-    const allowed = Math.max(TOO_MUCH, TREE_ALLOWANCE * this.trees.count)
-    const most = Math.min(allowed, TOO_LARGE_A_PART * this.layout.memory.limit)
+    const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * this.trees.count)
+    const most = Math.min(allowed, ALL_TREES_SHARE * this.layout.memory.limit)
     return this.trees.bytes > most && bytes * this.trees.count > most
   }
 

@@ -8,13 +8,8 @@
  * @module
  */
 import { HEADER } from "../abi.ts"
-import { FRONTIER_PAGE } from "../thresholds.ts"
+import { DFS_PAGE, FRONTIER_PAGE, SPARE_PAGES } from "../thresholds.ts"
 import type { Layout, Relocate } from "./layout.ts"
-
-/** Depth-first takes at most so many. More would be faster still, and less deep. */
-const YOUNGEST = 32
-/** Empty pages that are kept for reuse. */
-const SPARES = 4
 
 /** A page of records. */
 export interface Page {
@@ -102,11 +97,11 @@ export class PagedFrontier implements Frontier {
   take(): boolean {
     if (this.size === 0) return false
     const page = (this.#order === "bfs" ? this.#pages[this.#front] : this.#pages.at(-1)) as Page
-    if (this.#order === "dfs" && page.count > YOUNGEST) {
-      page.count -= YOUNGEST
-      this.current.words.set(page.words.subarray(page.count * this.stride, (page.count + YOUNGEST) * this.stride))
-      this.current.count = YOUNGEST
-      this.size -= YOUNGEST
+    if (this.#order === "dfs" && page.count > DFS_PAGE) {
+      page.count -= DFS_PAGE
+      this.current.words.set(page.words.subarray(page.count * this.stride, (page.count + DFS_PAGE) * this.stride))
+      this.current.count = DFS_PAGE
+      this.size -= DFS_PAGE
       return true
     }
     if (this.#order === "bfs") this.#front++
@@ -163,7 +158,7 @@ export class PagedFrontier implements Frontier {
   }
 
   #recycle(page: Page): void {
-    if (this.#spare.length < SPARES) this.#spare.push(page)
+    if (this.#spare.length < SPARE_PAGES) this.#spare.push(page)
     else this.#layout.memory.free(page.words)
   }
 

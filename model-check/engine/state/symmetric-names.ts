@@ -11,6 +11,7 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Asked } from "../../../src/model/errors.ts"
 import { type Instances, knownInstances } from "../../../src/model/instance.ts"
 import type { Bipartition, NameEncoding } from "../../../src/model/name-encoding.ts"
+import { SPLIT_LENGTH, SPLIT_TEXTS } from "../thresholds.ts"
 import { define } from "./snapshot.ts"
 
 /** Per name, the index of its image; {@link UNASSIGNED} where a partial permutation has none yet. */
@@ -42,10 +43,6 @@ const assign = (object: { [key: string]: unknown }, key: string, value: unknown)
   if (key === "__proto__") define(object, key, value)
   else object[key] = value
 }
-
-/** The most strings whose words are cached, and the longest. */
-const SPLIT_TEXTS = 2 ** 14
-const SPLIT_LENGTH = 200
 
 /** Maps the index of a name to the string that replaces it. */
 type Substitution = (name: number) => string

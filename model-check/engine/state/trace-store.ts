@@ -4,10 +4,7 @@
  * @module
  */
 import type { Memory } from "../memory.ts"
-
-/** The states of a chunk: few enough that small models, of which many may be explored, do not wait for memory to be cleared. */
-const LOG2 = 12
-const CHUNK = 1 << LOG2
+import { TRACE_CHUNK_LOG2 } from "../thresholds.ts"
 
 /** From where a state was reached, and how. */
 export type Step = readonly [parent: number, instance: number]
@@ -37,13 +34,13 @@ export class ChunkedTraceStore implements TraceStore {
 
   push(parent: number, instance: number): void {
     const at = this.#count++
-    if (at >> LOG2 === this.#chunks.length) this.#chunks.push(this.#memory.words(2 * CHUNK))
+    if (at >> TRACE_CHUNK_LOG2 === this.#chunks.length) this.#chunks.push(this.#memory.words(2 << TRACE_CHUNK_LOG2))
     this.set(at, parent, instance)
   }
 
   set(state: number, parent: number, instance: number): void {
-    const chunk = this.#chunks[state >> LOG2] as Int32Array
-    const at = 2 * (state & (CHUNK - 1))
+    const chunk = this.#chunks[state >> TRACE_CHUNK_LOG2] as Int32Array
+    const at = 2 * (state & ((1 << TRACE_CHUNK_LOG2) - 1))
     chunk[at] = parent
     chunk[at + 1] = instance
   }
@@ -55,17 +52,17 @@ export class ChunkedTraceStore implements TraceStore {
 
   /** From where a state was reached, and how: as it was {@link push | added}. */
   step(state: number): Step {
-    const chunk = this.#chunks[state >> LOG2]
+    const chunk = this.#chunks[state >> TRACE_CHUNK_LOG2]
     if (chunk === undefined) return this.#elsewhere?.(state) as Step
-    const at = 2 * (state & (CHUNK - 1))
+    const at = 2 * (state & ((1 << TRACE_CHUNK_LOG2) - 1))
     return [chunk[at] as number, chunk[at + 1] as number]
   }
 
   /** The parent and the instance of each of the first `count` states, in one array. None may have been spilled. */
   steps(count: number): Int32Array<ArrayBuffer> {
     const steps = new Int32Array(2 * count)
-    for (let at = 0; at < count; at += CHUNK) {
-      steps.set((this.#chunks[at >> LOG2] as Int32Array).subarray(0, 2 * (count - at)), 2 * at)
+    for (let at = 0; at < count; at += 1 << TRACE_CHUNK_LOG2) {
+      steps.set((this.#chunks[at >> TRACE_CHUNK_LOG2] as Int32Array).subarray(0, 2 * (count - at)), 2 * at)
     }
     return steps
   }
@@ -75,7 +72,7 @@ export class ChunkedTraceStore implements TraceStore {
     // The visited set must still be able to double.
     if (this.#spilled === 0 && this.#memory.fits(2 * this.#memory.held)) return
     this.#elsewhere = elsewhere
-    for (; this.#spilled < states >> LOG2; this.#spilled++) {
+    for (; this.#spilled < states >> TRACE_CHUNK_LOG2; this.#spilled++) {
       this.#memory.free(this.#chunks[this.#spilled] as Int32Array<ArrayBuffer>)
       this.#chunks[this.#spilled] = undefined
     }

@@ -9,7 +9,7 @@
  */
 import { FRESH } from "../abi.ts"
 import type { Memory } from "../memory.ts"
-import { EXACT_PAGE, VISITED_LOG2 } from "../thresholds.ts"
+import { EXACT_PAGE, PRESIZE_HEADROOM, PRESIZE_SHARE, VISITED_LOG2 } from "../thresholds.ts"
 import type { Layout } from "./layout.ts"
 
 /** Successors waiting to be looked up. */
@@ -51,11 +51,6 @@ const SMALLEST_LOG2 = Math.max(1, VISITED_LOG2 - SEGMENTS_LOG2)
 /** Segments double at loads from this one on, each at another: so they do not all grow at the same time. */
 const LEAST_LOAD = 0.65
 const SPREAD = 0.2
-
-/** A table gets the size for all states that are expected once this part of them is there, … */
-export const BELIEVED = 1 / 64
-/** … and there is room for so many times that size. */
-export const AMPLE = 4
 
 /** The fingerprints that begin with the same bits: a table that grows by itself. */
 interface Segment {
@@ -151,10 +146,10 @@ export class FingerprintSet implements VisitedSet {
 
   /** How many times the table of a segment doubles at once: as often as the states that are expected need it. */
   #doublings(place: number, log2: number, bytes: number): number {
-    if (this.count < BELIEVED * this.#expected) return 1
+    if (this.count < PRESIZE_SHARE * this.#expected) return 1
     let last = log2 + 1
     while (last < MOST_LOG2 - SEGMENTS_LOG2 && this.#roomAt(place, last) * 2 ** SEGMENTS_LOG2 < this.#expected) last++
-    return this.#memory.fits(AMPLE * 2 ** SEGMENTS_LOG2 * 2 ** (last - log2) * bytes) ? last - log2 : 1
+    return this.#memory.fits(PRESIZE_HEADROOM * 2 ** SEGMENTS_LOG2 * 2 ** (last - log2) * bytes) ? last - log2 : 1
   }
 
   /** Enlarges the table of a segment, or where there is no memory for that, lets it fill up; false if it has. */

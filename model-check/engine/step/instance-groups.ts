@@ -14,7 +14,7 @@ import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { BindingFailed, type Question } from "../ask/question.ts"
 import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
-import { GROUPED_INSTANCES, SMALLEST_GROUP } from "../thresholds.ts"
+import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"
 import type { Bound } from "./bindings.ts"
 import { ABORT, type Call, Part, SharedArguments } from "./shared-arguments.ts"
 import type { Instance, Transitions } from "./transitions.ts"
@@ -22,8 +22,6 @@ import type { Instance, Transitions } from "./transitions.ts"
 /** The bytes of a group besides its tree, and of an instance in a group or a split. */
 const GROUP = 1_200
 const MEMBER = 24
-/** Different states may split a group differently. On average, an instance is in at most this many splits. */
-const MOST_SPLITS = 32
 
 /** A call with shared arguments threw. It is repeated with real arguments, which gives the exact error, if any. */
 class CallFailed extends Error {}
@@ -75,7 +73,7 @@ export class InstanceGroups {
     for (const [action, numbers] of Map.groupBy(ungated, (number) => (instances[number] as Instance).action)) {
       // Class instances in arguments are checked for mutation after each call, which a shared call would not do.
       if (numbers.length < GROUPED_INSTANCES || numbers.some((one) => holdsInstance(this.#argumentsOf(one)))) continue
-      this.#roots.set(action, this.#add({ action, root: new Part(), room: MOST_SPLITS * numbers.length }, numbers))
+      this.#roots.set(action, this.#add({ action, root: new Part(), room: MAX_SPLITS * numbers.length }, numbers))
     }
   }
 

@@ -19,7 +19,7 @@ import { DISABLED, JOINT_BRANCHES, JOINT_DIRECT, JOINT_HEADER, JOINT_STEPS, NOTH
 import type { Question } from "../ask/question.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
-import { REST, SORT_MOVES } from "../thresholds.ts"
+import { DENSE_RANGE, MAX_JOINT_WORDS, REST, SORT_MOVES } from "../thresholds.ts"
 import { InstanceGroups } from "./instance-groups.ts"
 import type { Instance, Transitions } from "./transitions.ts"
 
@@ -55,10 +55,6 @@ const valueOnPath = (field: number, last: Branch, value: number): number => {
 /** What a branch takes, and an instance in it, in bytes. */
 const BRANCH = 250
 const INSTANCE = 16
-/** A joint tree has at most so many numbers. */
-const MOST = 1 << 24
-/** If at least one in this many instances of a range was found, scanning the range is faster than comparing them. */
-const DENSE = 16
 
 /** The joint trees of one model. A tree is known by its number. */
 export class JointTrees {
@@ -272,7 +268,7 @@ export class JointTrees {
       least = Math.min(least, instance)
       most = Math.max(most, instance)
     }
-    if (most - least > DENSE * count) instances.subarray(0, count).sort()
+    if (most - least > DENSE_RANGE * count) instances.subarray(0, count).sort()
     else {
       for (let instance = least, at = 0; instance <= most; instance++) {
         if (sorting[instance] !== DISABLED) instances[at++] = instance
@@ -317,7 +313,7 @@ export class JointTrees {
     if (enabled.length + asked.length + branches.size === 0) return NOTHING
     const node = this.#used
     const length = JOINT_HEADER + enabled.length + asked.length + branches.size
-    if (node + length > MOST) return 0
+    if (node + length > MAX_JOINT_WORDS) return 0
     const { memory } = this.#layout
     this.#pool = memory.grown(this.#pool, node + length)
     this.#used += length

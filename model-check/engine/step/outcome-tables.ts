@@ -12,16 +12,9 @@
 import { Children } from "../../../src/model/children.ts"
 import { DISABLED } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
-import { OUTCOME_BITS } from "../thresholds.ts"
+import { INSTANCES_PER_READER, MAX_OUTCOME_CELLS, MAX_OUTCOME_TABLES, OUTCOME_BITS } from "../thresholds.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "./gather.ts"
 import type { Instance, Transitions } from "./transitions.ts"
-
-/** A field that one in so many instances of a table reads is worth a part of its bits. */
-const MANY = 4
-/** There are at most so many, since each is turned to in every state. */
-const MOST_TABLES = 64
-/** The tables have at most so many cells between them. */
-const MOST_CELLS = 1 << 22
 
 interface Table {
   readonly instances: ReadonlyArray<number>
@@ -113,7 +106,7 @@ export class OutcomeTables {
       // One tree by itself is looked up as fast as a table.
       .filter(({ instances }) => instances.length > 1)
       .toSorted((one, other) => other.instances.length - one.instances.length)
-      .slice(0, MOST_TABLES)
+      .slice(0, MAX_OUTCOME_TABLES)
       .map(({ fields, instances }) => {
         const open = new Int32Array(layout.stride)
         for (const number of instances) this.#openGate(number, open)
@@ -270,7 +263,7 @@ export class OutcomeTables {
     }
     const extended = new Set(fields)
     for (const [field, count] of [...readers].toSorted(([, one], [, other]) => other - one)) {
-      if (count * MANY < instances.length) break
+      if (count * INSTANCES_PER_READER < instances.length) break
       if (bitsOf(layout, extended) + layout.bits(field) <= OUTCOME_BITS) extended.add(field)
     }
     return extended
@@ -304,7 +297,7 @@ export class OutcomeTables {
   #add(number: number, values: number): number {
     const table = this.#tables[number - 1] as Table
     const row = this.#used
-    if (row + lengthOf(table) > MOST_CELLS) return 0
+    if (row + lengthOf(table) > MAX_OUTCOME_CELLS) return 0
     this.#used += lengthOf(table)
     this.#cells = this.#transitions.layout.memory.grown(this.#cells, this.#used)
     this.#cells.set(table.open, row)

@@ -10,13 +10,12 @@ import type { Scope } from "../../../src/model/counter-scope.ts"
 import { renumbered, someNumber } from "../../../src/model/renumbering.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Layout } from "../state/layout.ts"
+import { VIEW_RADIX } from "../thresholds.ts"
 import type { Writes } from "./outcomes.ts"
 
 /** The size of {@link Counters} and of one of its images, in bytes. */
 const COUNTERS = 300
 const IMAGE = 40
-/** The amounts by which the numbers of a value are lowered are the digits of its key, if they are below this. */
-const RADIX = 64
 
 /** The counters in one value or element. */
 interface Counters {
@@ -159,8 +158,8 @@ export class Representation {
     let key: number | string = 0
     for (let at = 0; at < numbers.length; at += 2) {
       const less = (numbers[at + 1] as number) - this.#lowered(numbers[at] as number, numbers[at + 1] as number)
-      const isDigit = Number.isInteger(less) && less >= 0 && less < RADIX
-      key = typeof key === "number" && isDigit && key < 2 ** 40 ? key * RADIX + less : `${key} ${at}:${less}`
+      const isDigit = Number.isInteger(less) && less >= 0 && less < VIEW_RADIX
+      key = typeof key === "number" && isDigit && key < 2 ** 40 ? key * VIEW_RADIX + less : `${key} ${at}:${less}`
     }
     if (key === 0 && !erases) return undefined
     const known = images.get(key)

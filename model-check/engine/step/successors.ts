@@ -26,7 +26,7 @@ import type { Address, Heap } from "../heap.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Batch } from "../state/visited-set.ts"
-import { BATCH, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
+import { BATCH, FEW_UNGATED, MAX_VISITS, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
 import type { Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
 import { type Cluster, IDLE, TransitionTable } from "./transition-table.ts"
@@ -56,15 +56,6 @@ export interface Listing {
   /** Whether it is noted which instances change nothing, and their outcomes. */
   readonly stutters: boolean
 }
-
-/** Visits are counted in 32 bits, so tables are made anew after so many states at the latest. */
-const MOST_VISITS = 2 ** 30
-
-/**
- * Rebuilding the tables costs about as much per instance without a gate as expanding a state does. So beyond this many,
- * each delays it by one state.
- */
-const FEW_UNGATED = 1_024
 
 /** What a batch has of each successor. */
 const BATCHED = ["instances", "outcomes", "lo", "hi", "parents", "found"] as const
@@ -167,7 +158,7 @@ export class Successors implements Batch {
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
     if (this.#questions.states >= this.#rebuildAt) {
-      this.#rebuildAt = this.#questions.states + MOST_VISITS
+      this.#rebuildAt = this.#questions.states + MAX_VISITS
       this.table.rebuild()
     }
     this.#questions.states += weight

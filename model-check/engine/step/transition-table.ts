@@ -11,7 +11,7 @@
  */
 import { CHANGING, EMPTY, ENABLED, FIRST, LISTED, VISITS } from "../abi.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
-import { CLUSTER_BITS, SMALL_BITS } from "../thresholds.ts"
+import { CLUSTER_BITS, FEW_GATED, SMALL_BITS } from "../thresholds.ts"
 import { Gates } from "./gates.ts"
 import { type Gather, gatherer } from "./gather.ts"
 import { InstanceGroups } from "./instance-groups.ts"
@@ -21,9 +21,6 @@ import { OutcomeTables } from "./outcome-tables.ts"
 import { after, type Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
-
-/** Instances over the members of sets are clustered only if there are no more of them than this. */
-const FEW_GATED = 256
 
 /** The numbers per instance that changes nothing, which come after the successors: instance and outcome. */
 export const IDLE = 2
