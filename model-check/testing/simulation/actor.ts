@@ -20,7 +20,7 @@ export interface PendingEvent {
   readonly serial: number
   /** Runs user code, or resolves a promise that user code awaits. */
   readonly run: () => void
-  /** The step in words. Only called in a traced execution. */
+  /** The step in words. Only called in a traced execution. Reports leave out a step whose text is empty. */
   readonly describe: () => string
   /** A hash of what the event carries, by which two executions are compared. */
   readonly content?: number
@@ -34,7 +34,9 @@ export interface PendingEvent {
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
   /** A late message, or the end of a pause: it happens after `since`, and by `until`. */
-  held?: { readonly since: number; readonly until: number }
+  held?: { readonly since: number; readonly until: number } | undefined
+  /** The fault that a message between nodes has met, for the report. */
+  readonly fate?: "late" | "duplicate" | "lost" | "timed out" | "partitioned" | undefined
   /** The step of a traced execution in which the event was scheduled. */
   scheduledAt?: number
 }
@@ -54,6 +56,8 @@ export interface Environment {
   /** Virtual milliseconds since the execution started. */
   readonly now: number
   readonly isOver: boolean
+  /** Varies the random values of actors. It is 0 except in a swarm search. */
+  readonly seed: number
   /** The current stack, if the execution is traced. */
   stack(): string | undefined
   /** Whether the code of an actor is being explored, rather than being part of the setup, the check or a call. */
@@ -72,6 +76,10 @@ export interface Environment {
   abort(error: SimulationError): SimulationError
 }
 
+/** Whether an execution must go on while an event is pending. */
+export const keepsAlive = ({ actor, isBackground, timer }: PendingEvent): boolean =>
+  !isBackground && !(actor.isDaemon && timer !== undefined)
+
 const context = new AsyncLocalStorage<Actor | undefined>()
 
 /** A restarted process is a new actor with the same name, order and history. */
@@ -86,10 +94,15 @@ export class Actor {
   readonly restarts: number
   readonly id: number
   readonly immediates: Lane = []
+  /** Whether the execution may end while it waits, or has timers. */
+  readonly isDaemon: boolean
+  /** Whether faults spare it and its messages. */
+  readonly isReliable: boolean
   status: "new" | "running" | "returned" | "crashed" = "new"
   isPaused = false
   /** Whether a remote has done real I/O, so that its calls complete in real time. */
   isReal = false
+  readonly #crashListeners: Array<() => void> = []
   #serial = 0
   #draws = 0
 
@@ -97,10 +110,12 @@ export class Actor {
     environment: Environment,
     kind: Actor["kind"],
     name: string,
-    { history, order, restarts = 0 }: {
+    { history, isDaemon = false, isReliable = false, order, restarts = 0 }: {
       readonly history: SequenceHash
       readonly order: number
       readonly restarts?: number
+      readonly isDaemon?: boolean | undefined
+      readonly isReliable?: boolean | undefined
     },
   ) {
     this.environment = environment
@@ -109,6 +124,8 @@ export class Actor {
     this.order = order
     this.history = history
     this.restarts = restarts
+    this.isDaemon = isDaemon
+    this.isReliable = isReliable
     this.id = mix(mixText(kind.length, name), restarts)
   }
 
@@ -132,7 +149,17 @@ export class Actor {
 
   /** The next 32 bits of its own random sequence, which depends on its name but not on the schedule. */
   random(): number {
-    return mix(mix(this.id, this.#draws++), this.id) >>> 0
+    return mix(mix(this.id ^ this.environment.seed, this.#draws++), this.id) >>> 0
+  }
+
+  /** Calls a listener when it crashes, after its pending events were removed. */
+  onCrash(listener: () => void): void {
+    this.#crashListeners.push(listener)
+  }
+
+  crash(): void {
+    this.status = "crashed"
+    for (const listener of this.#crashListeners.splice(0)) listener()
   }
 
   /** Runs code as this actor. */

@@ -9,11 +9,15 @@
 import type { Actor, PendingEvent } from "./actor.ts"
 import type { FaultBudgets } from "./options.ts"
 
-/** What can happen next. `drop` discards a request of a crashed process, which it may not have sent yet. */
+/**
+ * What can happen next. `drop` discards a request of a crashed process, which it may not have sent yet. `choose` is one
+ * of the values that code asks for in the middle of a step.
+ */
 export type Choice =
   | { readonly action: "run" | "late" | "lost" | "drop"; readonly event: PendingEvent; readonly actor: Actor }
   | { readonly action: "pause" | "crash"; readonly event?: undefined; readonly actor: Actor }
   | { readonly action: "advance"; readonly event?: undefined; readonly actor?: undefined; readonly time: number }
+  | { readonly action: "choose"; readonly event?: undefined; readonly actor?: undefined }
 
 const remove = <A>(list: Array<A>, element: A): void => {
   const index = list.indexOf(element)
@@ -94,7 +98,7 @@ export class Agenda {
     // A delay matters only once the clock advances. Before that, each enabled event that is not run becomes the plain
     // choice, so offering the delay there loses no behaviour.
     const plain = choices[0]!.event
-    if (plain !== undefined) {
+    if (plain !== undefined && !plain.actor.isReliable) {
       const { actor, held, kind, message } = plain
       if (budgets.late > 0 && message !== undefined && held === undefined) {
         choices.push({ action: "late", event: plain, actor })
@@ -108,7 +112,7 @@ export class Agenda {
       if (event?.message?.lose === undefined) continue
       const { actor } = event
       if (actor.status === "crashed") choices.push({ action: "drop", event, actor })
-      else if (budgets.lost > 0) choices.push({ action: "lost", event, actor })
+      else if (budgets.lost > 0 && !actor.isReliable) choices.push({ action: "lost", event, actor })
     }
     if (budgets.crash > 0) { for (const actor of crashable()) choices.push({ action: "crash", actor }) }
     return choices

@@ -31,10 +31,10 @@ export const judgeSimulation = async (
   checkKeys("the options of a simulation", given, [...OPTIONS, "allowIncomplete"])
   const { allowIncomplete = false, ...options } = given
   if (typeof allowIncomplete !== "boolean") throw invalid("allowIncomplete must be true or false")
-  const { diagram, passed, result } = await explore(scenario, options, signal)
-  const { report, verdict, violation } = result
+  const { passed, result } = await explore(scenario, options, signal)
+  const { diagram, report, verdict, violation } = result
   if (diagram !== undefined) {
-    const page = (): string => tracePage("A simulation", report, diagram(), violation!.message.split("\n", 1)[0]!)
+    const page = (): string => tracePage("A simulation", report, diagram, violation!.message.split("\n", 1)[0]!)
     return { result, failure: [report, ...drawnIn("simulation", report, page)].join("\n") }
   }
   if (verdict === "holds" || (allowIncomplete && passed > 0)) return { result }

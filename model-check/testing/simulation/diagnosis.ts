@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Actor } from "./actor.ts"
+import { type Actor, keepsAlive } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
 import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
@@ -33,7 +33,7 @@ export const thrown = ({ trace }: Stopped, error: unknown): string =>
 
 /** What each unfinished process waits for, and where. */
 export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyArray<Waiting> =>
-  population.processes.filter(({ hasEnded }) => !hasEnded).map((actor) => {
+  population.processes.filter(({ isDaemon, status }) => status === "running" && !isDaemon).map((actor) => {
     const { request } = [...openCalls].findLast((call) => call.request.actor === actor) ?? {}
     return request === undefined
       ? { actor, text: `${actor.name} waits`, stack: trace?.awaitOf(actor) }
@@ -45,9 +45,13 @@ export const whyCut = (execution: Stopped): string => {
   const cut = `an execution was cut off after ${execution.step} steps (maxSteps)`
   const unfinished = waitingIn(execution).map(({ actor, stack }) => `${actor.name} has not returned${atPlace(stack)}`)
   if (unfinished.length > 0) return `${cut}: ${unfinished.join(", ")}`
-  const pending = execution.agenda.events.find(({ isBackground }) => !isBackground)
+  const pending = execution.agenda.events.find(keepsAlive)
   if (pending === undefined) return cut
-  const advice = pending.kind === "timer" ? "; clear it or unref it" : ""
+  const advice = pending.kind === "timer"
+    ? "; clear it or unref it"
+    : pending.actor.isDaemon
+    ? "; call world.stop()"
+    : ""
   const cause = `${pending.actor.name} still has a ${pending.kind}${atPlace(pending.stack)}`
   return `${cut}: all processes have returned, but ${cause}${advice}`
 }

@@ -5,16 +5,20 @@
  *
  * @module
  */
-import { type Actor, currentActor, type PendingEvent } from "./actor.ts"
+import { type Actor, currentActor, keepsAlive, type PendingEvent } from "./actor.ts"
 import { Agenda, type Choice } from "./agenda.ts"
+import type { Controller } from "./controller.ts"
 import { thrown, waitingIn, whyCut } from "./diagnosis.ts"
 import type { EventLoop } from "./event-loop.ts"
+import { NO_FAULTS } from "./fault-profile.ts"
 import { mix, SequenceHash } from "./hash.ts"
-import type { Settings } from "./options.ts"
+import { Monitors } from "./monitors.ts"
+import { FAULTS, type Settings } from "./options.ts"
 import { RealTime } from "./real-time.ts"
-import type { Network, OpenCall } from "./remote/connection.ts"
+import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
-import type { Scenario } from "./scenario.ts"
+import type { Sample } from "./sample.ts"
+import type { InjectedFault, Scenario } from "./scenario.ts"
 import { invalid, SimulationError } from "./simulation-error.ts"
 import { atPlace, captureStack } from "./source-place.ts"
 import { Trace } from "./trace.ts"
@@ -42,9 +46,12 @@ export interface SimulatedViolation {
    * - `error`: a process, a timer or a callback threw, an assertion failed, or a rejection was not handled;
    * - `check`: the final check failed;
    * - `deadlock`: processes wait, and nothing can happen;
-   * - `history`: a recorded history is not linearizable.
+   * - `history`: a recorded history is not linearizable;
+   * - `property`: an invariant does not hold, or `world.fail` was called.
    */
-  readonly kind: "error" | "check" | "deadlock" | "history"
+  readonly kind: "error" | "check" | "deadlock" | "history" | "property"
+  /** The name of the property, for that kind. */
+  readonly property?: string
   readonly message: string
   /** What was thrown. */
   readonly error?: unknown
@@ -59,20 +66,27 @@ export type Ending =
 /** Why there is no next step. `server` is temporary: a real server is still working. */
 type Stop = "finished" | "deadlock" | "cut" | "abandoned" | "server"
 
-const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6 } as const
+const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7 } as const
 
 /** More reads of the clock in one step are a loop that waits for it to advance. */
 const CLOCK_READS = 1_000_000
+
+/** Stacks are captured for this many steps before `maxStepsPerInstant`, so that the error has a source line. */
+const SPIN_STACKS = 50
 
 /** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
 const GRACE = 100
 
 /** Runs a scenario once. */
-export class Execution implements Network {
+export class Execution implements Controller {
   readonly agenda: Agenda
   readonly population: Population
   readonly openCalls = new Set<OpenCall>()
   readonly trace: Trace | undefined
+  readonly monitors = new Monitors()
+  readonly sample: Sample | undefined
+  readonly faults: Array<InjectedFault> = []
+  readonly seed: number
   /** The number of choices made so far. */
   step = 0
   /** A hash of all events so far. Executions with the same choices must agree on it. */
@@ -89,18 +103,36 @@ export class Execution implements Network {
   #current: Choice | undefined
   #violation: SimulatedViolation | undefined
   #clockReads = 0
+  readonly #teardowns: Array<() => unknown> = []
+  #isTearingDown = false
+  #isStopped = false
+  /** Whether the strategy gave up in the middle of a step. */
+  #isAbandoned = false
+  #stepsAtInstant = 0
 
-  constructor(session: Session, strategy: Strategy, isTraced: boolean) {
+  constructor(session: Session, strategy: Strategy, isTraced: boolean, sample?: Sample) {
+    this.sample = sample
+    this.seed = sample?.plan.seed ?? 0
+    sample?.use(sample.stream("profile").pick(session.settings.profiles))
     this.#session = session
     this.#strategy = strategy
     this.agenda = new Agenda(session.settings.faults)
     this.population = new Population(this, (actor) => this.#returned(actor))
-    this.#realTime = new RealTime(session.loop, this.agenda, session.settings, () => this.#hasFailed)
+    this.#realTime = new RealTime(
+      session.loop,
+      this.agenda,
+      session.settings,
+      () => this.#hasFailed && !this.#isTearingDown,
+    )
     this.trace = isTraced ? new Trace(this) : undefined
   }
 
   get now(): number {
     return this.agenda.now
+  }
+
+  get scenario(): Actor {
+    return this.population.scenario
   }
 
   get isTraced(): boolean {
@@ -112,15 +144,26 @@ export class Execution implements Network {
   }
 
   get #hasFailed(): boolean {
-    return this.#violation !== undefined || this.#session.error !== undefined
+    return this.#isAbandoned || this.#violation !== undefined || this.#session.error !== undefined
   }
 
-  /** @throws {@link SimulationError}, or what the setup throws. */
+  /** @throws {@link SimulationError}, or what the setup or a teardown throws. */
   async run(): Promise<Ending> {
     try {
-      const ending = await this.#phases()
+      const ending = await this.#phases().catch(async (error) => {
+        await this.#tearDown()
+        throw error
+      })
+      const violation = this.#violation
+      const errors = await this.#tearDown()
       if (this.#session.error !== undefined) throw this.#session.error
-      return this.#violation === undefined ? ending : { type: "violated", violation: this.#violation }
+      // A teardown may fail because of the violation, and must not hide it.
+      if (violation === undefined && errors.length > 0) throw errors[0]
+      return this.#isAbandoned
+        ? { type: "abandoned" }
+        : violation === undefined
+        ? ending
+        : { type: "violated", violation }
     } finally {
       this.isOver = true
       this.isScheduling = false
@@ -140,11 +183,12 @@ export class Execution implements Network {
   }
 
   stack(): string | undefined {
-    return this.trace && captureStack()
+    const isSpinning = this.#stepsAtInstant > this.#session.settings.maxStepsPerInstant - SPIN_STACKS
+    return this.trace !== undefined || isSpinning ? captureStack() : undefined
   }
 
   explores(actor: Actor): boolean {
-    if (actor.kind === "process") return this.isScheduling || this.isOver
+    if (actor.kind === "process") return this.isScheduling || this.#isTearingDown || this.isOver
     if (actor.kind === "remote" || !this.isScheduling) return false
     // The setup may have started a background task. But the sockets that it opened call back in its context too.
     return this.#current?.actor === actor || !this.population.remotes.values().some(({ isReal }) => isReal)
@@ -152,7 +196,9 @@ export class Execution implements Network {
 
   schedule(event: PendingEvent): void {
     if (event.kind !== "reply" && event.kind !== "start") this.#noticeRunning(currentActor())
-    if (this.isOver || event.actor.status === "crashed") return
+    // The network itself may still act for a crashed process: it duplicates a request, or closes a connection.
+    const outlivesSender = event.kind === "request" && event.message!.lose === undefined
+    if (this.isOver || (event.actor.status === "crashed" && !outlivesSender)) return
     this.agenda.add(event)
     this.fresh.push(event)
     this.trace?.scheduled(event)
@@ -210,6 +256,79 @@ export class Execution implements Network {
     return error
   }
 
+  teardown(cleanup: () => unknown): void {
+    this.#teardowns.push(cleanup)
+  }
+
+  pick(count: number): number {
+    if (count === 1 || this.#hasFailed || this.isOver) return 0
+    this.signature = mix(this.signature, -count)
+    const index = this.#strategy(Array.from({ length: count }, () => ({ action: "choose" })), this)
+    if (index === undefined) this.#isAbandoned = true
+    else this.step++
+    return index ?? 0
+  }
+
+  injected(kind: InjectedFault["kind"], target: string): void {
+    this.faults.push({ kind, target, time: this.now })
+  }
+
+  crash(actor: Actor): void {
+    for (const pending of this.agenda.events.slice()) {
+      if (pending.actor === actor && pending.kind !== "request") this.agenda.remove(pending)
+    }
+    this.population.crash(actor)
+  }
+
+  pause(actor: Actor, held: PendingEvent["held"]): void {
+    actor.isPaused = true
+    this.schedule({
+      kind: "resume",
+      actor,
+      serial: actor.nextSerial(),
+      held,
+      run: () => actor.isPaused = false,
+      describe: () => `${actor.name} resumes`,
+    })
+  }
+
+  endFaults(): void {
+    if (this.faults.length > 0) this.trace?.note(undefined, "the faults end")
+    for (const fault of FAULTS) this.agenda.budgets[fault] = 0
+    if (this.sample !== undefined) this.sample.rates = NO_FAULTS
+    this.population.cluster.recover()
+  }
+
+  fail(property: string, message: string): void {
+    this.#violation ??= { kind: "property", property, message }
+  }
+
+  stop(): void {
+    this.#isStopped = true
+  }
+
+  /** Runs all cleanups, and returns their errors. */
+  async #tearDown(): Promise<Array<unknown>> {
+    const errors: Array<unknown> = []
+    this.isScheduling = false
+    this.#isTearingDown = true
+    for (let next; (next = this.#teardowns.pop() ?? this.population.teardowns.pop());) {
+      const cleanup = next
+      const outcome = await this.#realTime
+        .unscheduled("a teardown", this.scenario, async () => performed(this, "a teardown", await cleanup()))
+        .catch((error: unknown) => ({ error }))
+      if (outcome !== undefined && "error" in outcome) errors.push(outcome.error)
+    }
+    return errors
+  }
+
+  readonly #monitor = (): void => {
+    const breach = this.monitors.evaluate()
+    if (breach === undefined) return
+    const message = `the invariant ${"error" in breach ? `fails${thrown(this, breach.error)}` : "returns false"}`
+    this.#violation ??= { kind: "property", message, ...breach }
+  }
+
   async #phases(): Promise<Ending> {
     const { population } = this
     const { loop, scenario } = this.#session
@@ -222,7 +341,11 @@ export class Execution implements Network {
     }
     population.start()
 
+    if (this.agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
+      throw invalid("faults.duplicate applies only to calls of nodes, and the scenario has none")
+    }
     this.isScheduling = true
+    population.cluster.boot()
     let stop: Stop
     while ((stop = await loop.repeat(() => this.#next())) === "server") await this.#realTime.servers(this.openCalls)
     if (stop === "deadlock") await this.#deadlock()
@@ -249,16 +372,27 @@ export class Execution implements Network {
         one.actor.order - other.actor.order || one.serial - other.serial
       for (const reply of this.#arrivals.splice(0).toSorted(order)) this.schedule(reply)
     }
+    if (!this.monitors.isEmpty) this.scenario.enter(this.#monitor)
+    if (this.#hasFailed) return "abandoned"
+    if (this.#isStopped) return "finished"
+    // Both may restart nodes, whose microtasks must drain before the next step.
+    if (this.population.startProbes()) return undefined
+    const haveEnded = this.population.processes.every(({ hasEnded, isDaemon }) => hasEnded || isDaemon)
+    // Under endless faults, some heartbeat would always be in flight.
+    if (haveEnded && this.sample !== undefined && this.sample.rates !== NO_FAULTS) return void this.endFaults()
     for (const { actor, content = 0, kind } of this.fresh) {
       this.signature = mix(mix(this.signature, actor.id + kind.length), content)
     }
 
-    const { agenda, population: { processes } } = this
+    const { agenda } = this
     // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
-    if (processes.every(({ hasEnded }) => hasEnded) && agenda.events.every(({ isBackground }) => isBackground)) {
-      return "finished"
+    if (haveEnded && !agenda.events.some(keepsAlive)) return "finished"
+    let choices = agenda.choices(this.#crashable)
+    // With latencies, the clock advances before most steps. A swarm has nothing to choose there, and saves the turn.
+    while (this.sample !== undefined && choices[0]?.action === "advance") {
+      this.#take(choices[0])
+      choices = agenda.choices(this.#crashable)
     }
-    const choices = agenda.choices(this.#crashable)
     if (choices.length === 0) return "deadlock"
     if (this.step >= this.#session.settings.maxSteps) return "cut"
     this.signature = mix(this.signature, choices.length)
@@ -274,26 +408,33 @@ export class Execution implements Network {
 
   readonly #crashable = (): ReadonlyArray<Actor> =>
     this.population.processes.filter((actor) =>
-      actor.status === "running" ||
-      (actor.status === "returned" && this.agenda.events.some((event) => event.actor === actor && !event.isBackground))
-    )
+      !actor.isReliable && (actor.status === "running" ||
+        (actor.status === "returned" &&
+          this.agenda.events.some((event) => event.actor === actor && !event.isBackground)))
+    ).concat(this.population.cluster.running)
 
   #take(choice: Choice): void {
     const { agenda } = this
     this.#current = choice
-    if (choice.action === "advance") return void (agenda.now = choice.time)
+    if (choice.action === "advance") {
+      agenda.now = choice.time
+      this.#stepsAtInstant = 0
+    }
+    if (choice.actor === undefined) return
+    if (++this.#stepsAtInstant > this.#session.settings.maxStepsPerInstant) this.#noticeSpinning(choice.event)
     const { action, actor, event } = choice
     const receiver = event?.kind === "request" ? event.message!.remote : actor
     this.trace?.add(agenda.now, choice)
     if (this.isIsolated) this.#touch(receiver.history)
-    if (action !== "run" && action !== "drop") agenda.budgets[action]--
+    if (action !== "run" && action !== "drop") {
+      agenda.budgets[action]--
+      this.injected(action, actor.name)
+    }
 
     if (event === undefined) {
-      if (action === "pause") return this.#pause(actor)
-      for (const pending of agenda.events.slice()) {
-        if (pending.actor === actor && pending.kind !== "request") agenda.remove(pending)
-      }
-      this.population.crash(actor)
+      if (action === "pause") return this.pause(actor, agenda.delay())
+      this.crash(actor)
+      this.population.cluster.crashed(actor)
     } else if (action === "late") event.held = agenda.delay()
     else if (action === "drop") {
       // On an ordered connection, the later requests were not sent either.
@@ -305,16 +446,12 @@ export class Execution implements Network {
     }
   }
 
-  #pause(actor: Actor): void {
-    actor.isPaused = true
-    this.schedule({
-      kind: "resume",
-      actor,
-      serial: actor.nextSerial(),
-      held: this.agenda.delay(),
-      run: () => actor.isPaused = false,
-      describe: () => `${actor.name} resumes`,
-    })
+  #noticeSpinning(event: PendingEvent | undefined): void {
+    if (event === undefined) return
+    const message =
+      `${event.actor.name} loops without sleeping${atPlace(event.stack)}, so virtual time cannot advance; ` +
+      "add a sleep to the retry loop"
+    this.abort(new SimulationError({ reason: "stalled", message }))
   }
 
   /** Adds the current step to a happens-before hash. */

@@ -5,12 +5,14 @@
  * @module touchstone/simulation
  */
 export { assertSimulation, holdsInSimulation, type SimulationAssertionOptions } from "./assertion.ts"
+export type { Disk, NodeContext, Peer, SimulatedNode } from "./cluster/node.ts"
 export { simulationLayer } from "./control/fibers.ts"
 export type { SimulatedViolation } from "./execution.ts"
+export { type FaultProfile, faultProfiles } from "./fault-profile.ts"
 export type { FaultBudgets, SimulationOptions } from "./options.ts"
 export type { RecordedCall } from "./recording.ts"
 export type { RemoteOptions } from "./remote/connection.ts"
 export { waitsForLock } from "./remote/postgres.ts"
-export type { ProcessOptions, Scenario, World } from "./scenario.ts"
+export type { InjectedFault, ProcessOptions, Scenario, World } from "./scenario.ts"
 export { simulate, type SimulationResult } from "./simulate.ts"
 export { SimulationError } from "./simulation-error.ts"

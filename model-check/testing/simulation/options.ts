@@ -4,6 +4,7 @@
  * @module
  */
 import { inspect } from "node:util"
+import { checkProfile, type FaultProfile, faultProfiles } from "./fault-profile.ts"
 import { checkKeys, invalid } from "./simulation-error.ts"
 
 /**
@@ -18,8 +19,10 @@ export interface FaultBudgets {
   readonly lost?: number
   /** A process receives no reply and none of its timers fire, for up to `maxDelay`. */
   readonly pause?: number
-  /** A process stops. Each of its requests in flight may or may not arrive. */
+  /** A process stops, or a node restarts. Each of its requests in flight may or may not arrive. */
   readonly crash?: number
+  /** A request to a node arrives a second time. */
+  readonly duplicate?: number
   /** The longest delay or pause, in virtual milliseconds. The default is 60,000. */
   readonly maxDelay?: number
 }
@@ -33,12 +36,18 @@ export interface SimulationOptions {
   readonly faults?: FaultBudgets
   /** Explores only the schedules with at most this many deviations from the plain schedule. */
   readonly maxDeviations?: number
-  /** The default is no limit, or 1,000 for a random search. */
+  /** The default is no limit, or 1,000 for a search that samples and has no `maxTotalSteps`. */
   readonly maxExecutions?: number
   /** Real time for the whole search. The default is 60. */
   readonly maxSeconds?: number
   /** Cuts off an execution after this many steps. The default is 5,000. */
   readonly maxSteps?: number
+  /** Starts no further execution after this many steps in all. Unlike `maxSeconds`, it is the same on any machine. */
+  readonly maxTotalSteps?: number
+  /** More steps at one virtual instant are an error, which names the loop that never sleeps. The default is no limit. */
+  readonly maxStepsPerInstant?: number
+  /** Shortens the reported schedule to this many lines, by folding heartbeats and then leaving out minor steps. */
+  readonly maxLines?: number
   /** Real time that one call of a real server, the setup or the final check may take. The default is 20. */
   readonly stallSeconds?: number
   /**
@@ -47,9 +56,14 @@ export interface SimulationOptions {
    * memory too.
    */
   readonly isolated?: boolean
-  /** `"random"` samples schedules with PCT, and never gives `holds`. It needs the package `fast-check`. */
-  readonly search?: "exhaustive" | "random"
-  /** The seed of a random search. The default is 1. */
+  /**
+   * `"random"` samples schedules with PCT. `"swarm"`, for nodes, samples latencies, random values and faults at the
+   * rates of `profiles`. Both need the package `fast-check`, and never give `holds`.
+   */
+  readonly search?: "exhaustive" | "random" | "swarm"
+  /** Each execution of a swarm search draws one of these. The default is all {@link faultProfiles}. */
+  readonly profiles?: ReadonlyArray<FaultProfile>
+  /** The seed of a random or swarm search. The default is 1. */
   readonly seed?: number
   /** Runs only the schedule of this token, which a report printed. The token includes the fault budgets. */
   readonly replay?: string
@@ -61,7 +75,7 @@ export interface Settings extends Required<Omit<SimulationOptions, "faults" | "r
 }
 
 /** The kinds of faults that have a budget. */
-export const FAULTS = ["late", "lost", "pause", "crash"] as const
+export const FAULTS = ["late", "lost", "pause", "crash", "duplicate"] as const
 
 /** The names of all options, so that a misspelt one is rejected. */
 export const OPTIONS = [
@@ -70,12 +84,22 @@ export const OPTIONS = [
   "maxExecutions",
   "maxSeconds",
   "maxSteps",
+  "maxTotalSteps",
+  "maxStepsPerInstant",
+  "maxLines",
   "stallSeconds",
   "isolated",
   "search",
+  "profiles",
   "seed",
   "replay",
 ] as const
+
+const WITHOUT_EFFECT = {
+  exhaustive: ["seed", "profiles"],
+  random: ["maxDeviations", "isolated", "profiles"],
+  swarm: ["maxDeviations", "isolated", "faults"],
+} as const
 
 const check = <A>(name: string, value: A, isValid: boolean, expected: string): A => {
   if (!isValid) throw invalid(`${name} is ${inspect(value)}; it must be ${expected}`)
@@ -94,27 +118,35 @@ const seconds = (name: string, value: number): number =>
 /** @throws {@link SimulationError} for an unknown or invalid option. */
 export const settingsOf = (options: SimulationOptions): Settings => {
   checkKeys("the options of a simulation", options, OPTIONS)
-  const { faults = {}, isolated = false, search = "exhaustive", seed = 1 } = options
+  const { faults = {}, isolated = false, profiles = Object.values(faultProfiles), search = "exhaustive", seed = 1 } =
+    options
   checkKeys("faults", faults, [...FAULTS, "maxDelay"])
-  check("search", search, search === "exhaustive" || search === "random", `"exhaustive" or "random"`)
-  for (const name of search === "random" ? ["maxDeviations", "isolated"] as const : ["seed"] as const) {
+  check("search", search, Object.hasOwn(WITHOUT_EFFECT, search), `"exhaustive", "random" or "swarm"`)
+  for (const name of WITHOUT_EFFECT[search]) {
     if (options[name] !== undefined) throw invalid(`${name} has no effect on the ${search} search; remove it`)
   }
+  const isEndless = search !== "exhaustive" && options.maxTotalSteps === undefined
   return {
     faults: {
       late: integer("faults.late", faults.late ?? 0, 0),
       lost: integer("faults.lost", faults.lost ?? 0, 0),
       pause: integer("faults.pause", faults.pause ?? 0, 0),
       crash: integer("faults.crash", faults.crash ?? 0, 0),
+      duplicate: integer("faults.duplicate", faults.duplicate ?? 0, 0),
       maxDelay: integer("faults.maxDelay", faults.maxDelay ?? 60_000, 1),
     },
     maxDeviations: limit("maxDeviations", options.maxDeviations ?? Infinity, 0),
-    maxExecutions: limit("maxExecutions", options.maxExecutions ?? (search === "random" ? 1_000 : Infinity), 1),
+    maxExecutions: limit("maxExecutions", options.maxExecutions ?? (isEndless ? 1_000 : Infinity), 1),
     maxSeconds: seconds("maxSeconds", options.maxSeconds ?? 60),
     maxSteps: integer("maxSteps", options.maxSteps ?? 5_000, 1),
+    maxTotalSteps: limit("maxTotalSteps", options.maxTotalSteps ?? Infinity, 1),
+    maxStepsPerInstant: limit("maxStepsPerInstant", options.maxStepsPerInstant ?? Infinity, 1),
+    maxLines: limit("maxLines", options.maxLines ?? Infinity, 5),
     stallSeconds: seconds("stallSeconds", options.stallSeconds ?? 20),
     isolated: check("isolated", isolated, typeof isolated === "boolean", "true or false"),
     search,
+    profiles: check("profiles", profiles, Array.isArray(profiles) && profiles.length > 0, "a list that is not empty")
+      .map(checkProfile),
     seed: check("seed", seed, Number.isSafeInteger(seed), "an integer"),
   }
 }

@@ -24,8 +24,8 @@ export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<s
   }
   const width = String(steps.at(-1)?.time ?? 0).length
   let omitted = 0
-  return groups.flatMap(({ step: { choice, place, text, time }, times }, index) => {
-    if (index >= SHOWN && index < groups.length - SHOWN && choice.action === "run") {
+  return groups.flatMap(({ step: { place, role, text, time }, times }, index) => {
+    if (index >= SHOWN && index < groups.length - SHOWN && role !== "fault") {
       omitted += times
       return []
     }
@@ -39,19 +39,19 @@ export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<s
 /** The space-time diagram of a traced execution. */
 export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
   const actors = steps.flatMap(({ choice: { actor, event } }) =>
-    event?.message ? [actor, event.message.remote] : [actor]
+    event?.message ? [event.actor, event.message.remote] : actor ?? []
   )
   const keyOf = ({ kind, name }: Actor): string => `${kind} ${name}`
   const lanes = [...new Map(actors.toSorted((one, other) => one.order - other.order).map((one) => [keyOf(one), one]))]
-  const laneOf = (actor: Actor): number => lanes.findIndex(([key]) => key === keyOf(actor))
+  const laneOf = (actor: Actor | undefined): number => lanes.findIndex(([key]) => actor && key === keyOf(actor))
   const looks = lanes.map((): Look => "free")
   const messages: Array<Message> = []
-  const rows = steps.map(({ choice: { action, actor, event }, place, text, time }, row) => {
+  const rows = steps.map(({ choice: { action, actor, event }, place, role, text, time }, row) => {
     let lane = laneOf(actor)
     if (event?.message !== undefined && action !== "late") {
       const remote = laneOf(event.message.remote)
       const [from, to] = event.kind === "request" ? [lane, remote] : [remote, lane]
-      const how = action === "run" ? "arrives" : "lost"
+      const how = action === "run" && [undefined, "late", "duplicate"].includes(event.fate) ? "arrives" : "lost"
       messages.push({
         from,
         to,
@@ -60,15 +60,15 @@ export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
         endsAt: row,
         label: event.message.label(),
       })
-      if (action === "run") lane = to
+      if (how === "arrives") lane = to
     }
     if (action === "crash" || action === "pause") looks[lane] = action === "crash" ? "down" : "waits"
-    if (event?.kind === "start" || event?.kind === "resume") looks[lane] = "free"
+    if (action === "restart" || event?.kind === "start" || event?.kind === "resume") looks[lane] = "free"
     return {
       says: `${time} ms: ${text}`,
       changes: place === undefined ? [] : [place],
-      lanes: [lane],
-      isFault: action !== "run",
+      lanes: lane < 0 ? [] : [lane],
+      isFault: role === "fault",
       looks: looks.slice(),
     }
   })

@@ -5,8 +5,11 @@
  */
 import type { Effect } from "effect"
 import type { JudgedObject } from "../../oracle/histories/consistency.ts"
+import type { Disk, NodeContext, SimulatedNode } from "./cluster/node.ts"
+import type { FaultProfile } from "./fault-profile.ts"
 import type { RecordedCall } from "./recording.ts"
 import type { RemoteOptions } from "./remote/connection.ts"
+import type { ArbitraryLike } from "./sample.ts"
 
 /**
  * How a process behaves.
@@ -16,6 +19,28 @@ import type { RemoteOptions } from "./remote/connection.ts"
 export interface ProcessOptions {
   /** Whether the process runs again from the start after a crash. The default is `false`. */
   readonly restart?: boolean
+  /** A background task, which need not return. The execution waits for its messages, but not for its timers. */
+  readonly daemon?: boolean
+  /** No fault hits the process or its messages, as befits the driver of a test. */
+  readonly reliable?: boolean
+  /**
+   * The process checks that the system has recovered. It starts when all others, daemons apart, have ended and their
+   * messages have arrived. The faults end then.
+   */
+  readonly probe?: boolean
+}
+
+/**
+ * A fault that has happened.
+ *
+ * @category Scenarios
+ */
+export interface InjectedFault {
+  readonly kind: "late" | "lost" | "pause" | "crash" | "duplicate" | "partition"
+  /** The process or node. For a request or reply it is the caller, and for a partition the nodes of one side. */
+  readonly target: string
+  /** Virtual milliseconds since the execution started. */
+  readonly time: number
 }
 
 /**
@@ -43,6 +68,63 @@ export interface World {
   readonly remote: <Target extends object>(name: string, target: Target, options?: RemoteOptions) => Target
   /** Starts a history, and returns the function that records operations in it. It must be linearizable. */
   readonly record: <Operation, Result>(object: JudgedObject<Operation, Result>) => RecordedCall<Operation, Result>
+  /** Runs a cleanup after this execution, however it ends. Cleanups run in reverse order, and each is awaited. */
+  readonly teardown: (cleanup: () => unknown) => void
+
+  /**
+   * Adds a node: a daemon whose methods can be called, and which restarts after a crash with only its disk.
+   *
+   * @param start - runs before the first step, and at each restart. It may set timers and call other nodes.
+   */
+  readonly node: <Methods extends object>(
+    name: string,
+    start: (context: { readonly disk: Disk }) => Methods,
+  ) => SimulatedNode<Methods>
+  /** Adds nodes that know each other. Their names are the prefix and their id. */
+  readonly cluster: <Methods extends object>(
+    prefix: string,
+    size: number,
+    start: (context: NodeContext<Methods>) => Methods,
+  ) => Array<SimulatedNode<Methods>>
+  /**
+   * Loses the messages that are sent between two groups of nodes from now on. It replaces an earlier partition.
+   *
+   * @param other - the default is all other nodes.
+   */
+  readonly partition: (
+    side: ReadonlyArray<SimulatedNode<unknown>>,
+    other?: ReadonlyArray<SimulatedNode<unknown>>,
+  ) => void
+  /** Ends the partition. */
+  readonly heal: () => void
+
+  /** The faults so far. */
+  readonly faults: ReadonlyArray<InjectedFault>
+  /** Replaces the profile that this execution of a swarm search has drawn. */
+  readonly setFaults: (profile: FaultProfile) => void
+  /**
+   * Stops injecting faults, heals the partition, and restarts the nodes that the search has crashed. A delay or pause
+   * that has started runs its course.
+   */
+  readonly endFaults: () => void
+
+  /** Virtual milliseconds since the execution started. */
+  readonly now: number
+  /**
+   * Lets the search choose a value: the exhaustive search tries each, and the others sample. A swarm search also takes
+   * an arbitrary of fast-check, and shrinks its value.
+   */
+  readonly choose: <const A>(name: string, values: ReadonlyArray<A> | ArbitraryLike<A>) => A
+  /** Checks a condition after each step. If it returns `false` or throws, the named property is violated. */
+  readonly invariant: (property: string, holds: () => boolean | void) => void
+  /** Resolves once a condition has been true after a step. */
+  readonly until: (condition: () => boolean) => Promise<void>
+  /** Reports a violation, and ends the execution after this step. It does not throw, so no code can swallow it. */
+  readonly fail: (property: string, message: string) => void
+  /** Adds a line to the schedule. A function is called only for an execution that is reported. */
+  readonly note: (text: string | (() => string)) => void
+  /** Ends the execution after this step, whatever is pending. The final check still runs. */
+  readonly stop: () => void
 }
 
 /**

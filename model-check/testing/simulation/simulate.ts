@@ -11,13 +11,15 @@ import type { Execution, Session, SimulatedViolation } from "./execution.ts"
 import { FAULTS, settingsOf, type SimulationOptions } from "./options.ts"
 import { shown } from "./remote/payload.ts"
 import { count, diagramOf, scheduleLines } from "./report.ts"
-import type { Scenario } from "./scenario.ts"
+import type { InjectedFault, Scenario } from "./scenario.ts"
 import { searchExhaustively } from "./search/exhaustive.ts"
 import { Progress } from "./search/progress.ts"
 import { searchRandomly } from "./search/random.ts"
 import { checksumOf, parseToken, type Replay, tokenOf } from "./search/replay-token.ts"
 import { execute, following, type Run, unrepeatable } from "./search/schedule.ts"
+import { replaySample, searchSwarm } from "./search/swarm.ts"
 import { invalid } from "./simulation-error.ts"
+import { summaryLines } from "./summary.ts"
 
 /**
  * What a simulation found.
@@ -33,6 +35,16 @@ export interface SimulationResult {
   readonly verdict: "holds" | "violated" | "incomplete"
   /** The executions of the search, not counting those for shrinking and for the report. */
   readonly executions: number
+  /** The steps of all executions. */
+  readonly steps: number
+  /** The number of executions that were cut off. */
+  readonly cut: number
+  /** How many faults of each kind were injected, in all executions. */
+  readonly faults: { readonly [Kind in InjectedFault["kind"]]?: number }
+  /** The steps of a violation or a replay, as the report lists them. */
+  readonly schedule?: ReadonlyArray<string>
+  /** The data for the space-time diagram of a violation. */
+  readonly diagram?: SpaceTime
   /** All schedules with at most this many deviations have passed. Absent if no such bound was completed. */
   readonly bound?: number
   /** Present if the verdict is `violated`. */
@@ -48,62 +60,86 @@ export interface Findings {
   readonly result: SimulationResult
   /** The executions that ran to their end without a violation. */
   readonly passed: number
-  readonly diagram?: () => SpaceTime
 }
+
+const SEARCHES = { exhaustive: searchExhaustively, random: searchRandomly, swarm: searchSwarm }
+
+const coverageOf = (
+  { bound, cuts, executions, faults, steps }: Progress,
+): Omit<SimulationResult, "verdict" | "report"> => ({
+  executions,
+  steps,
+  cut: cuts,
+  faults,
+  ...bound !== undefined && { bound },
+})
+
+const linesOf = ({ settings: { maxLines } }: Session, { trace }: Execution, message = ""): ReadonlyArray<string> =>
+  maxLines === Infinity ? scheduleLines(trace!.steps) : summaryLines(trace!.steps, maxLines, message)
 
 type Traced = { readonly run: Run; readonly execution: Execution }
 
 /** Runs an execution again with a trace, which also confirms that it is repeatable. */
 const repeated = async (session: Session, first: Run): Promise<Traced> => {
-  const again = await execute(session, following(first.schedule, first.signatures), true)
+  const again = await execute(session, following(first.schedule, first.signatures), true, first.sample?.rewound())
   const kindOf = ({ ending }: Run): string => ending.type === "violated" ? ending.violation.kind : ending.type
   const { run } = again
   if (kindOf(run) === kindOf(first) && run.widths.length === first.widths.length) return again
   throw await unrepeatable(session, run)
 }
 
-const violated = (session: Session, { execution, run }: Traced, executions: number, bound?: number): Findings => {
+const violated = (progress: Progress, { execution, run }: Traced): Findings => {
+  const { executions, session } = progress
   const { violation } = run.ending as Extract<Run["ending"], { readonly type: "violated" }>
-  const { steps } = execution.trace!
+  const { message, property } = violation
+  const schedule = linesOf(session, execution, message)
+  const diagram = diagramOf(execution.trace!.steps)
+  const size = run.sample ? count(execution.faults.length, "fault") : count(run.schedule.length, "deviation")
   const replay = tokenOf(session.settings.faults, run)
   const report = [
-    `violated in execution ${executions.toLocaleString("en-US")}, with ${count(run.schedule.length, "deviation")}:`,
-    ...scheduleLines(steps),
-    violation.message,
+    `violated in execution ${executions.toLocaleString("en-US")}, with ${size}:`,
+    ...schedule,
+    property === undefined ? message : `${property} is violated: ${message}`,
     `To rerun this schedule: { replay: "${replay}" }`,
   ].join("\n")
   return {
-    result: { verdict: "violated", executions, ...bound !== undefined && { bound }, violation, replay, report },
+    result: { verdict: "violated", ...coverageOf(progress), violation, replay, report, schedule, diagram },
     passed: 0,
-    diagram: () => diagramOf(steps),
   }
 }
 
-const replayed = async (session: Session, { checksum, schedule }: Replay): Promise<Findings> => {
-  const traced = await execute(session, following(schedule, []), true)
+const replayed = async (session: Session, { checksum, plan, schedule }: Replay): Promise<Findings> => {
+  const traced = await (plan ? replaySample(session, plan) : execute(session, following(schedule, []), true))
   const { execution, run } = traced
   if (run.schedule.length < schedule.length || checksumOf(run) !== checksum) {
     throw invalid("the replay token does not fit this scenario, which has changed since; search again without it")
   }
   const { ending } = run
-  if (ending.type === "violated") return violated(session, traced, 1)
+  const progress = new Progress(session, undefined)
+  progress.count(execution)
+  if (ending.type === "violated") return violated(progress, traced)
+  progress.cuts = Number(ending.type === "cut")
+  const lines = linesOf(session, execution)
   const report = [
     `incomplete: one schedule was replayed, and ${ending.type === "cut" ? ending.reason : "it has no violation"}`,
-    ...scheduleLines(execution.trace!.steps),
+    ...lines,
   ].join("\n")
-  return { result: { verdict: "incomplete", executions: 1, report }, passed: Number(ending.type === "passed") }
+  return {
+    result: { verdict: "incomplete", ...coverageOf(progress), report, schedule: lines },
+    passed: Number(ending.type === "passed"),
+  }
 }
 
 const searched = async (session: Session, signal: AbortSignal | undefined): Promise<Findings> => {
   const { faults, search } = session.settings
   const progress = new Progress(session, signal)
-  const { limit, violation } = await (search === "random" ? searchRandomly : searchExhaustively)(progress)
+  const { limit, violation } = await SEARCHES[search](progress)
   const { bound, cut, executions, passed } = progress
-  if (violation !== undefined) return violated(session, await repeated(session, violation), executions, bound)
+  if (violation !== undefined) return violated(progress, await repeated(session, violation))
   if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
     throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
   }
-  const covered = { executions, ...bound !== undefined && { bound } }
+  const covered = coverageOf(progress)
   if (limit === undefined && cut === undefined) {
     const budgets = FAULTS.filter((fault) => faults[fault] > 0).map((fault) => `${fault}: ${faults[fault]}`)
     const report = `holds in all schedules (${count(executions, "execution")}; ${budgets.join(", ") || "no faults"})`

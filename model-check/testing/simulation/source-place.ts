@@ -6,7 +6,8 @@
 import { relative, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 
-const OWN_FOLDER = fileURLToPath(new URL(".", import.meta.url))
+/** The simulation, and the conformance kits that drive it. */
+const OWN_FOLDER = fileURLToPath(new URL("..", import.meta.url))
 
 /** Enough frames to get through the simulation and a library to the user's code. */
 const FRAMES = 40

@@ -15,11 +15,25 @@ export interface TracedStep {
   readonly text: string
   /** `file:line` of the call or timer. */
   readonly place: string | undefined
-  readonly choice: Exclude<Choice, { readonly action: "advance" }>
+  readonly role: "step" | "note" | "fault"
+  readonly choice: Taken | Remark
 }
 
-const textOf = ({ action, actor, event }: TracedStep["choice"]): string => {
+type Taken = Exclude<Choice, { readonly action: "advance" | "choose" }>
+
+/** A line that is no step of the search. */
+interface Remark {
+  readonly action: keyof typeof ROLES
+  readonly actor: Actor | undefined
+  readonly event?: undefined
+}
+
+const ROLES = { note: "note", restart: "note", partition: "fault", call: "step" } as const
+
+const textOf = ({ action, actor, event }: Taken): string => {
   if (event === undefined) return `FAULT ${actor.name} ${action === "crash" ? "crashes" : "pauses"}`
+  if (event.fate === "partitioned" && action === "run") return `partitioned: ${event.describe()}`
+  if (event.fate !== undefined && action === "run") return `FAULT ${event.fate}: ${event.describe()}`
   return action === "run"
     ? event.describe()
     : `FAULT ${action === "drop" ? "never sent" : action}: ${event.describe()}`
@@ -30,13 +44,19 @@ export class Trace {
   readonly steps: Array<TracedStep> = []
   /** The unsettled promises that actors created, oldest first. `await` creates one too. */
   readonly #unsettled = new Map<Promise<unknown>, { readonly actor: Actor; readonly stack: string }>()
+  /** Periodic steps have the same stack, which is slow to parse. */
+  readonly #places = new Map<string | undefined, string | undefined>()
+  readonly #environment: Environment
   readonly stop: Function
 
   constructor(environment: Environment) {
+    this.#environment = environment
     this.stop = promiseHooks.createHook({
       init: (promise) => {
         const actor = currentActor()
-        if (actor?.environment === environment) this.#unsettled.set(promise, { actor, stack: captureStack() })
+        if (actor?.environment === environment && !actor.isDaemon) {
+          this.#unsettled.set(promise, { actor, stack: captureStack() })
+        }
       },
       settled: (promise) => void this.#unsettled.delete(promise),
     })
@@ -46,9 +66,31 @@ export class Trace {
     event.scheduledAt = this.steps.length - 1
   }
 
-  add(time: number, choice: TracedStep["choice"]): void {
-    const place = choice.event?.kind === "reply" ? undefined : placeIn(choice.event?.stack)
-    this.steps.push({ time, text: textOf(choice), place, choice })
+  add(time: number, choice: Taken): void {
+    const { action, actor, event } = choice
+    const place = event?.kind === "reply" ? undefined : this.#placeIn(event?.stack)
+    const text = textOf(choice)
+    // The driver of a kit is not the user's code, so its steps explain nothing.
+    if (text === "" || (actor.isReliable && event?.message === undefined && place === undefined)) return
+    const isFault = action !== "run" || (event.fate !== undefined && event.fate !== "partitioned")
+    this.steps.push({ time, text, place, role: isFault ? "fault" : "step", choice })
+  }
+
+  note(by: Actor | undefined, text: string, action: Remark["action"] = "note", place?: string): TracedStep {
+    const actor = by?.kind === "scenario" || by?.isReliable ? undefined : by
+    this.steps.push({ time: this.#environment.now, text, place, role: ROLES[action], choice: { action, actor } })
+    return this.steps.at(-1)!
+  }
+
+  /** Notes a value of `world.choose`, if the user's own code asked for it. */
+  chose(describe: () => string): void {
+    const place = this.#placeIn(captureStack().replaceAll(/^\s*at async .*$/gm, ""))
+    if (place !== undefined) this.note(currentActor(), describe(), "note", place)
+  }
+
+  #placeIn(stack: string | undefined): string | undefined {
+    if (!this.#places.has(stack)) this.#places.set(stack, placeIn(stack))
+    return this.#places.get(stack)
   }
 
   /** The stack of the latest `await` of an actor that has not completed, preferring the user's own code. */

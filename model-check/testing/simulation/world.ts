@@ -1,5 +1,5 @@
 /**
- * The processes, remotes and histories that a scenario sets up.
+ * The processes, nodes, remotes and histories that a scenario sets up.
  *
  * @module
  */
@@ -7,18 +7,21 @@ import { Effect } from "effect"
 import { types } from "node:util"
 import { isJudgedObject } from "../../oracle/histories/consistency.ts"
 import { Actor } from "./actor.ts"
+import { Cluster } from "./cluster/cluster.ts"
+import type { NodeContext, SimulatedNode } from "./cluster/node.ts"
 import { runFiber } from "./control/fibers.ts"
+import type { Controller } from "./controller.ts"
 import { SequenceHash } from "./hash.ts"
 import { Recording } from "./recording.ts"
 import { Client } from "./remote/client.ts"
 import type { Network } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
-import type { World } from "./scenario.ts"
+import type { ProcessOptions, World } from "./scenario.ts"
 import { checkKeys, invalid, type SimulationError } from "./simulation-error.ts"
+import { checkNotIsolated, steeringOf } from "./steering.ts"
 
-interface ProcessDefinition {
+interface ProcessDefinition extends ProcessOptions {
   readonly body: Parameters<World["process"]>[1]
-  readonly restart: boolean
 }
 
 const checkName = (what: string, name: unknown): void => {
@@ -33,6 +36,8 @@ const checkTypes = (of: string, options: object, expected: { readonly [option: s
     }
   }
 }
+
+const PROCESS_OPTIONS = { restart: "boolean", daemon: "boolean", reliable: "boolean", probe: "boolean" }
 
 const REMOTE_OPTIONS = {
   methods: "list",
@@ -62,31 +67,48 @@ export class Population {
    */
   readonly shared = new SequenceHash()
   readonly scenario: Actor
-  readonly #network: Network
+  readonly cluster: Cluster
+  readonly teardowns: Array<() => unknown> = []
+  readonly world: World
+  readonly #network: Controller
+  /** The probes that have not been scheduled yet. */
+  readonly #probes: Array<Actor> = []
   readonly #definitions: Array<ProcessDefinition> = []
   readonly #returned: (actor: Actor) => void
   #isSetUp = false
 
   /** @param returned - is called when the body of a process has returned. */
-  constructor(network: Network, returned: (actor: Actor) => void) {
+  constructor(network: Controller, returned: (actor: Actor) => void) {
     this.#network = network
     this.#returned = returned
     this.scenario = new Actor(network, "scenario", "the scenario", { history: this.shared, order: 2 ** 20 })
+    this.cluster = new Cluster(network)
+    this.world = {
+      ...this.#definers,
+      ...steeringOf(network),
+      get now() {
+        return network.now
+      },
+      get faults() {
+        checkNotIsolated(network, "world.faults")
+        return network.faults
+      },
+    }
   }
 
-  readonly world: World = {
+  readonly #definers: Omit<World, keyof ReturnType<typeof steeringOf> | "now" | "faults"> = {
     process: (name, body, options = {}) =>
       this.#validated(() => {
-        checkName("process", name)
-        checkTypes(`process ${name}`, options, { restart: "boolean" })
-        if (this.#isSetUp) throw invalid(`process ${name} is added too late; add it before the scenario returns`)
-        if (this.processes.some((other) => other.name === name)) throw invalid(`two processes are named ${name}`)
+        this.#checkNew("process", name)
+        checkTypes(`process ${name}`, options, PROCESS_OPTIONS)
+        if (options.probe) checkNotIsolated(this.#network, "a probe")
         if (typeof body !== "function" && !Effect.isEffect(body)) {
           throw invalid(`process ${name} is ${shown(body)}; give a function, such as () => work(), or an Effect`)
         }
         const order = this.processes.length
-        this.#definitions.push({ body, restart: options.restart ?? false })
-        this.processes.push(new Actor(this.#network, "process", name, { history: new SequenceHash(), order }))
+        this.#definitions.push({ body, ...options })
+        const traits = { history: new SequenceHash(), order, isDaemon: options.daemon, isReliable: options.reliable }
+        this.processes.push(new Actor(this.#network, "process", name, traits))
       }),
     remote: (name, target, options = {}) =>
       this.#validated(() => {
@@ -112,22 +134,98 @@ export class Population {
         this.recordings.push(recording)
         return recording.call
       }),
+    teardown: (cleanup) =>
+      this.#validated(() => {
+        if (typeof cleanup !== "function") throw invalid(`teardown needs a function, but got ${shown(cleanup)}`)
+        this.teardowns.push(cleanup)
+      }),
+    node: (name, start) =>
+      this.#validated(() => {
+        this.#checkNew("node", name)
+        checkNotIsolated(this.#network, "a node")
+        if (typeof start !== "function") {
+          throw invalid(`node ${name} is ${shown(start)}; give a function that creates it`)
+        }
+        return this.cluster.add(name, start)
+      }),
+    cluster: <Methods extends object>(
+      prefix: string,
+      size: number,
+      start: (context: NodeContext<Methods>) => Methods,
+    ) =>
+      this.#validated(() => {
+        checkName("cluster", prefix)
+        if (!Number.isSafeInteger(size) || size < 1 || typeof start !== "function") {
+          throw invalid(`cluster ${prefix} needs a positive number of nodes, and a function that creates one`)
+        }
+        const nodes: Array<SimulatedNode<Methods>> = Array.from({ length: size }, (_, id) =>
+          this.world.node(`${prefix}${id}`, ({ disk }) =>
+            start({
+              id,
+              disk,
+              peers: nodes.map(({ remote }) =>
+                remote
+              ),
+            })))
+        return nodes.slice()
+      }),
+    partition: (side, other) =>
+      this.#validated(() => {
+        const { hosts, transport } = this.cluster
+        const namesOf = (nodes: typeof side): Array<string> => {
+          if (Array.isArray(nodes) && nodes.every((node) => hosts.has(node?.name))) return nodes.map(({ name }) => name)
+          throw invalid(`a side of a partition is ${shown(nodes)}; give a list of nodes`)
+        }
+        transport.partition(namesOf(side), other && namesOf(other))
+      }),
+    heal: () => this.cluster.transport.heal(),
   }
 
   /** Ends the setup, and schedules the start of every process. */
   start(): void {
     this.#isSetUp = true
     if (this.processes.length === 0) throw invalid("the scenario has no process; add some with world.process")
-    for (const actor of this.processes) this.#scheduleStart(actor)
+    if (this.processes.every(({ isDaemon }) => isDaemon)) {
+      throw invalid("every process is a daemon, so the execution would wait for none; add one that is not")
+    }
+    for (const actor of this.processes) {
+      if (this.#definitions[actor.order]!.probe) this.#probes.push(actor)
+      else this.#scheduleStart(actor)
+    }
+  }
+
+  /** Ends the faults and schedules the probes, if the other processes are done. Returns whether it did. */
+  startProbes(): boolean {
+    const probes = this.#probes
+    if (probes.length === 0) return false
+    if (!this.processes.every((actor) => actor.hasEnded || actor.isDaemon || probes.includes(actor))) return false
+    if (this.#network.agenda.events.some(({ actor, held, message }) => !actor.isDaemon && (message ?? held))) {
+      return false
+    }
+    this.#network.endFaults()
+    for (const actor of probes.splice(0)) this.#scheduleStart(actor)
+    return true
   }
 
   crash(actor: Actor): void {
-    const { history, name, order, restarts } = actor
-    actor.status = "crashed"
+    const { history, isDaemon, name, order, restarts } = actor
+    actor.crash()
     for (const recording of this.recordings) recording.crashed(actor)
-    if (!this.#definitions[order]!.restart) return
-    this.processes[order] = new Actor(this.#network, "process", name, { history, order, restarts: restarts + 1 })
+    if (!this.#definitions[order]?.restart) return
+    this.processes[order] = new Actor(this.#network, "process", name, {
+      history,
+      isDaemon,
+      order,
+      restarts: restarts + 1,
+    })
     this.#scheduleStart(this.processes[order])
+  }
+
+  #checkNew(what: "process" | "node", name: string): void {
+    checkName(what, name)
+    if (this.#isSetUp) throw invalid(`${what} ${name} is added too late; add it before the scenario returns`)
+    if (this.cluster.hosts.has(name)) throw invalid(`a node is already named ${name}`)
+    if (this.processes.some((other) => other.name === name)) throw invalid(`two processes are named ${name}`)
   }
 
   #scheduleStart(actor: Actor): void {

@@ -4,7 +4,9 @@
  * @module
  */
 import { realTime } from "../event-loop.ts"
-import type { Session, Strategy } from "../execution.ts"
+import type { Execution, Session, Strategy } from "../execution.ts"
+import type { Sample } from "../sample.ts"
+import type { InjectedFault } from "../scenario.ts"
 import { execute, type Run } from "./schedule.ts"
 
 /** Once an execution is cut off, `holds` is out of reach. The search for a violation goes on until this many are. */
@@ -13,6 +15,10 @@ const CUT_EXECUTIONS = 100
 /** Counts the executions of a search, and checks its limits. */
 export class Progress {
   executions = 0
+  steps = 0
+  /** The number of executions that were cut off. */
+  cuts = 0
+  readonly faults: { [Kind in InjectedFault["kind"]]?: number } = {}
   /** The executions that ran to their end without a violation. */
   passed = 0
   /** All schedules with at most this many deviations have passed. */
@@ -25,7 +31,6 @@ export class Progress {
   readonly session: Session
   readonly #deadline: number
   readonly #signal: AbortSignal | undefined
-  #cuts = 0
 
   constructor(session: Session, signal: AbortSignal | undefined) {
     this.session = session
@@ -40,18 +45,26 @@ export class Progress {
 
   /** Why no further execution may start, if so. */
   get limit(): string | undefined {
-    const { maxExecutions, maxSeconds } = this.session.settings
+    const { maxExecutions, maxSeconds, maxTotalSteps } = this.session.settings
     if (this.executions >= maxExecutions) return `the limit of ${maxExecutions} executions was reached (maxExecutions)`
-    if (this.#cuts >= CUT_EXECUTIONS) return `${this.#cuts} executions were cut off`
+    if (this.steps >= maxTotalSteps) return `the limit of ${maxTotalSteps} steps was reached (maxTotalSteps)`
+    if (this.cuts >= CUT_EXECUTIONS) return `${this.cuts} executions were cut off`
     return this.executions > 0 && this.isLate ? `the limit of ${maxSeconds} s was reached (maxSeconds)` : undefined
   }
 
-  async execute(strategy: Strategy): Promise<Run> {
-    const { execution: { population: { recordings } }, run } = await execute(this.session, strategy)
+  count({ faults, step }: Execution): void {
     this.executions++
+    this.steps += step
+    for (const { kind } of faults) this.faults[kind] = (this.faults[kind] ?? 0) + 1
+  }
+
+  async execute(strategy: Strategy, sample?: Sample): Promise<Run> {
+    const { execution, run } = await execute(this.session, strategy, false, sample)
+    const { recordings } = execution.population
+    this.count(execution)
     if (run.ending.type === "passed") this.passed++
     if (run.ending.type === "cut") {
-      this.#cuts++
+      this.cuts++
       this.cut ??= run
     }
     this.hasHistory ||= recordings.length > 0

@@ -10,7 +10,7 @@ import type { Choice } from "../agenda.ts"
 import type { Strategy } from "../execution.ts"
 import { mix } from "../hash.ts"
 import { FAULTS } from "../options.ts"
-import { invalid } from "../simulation-error.ts"
+import { loadFastCheck, withoutGlobals } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import type { Run } from "./schedule.ts"
 
@@ -48,6 +48,7 @@ const strategyOf = (plan: Plan): Strategy => {
   return (choices, { now, step }) => {
     const draw = (salt: number, count: number): number =>
       plan.seed === 0 ? 0 : (mix(mix(plan.seed, step), salt) >>> 0) % count
+    if (choices[0]!.action === "choose") return draw(3, choices.length)
     const withAction = (action: string): Array<Choice> => choices.filter((choice) => choice.action === action)
     for (const [index, { action, pick, step: from }] of faults.entries()) {
       const candidates = step >= from ? withAction(action) : []
@@ -77,10 +78,7 @@ const strategyOf = (plan: Plan): Strategy => {
 
 /** Runs schedules that fast-check generates, and shrinks one that fails. */
 export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => {
-  const fc = await import("fast-check").catch((error: { readonly code?: string }) => {
-    if (error.code !== "ERR_MODULE_NOT_FOUND") throw error
-    throw invalid(`{ search: "random" } needs fast-check; run npm install --save-dev fast-check`)
-  })
+  const fc = await loadFastCheck("random")
   const { faults, seed } = progress.session.settings
   // PCT needs the length of an execution. Retries and faults make others longer than the plain one.
   const plain = await progress.execute(() => 0)
@@ -89,7 +87,8 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
   const plans = fc.noBias(fc.record<Plan>({
     isUniform: fc.constantFrom(false, false, false, true),
     faults: fc.tuple(
-      ...FAULTS.map((action) =>
+      // A duplicate is chosen in the middle of a step.
+      ...FAULTS.filter((action) => action !== "duplicate").map((action) =>
         fc.array(fc.record({ step, action: fc.constant(action), pick: fc.nat(255) }), { maxLength: faults[action] })
       ),
     ).map((lists) => lists.flat()),
@@ -117,9 +116,7 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
     if (run.schedule.length <= (violation?.schedule.length ?? Infinity)) violation = run
     return false
   })
-  // The global configuration is meant for the user's own properties. Its timeouts would abandon a running execution.
-  const unset = Object.fromEntries(Object.keys(fc.readConfigureGlobal()).map((key) => [key, undefined]))
-  await fc.check(property, { ...unset, seed, numRuns: Number.MAX_SAFE_INTEGER })
+  await fc.check(property, { ...withoutGlobals(fc), seed, numRuns: Number.MAX_SAFE_INTEGER })
   if (failure !== undefined) throw failure.error
   return violation === undefined ? { limit: `the search was random, and ${progress.limit}` } : { violation }
 }

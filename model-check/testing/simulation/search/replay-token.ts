@@ -4,10 +4,14 @@
  * The fault budgets are part of the token because they determine the numbering of choices. The checksum covers the
  * events up to the last deviation, so that a changed scenario cannot silently run another schedule.
  *
+ * Format 2 is for a budget of duplicates, which follows `maxDelay`. Format 3 is for a swarm search:
+ * `3:<seed>:<fault>.…:<value>.<shrink>.…-…:<checksum>`, in base 36, with a checksum of the whole execution.
+ *
  * @module
  */
 import { inspect } from "node:util"
-import type { Settings } from "../options.ts"
+import { type Settings, settingsOf } from "../options.ts"
+import type { SamplePlan } from "../sample.ts"
 import { invalid } from "../simulation-error.ts"
 import type { Run, Schedule } from "./schedule.ts"
 
@@ -16,31 +20,48 @@ export interface Replay {
   readonly faults: Settings["faults"]
   readonly schedule: Schedule
   readonly checksum: string
+  readonly plan?: SamplePlan
 }
 
 /** A hash of a run, by which a replay notices that the scenario has changed. */
-export const checksumOf = ({ schedule, signatures }: Run): string =>
-  ((signatures[schedule.at(-1)?.[0] ?? 0] ?? 0) >>> 0).toString(36)
+export const checksumOf = ({ sample, schedule, signatures }: Run): string =>
+  ((signatures.at(sample ? -1 : schedule.at(-1)?.[0] ?? 0) ?? 0) >>> 0).toString(36)
+
+const encoded = (numbers: ReadonlyArray<number>): string => numbers.map((number) => number.toString(36)).join(".")
+const decoded = (text: string): Array<number> => text === "" ? [] : text.split(".").map((part) => parseInt(part, 36))
 
 /** The token that replays a run. */
-export const tokenOf = ({ crash, late, lost, maxDelay, pause }: Settings["faults"], run: Run): string =>
-  [
-    1,
-    [late, lost, pause, crash, maxDelay].join("."),
-    run.schedule.map((deviation) => deviation.join(".")).join("-"),
-    checksumOf(run),
-  ].join(":")
+export const tokenOf = ({ crash, duplicate, late, lost, maxDelay, pause }: Settings["faults"], run: Run): string => {
+  if (run.sample !== undefined) {
+    const { faults, plan: { seed, shrinks } } = run.sample
+    const paths = Array.from(shrinks, (entry) => encoded(entry.flat())).join("-")
+    return [3, encoded([seed]), encoded(faults), paths, checksumOf(run)].join(":")
+  }
+  const budgets = [late, lost, pause, crash, maxDelay].join(".")
+  const deviations = run.schedule.map((deviation) => deviation.join(".")).join("-")
+  return [duplicate === 0 ? `1:${budgets}` : `2:${budgets}.${duplicate}`, deviations, checksumOf(run)].join(":")
+}
 
-const TOKEN = /^1:((?:\d{1,16}\.){4}[1-9]\d{0,15}):((?:\d+\.[1-9]\d*(?:-\d+\.[1-9]\d*)*)?):([0-9a-z]{1,7})$/
+const TOKEN =
+  /^[12]:((?:(?<=1:)(?:\d{1,16}\.){4}|(?<=2:)(?:\d{1,16}\.){5})[1-9]\d{0,15}):((?:\d+\.[1-9]\d*(?:-\d+\.[1-9]\d*)*)?):([0-9a-z]{1,7})$/
+const SWARM_TOKEN = /^3:[0-9a-z]+(?::(?:[0-9a-z]+(?:[.-][0-9a-z]+)*)?){2}:[0-9a-z]{1,7}$/
+
+const parseSwarmToken = (token: string): Replay => {
+  const [, seed = "", faults = "", paths = "", checksum = ""] = token.split(":")
+  const shrinks = new Map((paths ? paths.split("-") : []).map(decoded).map(([value, ...path]) => [value!, path]))
+  const plan = { seed: parseInt(seed, 36), faults: decoded(faults), shrinks }
+  return { faults: settingsOf({}).faults, schedule: [], checksum, plan }
+}
 
 /** @throws {@link SimulationError} for anything but a token. */
 export const parseToken = (token: unknown): Replay => {
+  if (typeof token === "string" && SWARM_TOKEN.test(token)) return parseSwarmToken(token)
   const [, budgets, deviations, checksum] = (typeof token === "string" && TOKEN.exec(token)) || []
   const numbers = (text: string): Array<number> => text.split(".").map(Number)
   const schedule = (deviations ? deviations.split("-") : []).map((text) => numbers(text) as [number, number])
   if (budgets === undefined || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1]![0])) {
     throw invalid(`replay is ${inspect(token)}; it must be a token that a report of this version printed`)
   }
-  const [late, lost, pause, crash, maxDelay] = numbers(budgets) as [number, number, number, number, number]
-  return { faults: { late, lost, pause, crash, maxDelay }, schedule, checksum: checksum! }
+  const [late = 0, lost = 0, pause = 0, crash = 0, maxDelay = 0, duplicate = 0] = numbers(budgets)
+  return { faults: { late, lost, pause, crash, duplicate, maxDelay }, schedule, checksum: checksum! }
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Ending, Execution, type Session, type Strategy } from "../execution.ts"
+import type { Sample } from "../sample.ts"
 import { SimulationError } from "../simulation-error.ts"
 import { atPlace } from "../source-place.ts"
 
@@ -20,6 +21,8 @@ export interface Run {
   /** For each step, the signature of the execution before it, and the number of choices. */
   readonly signatures: ReadonlyArray<number>
   readonly widths: ReadonlyArray<number>
+  /** Its random decisions, in a swarm search. */
+  readonly sample?: Sample | undefined
 }
 
 /** Runs one execution, and records it. */
@@ -27,20 +30,26 @@ export const execute = async (
   session: Session,
   strategy: Strategy,
   isTraced = false,
+  sample?: Sample,
 ): Promise<{ readonly run: Run; readonly execution: Execution }> => {
   const schedule: Array<Deviation> = []
   const signatures: Array<number> = []
   const widths: Array<number> = []
-  const execution: Execution = new Execution(session, (choices) => {
-    const choice = strategy(choices, execution)
-    if (choice === undefined) return undefined
-    if (choice > 0) schedule.push([execution.step, choice])
-    signatures.push(execution.signature)
-    widths.push(choices.length)
-    return choice
-  }, isTraced)
+  const execution: Execution = new Execution(
+    session,
+    (choices) => {
+      const choice = strategy(choices, execution)
+      if (choice === undefined) return undefined
+      if (choice > 0) schedule.push([execution.step, choice])
+      signatures.push(execution.signature)
+      widths.push(choices.length)
+      return choice
+    },
+    isTraced,
+    sample,
+  )
   const ending = await execution.run()
-  return { run: { schedule, ending, signatures, widths }, execution }
+  return { run: { schedule, ending, signatures, widths, sample }, execution }
 }
 
 /** Follows a schedule. It abandons an execution that departs from the expected signatures or lacks a choice. */
@@ -54,12 +63,16 @@ export const following = (schedule: Schedule, expected: ReadonlyArray<number>, s
 }
 
 /** The error for an execution that departed from an earlier one. It is run again, traced, to name the place. */
-export const unrepeatable = async (session: Session, { schedule, signatures }: Run): Promise<SimulationError> => {
+export const unrepeatable = async (
+  session: Session,
+  { sample, schedule, signatures }: Run,
+): Promise<SimulationError> => {
   const follow = following(schedule, [])
   const { execution } = await execute(
     session,
     (choices, execution) => execution.step < signatures.length ? follow(choices, execution) : undefined,
     true,
+    sample?.rewound(),
   )
   const last = execution.trace!.steps.at(-1)
   const after = last === undefined ? "the setup" : `"${last.text}"${last.place ? ` at ${last.place}` : ""}`

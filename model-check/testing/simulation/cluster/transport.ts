@@ -1,0 +1,86 @@
+/**
+ * The network between nodes. It is unordered, and a call fails if its request or its reply does not arrive.
+ *
+ * @module
+ */
+import type { Actor, PendingEvent } from "../actor.ts"
+import type { Controller } from "../controller.ts"
+import type { Host } from "./host.ts"
+
+/** A request or reply. */
+export interface Packet {
+  readonly kind: "request" | "reply"
+  readonly caller: Actor
+  readonly callee: Host
+  /** Identifies the call among the events of its caller. */
+  readonly serial: number
+  readonly content: number
+  readonly stack: string | undefined
+  readonly text: string
+  readonly label: string
+  readonly deliver: () => void
+  /** Rejects the call, unless it has settled. */
+  readonly fail: () => void
+}
+
+/** Carries packets. A subclass decides which faults hit them. */
+export abstract class Transport {
+  protected readonly controller: Controller
+  protected readonly hosts: ReadonlyMap<string, Host>
+  /** The names on the two sides of the partition. */
+  protected sides: readonly [ReadonlyArray<string>, ReadonlyArray<string>] | undefined
+
+  constructor(controller: Controller, hosts: ReadonlyMap<string, Host>) {
+    this.controller = controller
+    this.hosts = hosts
+  }
+
+  abstract send(packet: Packet): void
+
+  /** Replaces the partition. */
+  partition(
+    side: ReadonlyArray<string>,
+    other: ReadonlyArray<string> = [...this.hosts.keys()].filter((name) => !side.includes(name)),
+  ): void {
+    if (side.length === 0 || other.length === 0) return this.heal()
+    this.sides = [side, other]
+    this.controller.injected("partition", side.join(", "))
+    this.controller.trace?.note(undefined, `FAULT partition: ${side.join(", ")} | ${other.join(", ")}`, "partition")
+  }
+
+  heal(): void {
+    if (this.sides !== undefined) this.controller.trace?.note(undefined, "the partition heals")
+    this.sides = undefined
+  }
+
+  protected isPartitioned({ callee, caller }: Packet): boolean {
+    if (this.sides === undefined) return false
+    const [side, other] = this.sides
+    return side.includes(caller.name)
+      ? other.includes(callee.name)
+      : other.includes(caller.name) && side.includes(callee.name)
+  }
+
+  /** Schedules the arrival of a packet, or the failure of its call. */
+  protected post(
+    { callee, caller, content, kind, label, serial, stack, text }: Packet,
+    run: () => void,
+    fate?: PendingEvent["fate"],
+    held?: PendingEvent["held"],
+    lose?: () => void,
+  ): void {
+    const message = { remote: callee.actor, ordinal: Number(kind === "reply"), label: () => label, lose }
+    this.controller.schedule({
+      kind,
+      actor: caller,
+      serial,
+      content,
+      stack,
+      run,
+      describe: () => text,
+      message,
+      fate,
+      held,
+    })
+  }
+}

@@ -1,0 +1,32 @@
+/**
+ * What a world and its nodes need from their execution.
+ *
+ * @module
+ */
+import type { Actor, PendingEvent } from "./actor.ts"
+import type { Agenda } from "./agenda.ts"
+import type { Monitors } from "./monitors.ts"
+import type { Network } from "./remote/connection.ts"
+import type { Sample } from "./sample.ts"
+import type { InjectedFault } from "./scenario.ts"
+import type { Trace } from "./trace.ts"
+
+/** An execution, with the operations that steer it. */
+export interface Controller extends Network {
+  readonly agenda: Agenda
+  readonly monitors: Monitors
+  readonly scenario: Actor
+  readonly trace: Trace | undefined
+  /** Present in a swarm search. */
+  readonly sample: Sample | undefined
+  readonly faults: ReadonlyArray<InjectedFault>
+  /** Lets the search choose a number below `count`, in the middle of a step. */
+  pick(count: number): number
+  /** Adds a fault to the log. */
+  injected(kind: InjectedFault["kind"], target: string): void
+  crash(actor: Actor): void
+  pause(actor: Actor, interval: PendingEvent["held"]): void
+  endFaults(): void
+  fail(property: string, message: string): void
+  stop(): void
+}

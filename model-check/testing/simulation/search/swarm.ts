@@ -1,0 +1,99 @@
+/**
+ * Swarm testing (Groce, Zhang, Eide, Chen and Regehr, ISSTA 2012): each execution draws its own fault profile, workload,
+ * latencies and random numbers. A violation is shrunk by delta debugging its faults, and by fast-check's shrinkers for
+ * its workload.
+ *
+ * @module
+ */
+import type { Arbitrary } from "fast-check"
+import type { Session, Strategy } from "../execution.ts"
+import { mix } from "../hash.ts"
+import { type ArbitraryLike, type Generate, Sample, type SamplePlan } from "../sample.ts"
+import { loadFastCheck, withoutGlobals } from "./fast-check.ts"
+import type { Progress, SearchEnd } from "./progress.ts"
+import { execute, type Run } from "./schedule.ts"
+
+/** The first executions have no faults, so that a simple bug has a simple report. */
+const FAULT_FREE_EXECUTIONS = 5
+const SHRINKING_RUNS = 600
+const SHRINKING_STEPS = 150_000
+
+const loadGenerator = async (): Promise<Generate> => {
+  const fc = await loadFastCheck("swarm")
+  const parameters = { ...withoutGlobals(fc), numRuns: 1, unbiased: true }
+  return <A>(arbitrary: ArbitraryLike<A>, seed: number, path: ReadonlyArray<number>) => {
+    try {
+      return fc.sample(arbitrary as Arbitrary<A>, { ...parameters, seed: seed | 0, path: [0, ...path].join(":") })
+    } catch (error) {
+      if (path.length === 0) throw error
+      return []
+    }
+  }
+}
+
+/** Orders simultaneous events by a hash of their identity, which does not change if an earlier step is shrunk away. */
+const shuffled: Strategy = (choices, { sample }) => {
+  if (choices.length === 1) return 0
+  const ranks = choices.map(({ actor, event }) => mix(mix(sample!.plan.seed, actor?.id ?? 0), event?.serial ?? 0))
+  return ranks.indexOf(Math.min(...ranks))
+}
+
+const propertyOf = ({ ending }: Run): string | undefined =>
+  ending.type === "violated" ? ending.violation.property ?? ending.violation.kind : undefined
+
+const shrink = async (progress: Progress, generate: Generate, found: Run): Promise<Run> => {
+  let best = found
+  let runs = 0
+  let steps = 0
+  const hasBudget = (): boolean => runs < SHRINKING_RUNS && steps < SHRINKING_STEPS && !progress.isLate
+  const improves = async (change: Partial<SamplePlan>): Promise<boolean> => {
+    const { faults, plan } = best.sample!
+    const sample = new Sample({ ...plan, faults, ...change }, generate)
+    const { run } = await execute(progress.session, shuffled, false, sample)
+    runs++
+    steps += run.widths.length
+    if (propertyOf(run) === propertyOf(found)) best = run
+    return best === run
+  }
+  const removeFaults = async (): Promise<void> => {
+    for (let size = best.sample!.faults.length; size > 0; size >>= 1) {
+      for (let start = 0; start < best.sample!.faults.length && hasBudget();) {
+        if (!await improves({ faults: best.sample!.faults.toSpliced(start, size) })) start += size
+      }
+    }
+  }
+  const shrinkValues = async (): Promise<void> => {
+    for (const [seed, arbitrary] of best.sample!.generated) {
+      for (let child = 0; hasBudget();) {
+        const { shrinks } = best.sample!.plan
+        const path = [...shrinks.get(seed) ?? [], child]
+        if (generate(arbitrary, seed, path).length === 0) break
+        child = await improves({ shrinks: new Map(shrinks).set(seed, path) }) ? 0 : child + 1
+      }
+    }
+  }
+  for (let before: Run | undefined; before !== best;) {
+    before = best
+    await removeFaults()
+    await shrinkValues()
+  }
+  return best
+}
+
+/** Runs the execution of a replay token, with a trace. */
+export const replaySample = async (session: Session, plan: SamplePlan): ReturnType<typeof execute> =>
+  execute(session, shuffled, true, new Sample(plan, await loadGenerator()))
+
+/** Runs random executions until a limit, and shrinks one that fails. */
+export const searchSwarm = async (progress: Progress): Promise<SearchEnd> => {
+  const generate = await loadGenerator()
+  const base = mix(0, progress.session.settings.seed)
+  while (progress.limit === undefined) {
+    const { executions } = progress
+    const faults = executions < FAULT_FREE_EXECUTIONS ? [] : undefined
+    const sample = new Sample({ seed: mix(base, executions) >>> 0, faults, shrinks: new Map() }, generate)
+    const run = await progress.execute(shuffled, sample)
+    if (run.ending.type === "violated") return { violation: await shrink(progress, generate, run) }
+  }
+  return { limit: `the search was random, and ${progress.limit}` }
+}

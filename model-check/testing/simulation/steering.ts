@@ -1,0 +1,81 @@
+/**
+ * The methods of a world that observe or steer a running execution.
+ *
+ * @module
+ */
+import { currentActor } from "./actor.ts"
+import type { Controller } from "./controller.ts"
+import { checkProfile } from "./fault-profile.ts"
+import { shown } from "./remote/payload.ts"
+import type { ArbitraryLike } from "./sample.ts"
+import type { World } from "./scenario.ts"
+import { invalid, type SimulationError } from "./simulation-error.ts"
+
+type Steering = Pick<World, "choose" | "invariant" | "until" | "fail" | "note" | "stop" | "setFaults" | "endFaults">
+
+/** Rejects a feature under `isolated`, which would skip orders of steps that the feature tells apart. */
+export const checkNotIsolated = (controller: Controller, feature: string): void => {
+  if (!controller.isIsolated) return
+  throw controller.abort(invalid(`${feature} depends on the order of all steps; remove { isolated: true }`))
+}
+
+/** Creates those methods. */
+export const steeringOf = (controller: Controller): Steering => {
+  const { monitors, sample } = controller
+  const expect = (isValid: boolean, message: string): void => {
+    if (!isValid) throw controller.abort(invalid(message))
+  }
+  return {
+    choose: <A>(name: string, values: ReadonlyArray<A> | ArbitraryLike<A>): A => {
+      checkNotIsolated(controller, "world.choose")
+      expect(
+        typeof name === "string" && (Array.isArray(values) ? values.length > 0 : "generate" in Object(values)),
+        "world.choose needs a name, and then a list that is not empty, or an arbitrary",
+      )
+      const stream = sample?.stream(`choice ${name}`)
+      expect(Array.isArray(values) || stream !== undefined, `the arbitrary for ${name} needs { search: "swarm" }`)
+      const value = "generate" in values
+        ? sample!.valueFrom(stream!, values)
+        : values[stream?.below(values.length) ?? controller.pick(values.length)]!
+      controller.trace?.chose(() => `${name} = ${shown(value)}`)
+      return value
+    },
+    invariant: (property, holds) => {
+      checkNotIsolated(controller, "world.invariant")
+      expect(typeof property === "string" && typeof holds === "function", "world.invariant needs a name and a function")
+      monitors.invariants.push({ property, holds })
+    },
+    until: (condition) => {
+      checkNotIsolated(controller, "world.until")
+      expect(typeof condition === "function", "world.until needs a function")
+      const actor = currentActor() ?? controller.scenario
+      return new Promise((run) => {
+        const wake = (): void =>
+          controller.schedule({ kind: "task", actor, serial: actor.nextSerial(), run, describe: () => "" })
+        monitors.waiters.push({ condition, wake })
+      })
+    },
+    fail: (property, message) => {
+      expect(typeof property === "string" && typeof message === "string", "world.fail needs a property and a message")
+      controller.fail(property, message)
+    },
+    note: (text) => void controller.trace?.note(currentActor(), typeof text === "function" ? text() : String(text)),
+    stop: () => {
+      checkNotIsolated(controller, "world.stop")
+      expect(controller.isScheduling, "world.stop is called in the setup or the final check; call it from a process")
+      controller.stop()
+    },
+    setFaults: (profile) => {
+      expect(sample !== undefined, `world.setFaults needs { search: "swarm" }; other searches have the option faults`)
+      try {
+        sample!.use(checkProfile(profile))
+      } catch (error) {
+        throw controller.abort(error as SimulationError)
+      }
+    },
+    endFaults: () => {
+      checkNotIsolated(controller, "world.endFaults")
+      controller.endFaults()
+    },
+  }
+}
