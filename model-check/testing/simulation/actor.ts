@@ -66,6 +66,8 @@ export interface Environment {
   cancel(event: PendingEvent): void
   /** Runs a callback in the next turn of the event loop, as part of the current step. */
   defer(actor: Actor, callback: () => void): void
+  /** Keeps the current step from ending, in real time, until the returned function is called. */
+  holdStep(): () => void
   /** Virtual time for user code, which must not busy-wait on it. */
   readClock(actor: Actor): number
   /** Reports an uncaught error, which is a violation. */

@@ -220,6 +220,10 @@ export class Execution implements Controller {
     this.#realTime.defer(actor, callback)
   }
 
+  holdStep(): () => void {
+    return this.#realTime.hold()
+  }
+
   wake(): void {
     this.#session.loop.wake()
   }

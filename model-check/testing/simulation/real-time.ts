@@ -44,6 +44,8 @@ export class RealTime {
   readonly #hasFailed: () => boolean
   readonly #deferred: Array<readonly [Actor, () => void]> = []
   #callbacks = 0
+  /** The computations in progress on the thread pool. No callback runs before all have ended. */
+  #holds = 0
   /** Whether all calls of real servers were seen to be blocked since the last step. */
   #areBlocked = false
 
@@ -64,9 +66,18 @@ export class RealTime {
     this.#loop.wake()
   }
 
+  /** Waits for a computation, until the returned function is called. */
+  hold(): () => void {
+    this.#holds++
+    return () => {
+      this.#holds--
+      this.#loop.wake()
+    }
+  }
+
   /** Runs the next deferred callback, and returns whether there was one. */
   runDeferred(): boolean {
-    const next = this.#deferred.shift()
+    const next = this.#holds > 0 ? undefined : this.#deferred.shift()
     if (next !== undefined) this.#run(...next)
     return next !== undefined
   }
@@ -102,9 +113,9 @@ export class RealTime {
     }
   }
 
-  /** Whether a real server may still be working, so that it is not known yet which replies are enabled. */
+  /** Whether a real server or the thread pool may still be working, so that it is not known which events are enabled. */
   awaitsServer(calls: ReadonlySet<OpenCall>): boolean {
-    return calls.size > 0 && !this.#areBlocked && calls.values().some(isInProgress)
+    return this.#holds > 0 || (calls.size > 0 && !this.#areBlocked && calls.values().some(isInProgress))
   }
 
   /** Waits until every call of a real server has completed or is blocked. */
@@ -139,8 +150,12 @@ export class RealTime {
     }
   }
 
-  #drained(): Promise<true> {
-    return this.#loop.repeat(() => this.runDeferred() ? undefined : true)
+  async #drained(): Promise<void> {
+    for (let waited = 0;; waited += await this.#loop.sleep(SLICE)) {
+      await this.#loop.repeat(() => this.runDeferred() ? undefined : true)
+      if (this.#holds === 0) return
+      if (waited >= this.#limit) throw this.#stalled("a crypto or zlib operation has not finished")
+    }
   }
 
   #nextTimer(): PendingEvent | undefined {

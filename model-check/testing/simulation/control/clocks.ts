@@ -1,8 +1,10 @@
 /**
- * Virtual clocks: `Date`, `performance.now`, `process.hrtime` and `process.uptime`.
+ * Virtual clocks: `Date`, `Temporal.Now`, `Intl.DateTimeFormat`, the `Date` header of HTTP, `performance.now`,
+ * `process.hrtime` and `process.uptime`.
  *
  * @module
  */
+import { ServerResponse } from "node:http"
 import { type Actor, currentActor } from "../actor.ts"
 import type { Interception } from "./interception.ts"
 
@@ -18,6 +20,55 @@ export const wallClock = (actor: Actor): number => EPOCH + actor.environment.rea
 /** The virtual `performance.now()` of an actor. */
 export const monotonicClock = (actor: Actor): number => UPTIME + actor.environment.readClock(actor)
 
+/** The part of `Temporal` that is needed. It is a global from Node 26 on. */
+interface TemporalGlobal {
+  readonly Now: object
+  readonly Instant: new(nanoseconds: bigint) => {
+    readonly toZonedDateTimeISO: (zone: unknown) => { readonly [conversion: string]: () => unknown }
+  }
+}
+
+const interceptTemporal = (interception: Interception, { Instant, Now }: TemporalGlobal): void => {
+  const instant = (actor: Actor) => new Instant(BigInt(wallClock(actor)) * 1_000_000n)
+  const zoned = (actor: Actor, [zone = new Intl.DateTimeFormat().resolvedOptions().timeZone]: Array<unknown>) =>
+    instant(actor).toZonedDateTimeISO(zone)
+  interception.substitute(Now, "instant", instant)
+  interception.substitute(Now, "zonedDateTimeISO", zoned)
+  for (const part of ["DateTime", "Date", "Time"]) {
+    interception.substitute(Now, `plain${part}ISO`, (actor, args) => zoned(actor, args)[`toPlain${part}`]!())
+  }
+}
+
+/** Without an argument, a formatter reads the clock. `format` is a getter that returns a bound function. */
+const interceptIntl = (interception: Interception): void => {
+  const { prototype } = Intl.DateTimeFormat
+  const { get } = Object.getOwnPropertyDescriptor(prototype, "format") ?? {}
+  interception.substitute(prototype, "formatToParts", (actor, [date = wallClock(actor)], original) => original(date))
+  // The fake timers of a test runner replace the class.
+  if (get === undefined) return
+  interception.redefine(prototype, "format", {
+    get(): (date?: unknown) => string {
+      const format = get.call(this)
+      return (date = Date.now()) => format(date)
+    },
+  })
+}
+
+/** Node takes the header from the real clock, and caches it with a real timer. */
+const interceptDateHeader = (interception: Interception): void =>
+  interception.wrap(ServerResponse.prototype, "_storeHeader", (original, self, args) => {
+    const response = self as { sendDate: boolean; _header: string }
+    if (currentActor() === undefined || !response.sendDate) return Reflect.apply(original, self, args)
+    response.sendDate = false
+    try {
+      Reflect.apply(original, self, args)
+    } finally {
+      response.sendDate = true
+    }
+    const { _header: head } = response
+    if (!/^date:/im.test(head)) response["_header"] = head.replace("\r\n", `\r\nDate: ${new Date().toUTCString()}\r\n`)
+  })
+
 /** Gives actors the virtual clocks. */
 export const interceptClocks = (interception: Interception): void => {
   const RealDate = Date
@@ -32,6 +83,11 @@ export const interceptClocks = (interception: Interception): void => {
   })
   interception.replace(globalThis, "Date", VirtualDate)
   interception.replace(RealDate.prototype, "constructor", VirtualDate)
+
+  const temporal: unknown = Reflect.get(globalThis, "Temporal")
+  if (temporal !== undefined) interceptTemporal(interception, temporal as TemporalGlobal)
+  interceptIntl(interception)
+  interceptDateHeader(interception)
 
   interception.substitute(performance, "now", monotonicClock)
   interception.substitute(process, "uptime", (actor) => monotonicClock(actor) / 1_000)

@@ -7,6 +7,7 @@ import { syncBuiltinESMExports } from "node:module"
 import type { EventLoop } from "../event-loop.ts"
 import { interceptClocks } from "./clocks.ts"
 import { Interception } from "./interception.ts"
+import { interceptLogging } from "./logging.ts"
 import { interceptRandomness } from "./randomness.ts"
 import { interceptRealIo, realIoHook } from "./real-io.ts"
 import { interceptTimers } from "./timers.ts"
@@ -14,7 +15,15 @@ import { interceptUncaughtErrors } from "./uncaught-errors.ts"
 
 const interception = new Interception()
 const hook = realIoHook()
-const PARTS = [interceptTimers, interceptClocks, interceptRandomness, interceptUncaughtErrors, interceptRealIo]
+const PARTS = [
+  interceptTimers,
+  interceptClocks,
+  interceptRandomness,
+  interceptUncaughtErrors,
+  // Before the detection on sockets, which standard output thus bypasses.
+  interceptLogging,
+  interceptRealIo,
+]
 
 /** Concurrent tests may run simulations that overlap. */
 let simulations = 0

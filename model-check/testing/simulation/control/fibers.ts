@@ -7,6 +7,7 @@ import { Cause, Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Sched
 import { type Actor, currentActor } from "../actor.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
 import { monotonicClock, wallClock } from "./clocks.ts"
+import { scheduleTask } from "./tasks.ts"
 import { VirtualTimer } from "./timers.ts"
 
 const running = (): Actor => {
@@ -41,18 +42,7 @@ const scheduler: Scheduler.Scheduler = {
   },
   makeDispatcher: () => {
     const dispatcher: Scheduler.SchedulerDispatcher = {
-      scheduleTask: (task) => {
-        const actor = running()
-        if (!actor.environment.explores(actor)) return actor.environment.defer(actor, task)
-        actor.environment.schedule({
-          kind: "task",
-          actor,
-          serial: actor.nextSerial(),
-          thread: dispatcher,
-          run: task,
-          describe: () => `${actor.name}: a fiber runs`,
-        })
-      },
+      scheduleTask: (task) => scheduleTask(running(), "a fiber runs", task, { thread: dispatcher }),
       // Only `runSync` flushes, and it brings its own scheduler.
       flush: () => {},
     }

@@ -15,12 +15,17 @@ export class Interception {
   readonly #restorers: Array<() => void> = []
 
   replace(holder: object, key: string, replacement: unknown): void {
+    this.redefine(holder, key, { value: replacement, writable: true })
+  }
+
+  redefine(holder: object, key: string, replacement: PropertyDescriptor): void {
     const descriptor = Object.getOwnPropertyDescriptor(holder, key)
     const enumerable = descriptor?.enumerable ?? false
-    Object.defineProperty(holder, key, { value: replacement, enumerable, configurable: true, writable: true })
+    Object.defineProperty(holder, key, { ...replacement, enumerable, configurable: true })
     this.#restorers.push(() => {
+      const current = Object.getOwnPropertyDescriptor(holder, key)
       // Somebody has wrapped the replacement meanwhile. Without actors it only forwards, so it can stay in their chain.
-      if (Reflect.get(holder, key) !== replacement) return
+      if (current?.value !== replacement.value || current?.get !== replacement.get) return
       if (descriptor === undefined) Reflect.deleteProperty(holder, key)
       else Object.defineProperty(holder, key, descriptor)
     })

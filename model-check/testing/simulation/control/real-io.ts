@@ -1,9 +1,9 @@
 /**
  * Detects real I/O. In a process it escapes the simulation; in a remote it marks a real server.
  *
- * An `async_hooks` hook sees every native resource that is created: files, sockets, DNS queries, child processes, the
- * thread pool, and timers whose function was captured before the simulation started. A write to a connection that is
- * already open creates no resource, nor does a synchronous call, so those functions are intercepted.
+ * An `async_hooks` hook sees every native resource that is created: files, sockets, DNS queries, child processes, and
+ * timers whose function was captured before the simulation started. A write to a connection that is already open
+ * creates no resource, nor does a synchronous call, so those functions are intercepted.
  *
  * @module
  */
@@ -13,16 +13,12 @@ import fs from "node:fs"
 import { Socket } from "node:net"
 import { MessagePort } from "node:worker_threads"
 import { currentActor, outside } from "../actor.ts"
-import { captureStack } from "../source-place.ts"
 import type { Interception } from "./interception.ts"
+import { interceptComputation } from "./thread-pool.ts"
 
 const RESOURCES = new Set([...Object.keys(asyncWrapProviders), "Timeout", "Immediate"])
 // A signal handler, which libraries install for cleanup, is not something that a process waits for.
 for (const harmless of ["PROMISE", "SIGNALWRAP"]) RESOURCES.delete(harmless)
-
-/** Synchronous crypto and zlib functions create the same resources as their asynchronous forms. */
-const isSynchronous = (type: string): boolean =>
-  /REQUEST$|^ZLIB$/.test(type) && /(?:Sync|[sS]yncBufferWrapper|OneShot)\b.*\(node:/.test(captureStack())
 
 /** The functions of `node:fs` whose synchronous form changes the file system. Module loaders read, so reads must pass. */
 const MUTATIONS = "appendFile copyFile cp link mkdir rename rm rmdir symlink truncate unlink utimes writeFile".split(
@@ -40,30 +36,23 @@ const SAVED_TIMER = "Its timer function was saved before the simulation started,
 /** A hook that reports the native resources that an actor creates. */
 export const realIoHook = (): AsyncHook =>
   createHook({
-    init: (_, type) => {
+    init: (_, type, __, resource) => {
       if (!RESOURCES.has(type)) return
       const actor = currentActor()
-      if (actor === undefined || isSynchronous(type)) return
+      if (actor === undefined || interceptComputation(type, resource)) return
       if (type === "Timeout" || type === "Immediate") actor.environment.didIo(actor, "starts a real timer", SAVED_TIMER)
       else actor.environment.didIo(actor, `does real I/O (${type})`)
     },
     trackPromises: false,
   })
 
-/** Reports an actor's I/O that creates no resource, and lets its logging through. */
+/** Reports an actor's I/O that creates no resource. */
 export const interceptRealIo = (interception: Interception): void => {
   const detect = (holder: object, key: string, what: string): void =>
     interception.substitute(holder, key, (actor, args, original) => {
       actor.environment.didIo(actor, what)
       return original(...args)
     })
-  const allow = (holder: object, key: string): void =>
-    interception.substitute(holder, key, (_, args, original) => outside(() => original(...args)))
-
-  // Logging is I/O that no process waits for. These come first, so that they bypass the detection on sockets.
-  for (const stream of [process.stdout, process.stderr]) allow(stream, "write")
-  for (const key of ["log", "info", "debug", "warn", "error", "trace", "dir", "table"]) allow(console, key)
-  allow(process, "emitWarning")
 
   // Processes that share files race between two synchronous calls, where there is no scheduling point. A remote's
   // method is one step, so it may make such calls.

@@ -7,6 +7,7 @@ import timers from "node:timers"
 import timersPromises from "node:timers/promises"
 import { type Actor, currentActor, type PendingEvent } from "../actor.ts"
 import type { Interception } from "./interception.ts"
+import { inCurrentContext } from "./tasks.ts"
 
 /** Node's `TIMEOUT_MAX`. A longer delay becomes 1 ms, as does one below 1 ms. */
 const LONGEST = 2 ** 31 - 1
@@ -26,7 +27,7 @@ export class VirtualTimer {
 
   constructor(actor: Actor, callback: () => void, delay: number | undefined, repeats = false) {
     this.#actor = actor
-    this.#callback = callback
+    this.#callback = inCurrentContext(callback)
     this.#delay = delay
     this.#repeats = repeats
     this.#stack = actor.environment.stack()

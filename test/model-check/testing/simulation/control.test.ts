@@ -1,5 +1,5 @@
 import assert from "node:assert"
-import nodeCrypto, { pbkdf2, pbkdf2Sync, randomBytes, randomInt, randomUUID } from "node:crypto"
+import nodeCrypto, { pbkdf2Sync, randomBytes, randomInt, randomUUID } from "node:crypto"
 import { once } from "node:events"
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs"
 import { readFile } from "node:fs/promises"
@@ -224,7 +224,6 @@ describe("code that escapes control is an error that names the place", () => {
   it.each<[string, () => unknown]>([
     ["does real I/O \\(FSREQ", () => readFile(import.meta.filename)],
     ["does real I/O \\(FSREQ", () => void readFile(import.meta.filename).catch(() => {})],
-    ["does real I/O \\(PBKDF2", () => pbkdf2("a", "b", 1, 1, "sha1", () => {})],
     ["does real I/O \\(mkdirSync", () => mkdirSync(import.meta.dirname, { recursive: true })],
     ["does real I/O \\(openSync", () => closeSync(openSync(devNull, "w"))],
     ["starts a real timer", () => saved(() => {}, 1)],

@@ -1,0 +1,91 @@
+/**
+ * Computation on Node's thread pool: `node:crypto`, Web Crypto and `node:zlib`. The real work is part of the step that
+ * starts it, and its completion is a task.
+ *
+ * Modules save these functions when they are loaded, as `promisify(scrypt)` does, so replacing them would miss most
+ * calls. The native objects that they create are intercepted instead.
+ *
+ * @module
+ */
+import { types } from "node:util"
+import { type Actor, currentActor } from "../actor.ts"
+import { scheduleTask } from "./tasks.ts"
+
+type Callback = (...results: Array<unknown>) => void
+
+/** A job reports its result to `ondone` if that is set. Otherwise `run` returns it, for Web Crypto as a promise. */
+interface CryptoJob {
+  run: () => unknown
+  ondone?: Callback
+}
+
+/** Each `write` ends with one call: of the function that `init` was given, or of `onerror`. */
+interface ZlibHandle {
+  init: (...args: Array<unknown>) => unknown
+  write: (...args: Array<unknown>) => unknown
+  onerror: Callback
+}
+
+/** Takes the callback of finished work, and runs it when its turn has come. */
+type Complete = (callback: () => void) => void
+
+const immediately: Complete = (callback) => callback()
+
+/** The connections of real clients compute too, at times of their own, and must survive the execution. */
+const isSimulated = (actor: Actor): boolean =>
+  actor.kind === "scenario" ? actor.environment.explores(actor) : !actor.isReal
+
+const startWork = (what: string): Complete => {
+  const actor = currentActor()
+  if (actor === undefined) return immediately
+  const { environment } = actor
+  if (!isSimulated(actor)) {
+    environment.didIo(actor, `starts ${what}`)
+    return immediately
+  }
+  let deliver: () => void
+  const release = environment.holdStep()
+  scheduleTask(actor, `${what} completes`, () => deliver(), { stack: environment.stack() })
+  return (callback) => {
+    deliver = callback
+    release()
+  }
+}
+
+const interceptCryptoJob = (job: CryptoJob): void => {
+  const { run } = job
+  job.run = () => {
+    const { ondone } = job
+    const result = run.call(job)
+    if (ondone === undefined && !types.isPromise(result)) return result
+    const complete = startWork("a crypto operation")
+    if (types.isPromise(result)) return result.finally(() => new Promise<void>(complete))
+    job.ondone = (...results) => complete(() => ondone!.apply(job, results))
+    return result
+  }
+}
+
+const interceptZlibHandle = (handle: ZlibHandle): void => {
+  const { init, write } = handle
+  let complete = immediately
+  let onerror: Callback | undefined
+  const delayed = (callback: Function): Callback => (...results) => {
+    const current = complete
+    complete = immediately
+    current(() => callback.apply(handle, results))
+  }
+  handle.init = (...args) => init.apply(handle, args.map((arg) => typeof arg === "function" ? delayed(arg) : arg))
+  handle.write = (...args) => {
+    Object.assign(handle, { onerror: onerror ??= delayed(handle.onerror) })
+    write.apply(handle, args)
+    complete = startWork("a zlib operation")
+  }
+}
+
+/** Takes control of a new native resource if it only computes, and returns whether it does. */
+export const interceptComputation = (type: string, resource: object): boolean => {
+  if (type === "ZLIB") interceptZlibHandle(resource as ZlibHandle)
+  else if (type.endsWith("REQUEST") && "run" in resource) interceptCryptoJob(resource as CryptoJob)
+  else return false
+  return true
+}
