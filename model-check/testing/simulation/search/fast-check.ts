@@ -4,6 +4,8 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
+import { mix } from "../hash.ts"
+import type { ArbitraryLike, Generate } from "../sample.ts"
 import { invalid } from "../simulation-error.ts"
 
 /** @throws {@link SimulationError} if the package is not installed. */
@@ -13,6 +15,29 @@ export const loadFastCheck = (search: string): Promise<typeof FastCheck> =>
     throw invalid(`{ search: "${search}" } needs fast-check; run npm install --save-dev fast-check`)
   })
 
-/** The global configuration is meant for the user's own properties. Its timeouts would abandon a running execution. */
-export const withoutGlobals = (fc: typeof FastCheck): object =>
-  Object.fromEntries(Object.keys(fc.readConfigureGlobal()).map((key) => [key, undefined]))
+/** A generator in the style of pure-rand, whose version 7, in early releases of fast-check 4, calls `unsafeNext`. */
+const randomSource = (seed: number, drawn: number): ConstructorParameters<typeof FastCheck.Random>[0] => {
+  let count = drawn
+  const next = (): number => mix(mix(seed, count++), seed)
+  const source = {
+    next,
+    unsafeNext: next,
+    jump: () => {},
+    clone: () => randomSource(seed, count),
+    getState: () => [seed, count],
+  }
+  return source
+}
+
+/** Walks the shrink trees of arbitraries. `fc.sample` does so too, but is asynchronous in version 5. */
+export const generatorOf =
+  (fc: typeof FastCheck): Generate => <A>(given: ArbitraryLike<A>, seed: number, path: ReadonlyArray<number>) => {
+    const arbitrary = given as FastCheck.Arbitrary<A>
+    let generated = arbitrary.generate(new fc.Random(randomSource(seed, 0)), undefined)
+    for (const child of path) {
+      const next = Iterator.from(arbitrary.shrink(generated.value, generated.context)).drop(child).next()
+      if (next.done) return []
+      generated = next.value
+    }
+    return [generated.value]
+  }

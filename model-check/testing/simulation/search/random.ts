@@ -6,11 +6,12 @@
  *
  * @module
  */
+import { runProperty } from "../../property-runner.ts"
 import type { Choice } from "../agenda.ts"
 import type { Strategy } from "../execution.ts"
 import { mix } from "../hash.ts"
 import { FAULTS } from "../options.ts"
-import { loadFastCheck, withoutGlobals } from "./fast-check.ts"
+import { loadFastCheck } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import type { Run } from "./schedule.ts"
 
@@ -98,25 +99,19 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
   }))
 
   let violation: Run | undefined
-  let failure: { readonly error: unknown } | undefined
   let shrinks = 0
-  const property = fc.asyncProperty(plans, async (plan) => {
+  await runProperty(fc, plans, seed, async (plan) => {
     const isDone = violation === undefined
       ? progress.limit !== undefined
       : progress.isLate || shrinks++ >= SHRINKING_RUNS
-    if (isDone) throw new fc.PreconditionFailure(true)
+    if (isDone) return "stop"
     const found = progress.executions
-    const run = await progress.execute(strategyOf(plan)).catch((error) => {
-      failure = { error }
-      throw new fc.PreconditionFailure(true)
-    })
+    const run = await progress.execute(strategyOf(plan))
     // Shrinking does not count as searching.
     if (violation !== undefined) progress.executions = found
-    if (run.ending.type !== "violated") return true
+    if (run.ending.type !== "violated") return "passed"
     if (run.schedule.length <= (violation?.schedule.length ?? Infinity)) violation = run
-    return false
+    return "failed"
   })
-  await fc.check(property, { ...withoutGlobals(fc), seed, numRuns: Number.MAX_SAFE_INTEGER })
-  if (failure !== undefined) throw failure.error
   return violation === undefined ? { limit: `the search was random, and ${progress.limit}` } : { violation }
 }

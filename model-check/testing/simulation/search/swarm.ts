@@ -5,11 +5,10 @@
  *
  * @module
  */
-import type { Arbitrary } from "fast-check"
 import type { Session, Strategy } from "../execution.ts"
 import { mix } from "../hash.ts"
-import { type ArbitraryLike, type Generate, Sample, type SamplePlan } from "../sample.ts"
-import { loadFastCheck, withoutGlobals } from "./fast-check.ts"
+import { type Generate, Sample, type SamplePlan } from "../sample.ts"
+import { generatorOf, loadFastCheck } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import { execute, type Run } from "./schedule.ts"
 
@@ -17,19 +16,6 @@ import { execute, type Run } from "./schedule.ts"
 const FAULT_FREE_EXECUTIONS = 5
 const SHRINKING_RUNS = 600
 const SHRINKING_STEPS = 150_000
-
-const loadGenerator = async (): Promise<Generate> => {
-  const fc = await loadFastCheck("swarm")
-  const parameters = { ...withoutGlobals(fc), numRuns: 1, unbiased: true }
-  return <A>(arbitrary: ArbitraryLike<A>, seed: number, path: ReadonlyArray<number>) => {
-    try {
-      return fc.sample(arbitrary as Arbitrary<A>, { ...parameters, seed: seed | 0, path: [0, ...path].join(":") })
-    } catch (error) {
-      if (path.length === 0) throw error
-      return []
-    }
-  }
-}
 
 /** Orders simultaneous events by a hash of their identity, which does not change if an earlier step is shrunk away. */
 const shuffled: Strategy = (choices, { sample }) => {
@@ -82,11 +68,11 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
 
 /** Runs the execution of a replay token, with a trace. */
 export const replaySample = async (session: Session, plan: SamplePlan): ReturnType<typeof execute> =>
-  execute(session, shuffled, true, new Sample(plan, await loadGenerator()))
+  execute(session, shuffled, true, new Sample(plan, generatorOf(await loadFastCheck("swarm"))))
 
 /** Runs random executions until a limit, and shrinks one that fails. */
 export const searchSwarm = async (progress: Progress): Promise<SearchEnd> => {
-  const generate = await loadGenerator()
+  const generate = generatorOf(await loadFastCheck("swarm"))
   const base = mix(0, progress.session.settings.seed)
   while (progress.limit === undefined) {
     const { executions } = progress
