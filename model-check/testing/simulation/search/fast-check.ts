@@ -15,18 +15,25 @@ export const loadFastCheck = (search: string): Promise<typeof FastCheck> =>
     throw invalid(`{ search: "${search}" } needs fast-check; run npm install --save-dev fast-check`)
   })
 
+interface RandomSource {
+  next(): number
+  unsafeNext(): number
+  jump(): void
+  clone(): RandomSource
+  getState(): Array<number>
+}
+
 /** A generator in the style of pure-rand, whose version 7, in early releases of fast-check 4, calls `unsafeNext`. */
-const randomSource = (seed: number, drawn: number): ConstructorParameters<typeof FastCheck.Random>[0] => {
+const randomSource = (seed: number, drawn: number): RandomSource => {
   let count = drawn
   const next = (): number => mix(mix(seed, count++), seed)
-  const source = {
+  return {
     next,
     unsafeNext: next,
     jump: () => {},
     clone: () => randomSource(seed, count),
     getState: () => [seed, count],
   }
-  return source
 }
 
 /** Walks the shrink trees of arbitraries. `fc.sample` does so too, but is asynchronous in version 5. */
