@@ -137,6 +137,9 @@ export const VECTOR_CHUNK_LOG2 = 12
 export const REBUILD_WORK = 1_024
 /** The fingerprints of a checkpoint that are looked up in one batch. */
 export const RESUME_BATCH = 2 ** 16
+/** The new states, and the pages of the frontier, that a checkpoint writes in one piece. */
+export const JOURNAL_BATCH = 2 ** 14
+export const TRANSFER_PAGES = 2 ** 7
 /** A time slice reads the clock after this much work. */
 export const SLICE_WORK = 1 << 18
 
@@ -192,6 +195,10 @@ export const MAX_SUBGRAPHS = 2
 export const STEM_WORK = 1 << 16
 /** The same for the steps of its search for fair components. */
 export const COMPONENT_WORK = 1 << 20
+/** The same for the steps of its search for a shortest cycle. */
+export const LASSO_WORK = 1 << 12
+/** That search caches the effects of this many steps on the fairness obligations. */
+export const LASSO_CACHE = 1 << 16
 
 /** A walker is replaced once it has more outcomes than this, or its trees have more bytes. */
 export const WALKER_OUTCOMES = 2 ** 16
@@ -222,9 +229,16 @@ export const REORDER_GROWTH = 2
 export const FIRST_FULL_ROUND = 8
 /** The iterations of the FORCE heuristic, which orders the levels. */
 export const FORCE_ITERATIONS = 30
-/**
- * Symbolic search leaves a property undecided after this many calls of its functions, or this many cases in one set. Unlike
- * the other thresholds, these two can turn a verdict into `incomplete`.
- */
+
+// Budgets. Unlike the thresholds above, these can change a report.
+
+/** The audit of a checkpoint samples this many of the first states, and a 32nd as many of the rest. */
+export const AUDITED = 2 ** 15
+/** It replays paths to this many pages of the frontier, and this many steps to the first states with each label. */
+export const AUDITED_PAGES = 32
+export const AUDITED_STEPS = 2 ** 18
+/** A lasso is a shortest one, unless finding it takes more pairs of a state and the obligations met than this. */
+export const LASSO_BUDGET = 50_000
+/** Symbolic search leaves a property undecided after this many calls of its functions, or cases in one set. */
 export const PROPERTY_CALLS = 1 << 18
 export const PROPERTY_CASES = 1 << 24

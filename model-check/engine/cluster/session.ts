@@ -12,7 +12,8 @@
 import { LimitReached } from "../memory.ts"
 import type { Progress, Stopped } from "../report.ts"
 import type { Batch } from "../state/visited-set.ts"
-import { audit, AUDITED, Sampler } from "../threads/audit.ts"
+import { Sampler } from "../threads/audit-sample.ts"
+import { audit } from "../threads/audit.ts"
 import type { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import type { Part } from "../threads/checkpoint.ts"
 import { FAR } from "../threads/far-traces.ts"
@@ -21,6 +22,7 @@ import { NotPortable } from "../threads/portable.ts"
 import { resume, samplesOf, verifyPath } from "../threads/resume.ts"
 import type { StateTransfer } from "../threads/state-transfer.ts"
 import { isNearlyFull, type Suspension } from "../threads/suspension.ts"
+import { AUDITED } from "../thresholds.ts"
 import { movesFor } from "./balance.ts"
 import type { Fresh, Lanes } from "./partitioned-set.ts"
 import type { ClusterSizes, Runner } from "./runner.ts"
@@ -141,7 +143,7 @@ export class Session {
     const { model, options } = this.#runner
     const { exchange, names, self } = this.#runners
     const size = Math.ceil((this.#sizes.audit ?? AUDITED) / names.length)
-    const sampler = this.locally(() => new Sampler(model, this.#runner, writer, { firstUses, runner: self, size }))
+    const sampler = this.locally(() => new Sampler(this.#runner, writer, { firstUses, runner: self, size }))
     for (let isOpen = true; isOpen;) {
       const ids = sampler?.takeForeign() ?? []
       const asked = await exchange(
@@ -157,7 +159,9 @@ export class Session {
     const samples = await exchange(names.map(() => own))
     // A runner without a sample has failed, and says so in the next round.
     if (!samples.every((sample) => sample !== undefined)) return void await this.#round(undefined)
-    await this.#lookUp(audit(model, options, this.#runner, writer.folder, samples))
+    const waiting = sampler!.unexpanded(samples)
+    const unexpanded = await exchange(names.map(() => waiting))
+    await this.#lookUp(audit(model, options, sampler!, samples, unexpanded.flat()))
   }
 
   #retraced(path: PortableTrace | undefined): Parameters<typeof verifyPath>[3] {

@@ -125,7 +125,9 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     choice: choice?.(transitions),
     stutters: hearsSteps || liveness.countsStutters,
   })
-  const needsAll = exact || reopens || hearsSteps || selection !== undefined || isWalk || (isLive && search === "dfs")
+  const needsAll = exact || reopens || hearsSteps || selection !== undefined || isWalk ||
+    (isLive && search === "dfs") ||
+    parts.inspect !== undefined
   const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
   const partial = selection && new PartialExpansion(selection(transitions), frontier, successors)
   const checks = new Checks(model, transitions, frontier, successors, judges, { ...options, repeats: isWalk })
@@ -139,7 +141,9 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     prepare: (state) => void paths.vector(state),
   }, { names, remarks })
 
-  const reduction = parts.reduction?.({ transitions, frontier, successors, checks, counts })
+  const reducible = { transitions, frontier, successors, checks, counts }
+  const reduction = parts.reduction?.(reducible)
+  parts.inspect?.(reducible)
 
   const components: Components = {
     counts,

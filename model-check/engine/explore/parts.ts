@@ -93,6 +93,8 @@ export interface Parts {
   readonly cycles?: CycleSchedule
   readonly representative?: (layout: Layout) => Representative
   readonly reduction?: (search: Reducible) => Reduction
+  /** For a visited set that needs the step to each successor. No duplicate is dropped before it reaches that set. */
+  readonly inspect?: (search: Reducible) => void
   readonly selection?: (transitions: Transitions) => Selection
   /** Which one step is taken out of each state. What is decided is asked again then: see `restart` of the explicit search. */
   readonly choice?: (transitions: Transitions) => Choice

@@ -303,6 +303,32 @@ export class LivenessChecker implements Observer, Labeller {
     return (predicate ?? refinement?.question)?.asked
   }
 
+  /**
+   * Compares the labels with those of another search of some of these states.
+   *
+   * @param numbers - for each state of the other search, its number here.
+   * @returns a function whose answer differs, or "steps" if only one of the searches has a fair step out of a state.
+   */
+  firstDifference(other: LivenessChecker, numbers: ReadonlyArray<number>): Asked | "steps" | undefined {
+    const differs = (position: number): boolean =>
+      numbers.some((state, there) => this.#labels.is(state, position) !== other.#labels.is(there, position))
+    const predicate = this.#questions.find((_, at) => differs(FIRST + at))
+    // `restore` has recomputed each abstract state from one state, so it remains to check that the others share it.
+    const refinement = this.#abstract.find((_, at) => {
+      const [own, others, images] = [this.#abstractStates[at]!, other.#abstractStates[at]!, new Array<number>()]
+      return numbers.some((state, there) => (images[own[state]!] ??= others[there]!) !== others[there])
+    })
+    return (predicate ?? refinement?.question)?.asked ?? (differs(EXPANDED) || differs(OWES) ? "steps" : undefined)
+  }
+
+  /** Whether the labels of a breadth-first search allow for a step: if it is a return, they must say so. */
+  accountsFor(from: number, to: number): boolean {
+    if (from === to || this.depthOf(to) > this.depthOf(from)) return true
+    const labels = this.#labels
+    const isNoted = (at: number): boolean => labels.is(from, at) || labels.is(to, at) || labels.isReturn(to, at)
+    return isNoted(NOTHING) && this.#questions.every((_, at) => isNoted(FIRST + at))
+  }
+
   /** Asks about a state in a unit of work of its own: within a unit, direct answers are reused. */
   #answer(question: Question, words: Int32Array): number {
     const { questions } = this.#transitions

@@ -9,6 +9,7 @@ import { FRESH } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { Batch } from "../state/visited-set.ts"
+import { JOURNAL_BATCH, TRANSFER_PAGES } from "../thresholds.ts"
 import { CheckpointFailed } from "./checkpoint-failed.ts"
 import { Journal, type PartHeader, type Place, RECORD, Stored } from "./checkpoint.ts"
 import type { FarTraces } from "./far-traces.ts"
@@ -17,9 +18,6 @@ import type { Counts } from "./partial-report.ts"
 import { nameOf } from "./portable-trace.ts"
 import { knownIn, NotPortable, portable } from "./portable.ts"
 import { pack, type StateTransfer } from "./state-transfer.ts"
-
-/** The states that are written at once, and the pages of those that wait. */
-const [MANY, PAGES] = [2 ** 14, 2 ** 7]
 
 /** Said where a class cannot be written: nothing but itself says how to make its instances. */
 const WITHOUT_SCHEMA = "cannot store class instances that are not described by a Schema of the model's variables"
@@ -44,7 +42,7 @@ export class CheckpointWriter {
   readonly folder: string
   readonly #journal: Journal
   /** The fingerprints of the states that are not written yet: there are so many, after those that are. */
-  #lanes = new Int32Array(4 * MANY)
+  #lanes = new Int32Array(4 * JOURNAL_BATCH)
   #noted = 0
   #written = 0
 
@@ -75,7 +73,7 @@ export class CheckpointWriter {
    * @throws CheckpointFailed
    */
   flushIfFull(traces: FarTraces): void {
-    if (this.#noted >= MANY) this.flush(traces)
+    if (this.#noted >= JOURNAL_BATCH) this.flush(traces)
   }
 
   /**
@@ -129,13 +127,15 @@ export class CheckpointWriter {
     const thread = this.#thread
     function* waiting(): Generator<StateTransfer> {
       for (const pages of [frontier.waiting, frontier.coming]) {
-        for (let at = 0; at < pages.length; at += PAGES) yield pack(layout, pages.slice(at, at + PAGES), thread)
+        for (let at = 0; at < pages.length; at += TRANSFER_PAGES) {
+          yield pack(layout, pages.slice(at, at + TRANSFER_PAGES), thread)
+        }
       }
     }
     this.#journal.checkpoint(
       {
         ...id,
-        unfinished: isMidLevel ? Math.ceil(frontier.waiting.length / PAGES) : 0,
+        unfinished: isMidLevel ? Math.ceil(frontier.waiting.length / TRANSFER_PAGES) : 0,
         states: this.#written,
         counts: counts(),
         found: new Map(

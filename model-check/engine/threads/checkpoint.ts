@@ -22,6 +22,10 @@ export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 export const ofAnotherSearch = (folder: string, reason: string): CheckpointFailed =>
   new CheckpointFailed(folder, `belongs to a different search: ${reason}; delete it to start over`)
 
+/** The same if only its behaviour shows the difference. */
+export const behavesDifferently = (folder: string, how: string): CheckpointFailed =>
+  ofAnotherSearch(folder, `the model behaves differently now (${how})`)
+
 /** The error for files that are not as they were written. */
 export const damaged = (folder: string): CheckpointFailed =>
   new CheckpointFailed(folder, "is damaged; delete it to start over")

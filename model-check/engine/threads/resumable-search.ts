@@ -14,7 +14,6 @@ import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { LivenessSearch, SafetyResults } from "../explore/phased-search.ts"
-import { withoutLiveness } from "../explore/safety-model.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
@@ -22,7 +21,8 @@ import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { type Batch, FingerprintSet } from "../state/visited-set.ts"
 import { FRONTIER_PAGE } from "../thresholds.ts"
-import { audit, Sampler } from "./audit.ts"
+import { Sampler } from "./audit-sample.ts"
+import { audit } from "./audit.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
 import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import type { Part } from "./checkpoint.ts"
@@ -226,7 +226,6 @@ export class ResumableSearch implements LivenessSearch {
 
   #load(part: Part): void {
     const [search, writer, began] = [this.#checkpointed, this.#writer, performance.now()]
-    const model = withoutLiveness(this.#model)
     const lookUp = <A>(batches: Generator<Batch, A>): A => {
       for (let next = batches.next();; next = batches.next()) {
         if (next.done === true) return next.value
@@ -235,12 +234,12 @@ export class ResumableSearch implements LivenessSearch {
     }
     try {
       const firstUses = lookUp(resume([part], search, writer))
-      const { sample } = new Sampler(model, search, writer, { firstUses, size: this.#sizes.audit })
-      lookUp(audit(model, { ...this.#options, symmetry: false }, search, writer.folder, [sample]))
+      const sampler = new Sampler(search, writer, { firstUses, size: this.#sizes.audit })
+      const audited = lookUp(audit(this.#model, { ...this.#options, symmetry: false }, sampler))
       for (const one of samplesOf(search.frontier)) {
         verifyPath(search.exploration, writer, one, this.#traces.path(one.state))
       }
-      restoreLabels(search.exploration, part)
+      restoreLabels(search.exploration, part, audited)
     } finally {
       part.close()
     }

@@ -13,18 +13,15 @@ import type { Exploration } from "../explore/exploration.ts"
 import { LimitReached } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { type Batch, FULL } from "../state/visited-set.ts"
-import { RESUME_BATCH } from "../thresholds.ts"
+import { AUDITED_PAGES, RESUME_BATCH } from "../thresholds.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
-import { ofAnotherSearch, type Part, RECORD, Stored } from "./checkpoint.ts"
+import { behavesDifferently, ofAnotherSearch, type Part, RECORD, Stored } from "./checkpoint.ts"
 import { FAR } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
 import { enter } from "./partial-report.ts"
 import { leadsTo, nameOf } from "./portable-trace.ts"
 import { knownIn, revived } from "./portable.ts"
 import type { Numbered } from "./state-transfer.ts"
-
-/** How many frontier pages are sampled; the paths to the sampled states are replayed to check that they still lead there. */
-const TRIED = 32
 
 /** States have the numbers of the first thread, then those of the second … */
 const numbering = (parts: ReadonlyArray<Part>): Numbered => {
@@ -121,6 +118,7 @@ class Resumption {
       hi: new Int32Array(RESUME_BATCH),
       found: new Int32Array(RESUME_BATCH),
     }
+    if (part.header.states < initial) this.#refuse("the initial states have changed")
     let state = 0
     for (const records of part.states()) {
       for (let from = 0; from < records.length; from += RECORD * RESUME_BATCH) {
@@ -195,7 +193,7 @@ export interface Waiting {
 /** Some of the states with which a search goes on. */
 export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyArray<Waiting> => {
   const pages = [...waiting, ...coming]
-  return pages.filter((_, page) => page % Math.ceil(pages.length / TRIED) === 0).flatMap(({ count, words }) =>
+  return pages.filter((_, page) => page % Math.ceil(pages.length / AUDITED_PAGES) === 0).flatMap(({ count, words }) =>
     [0, count >> 1, count - 1].map((record) => {
       const [lo = 0, hi = 0, state = 0] = words.subarray(record * stride)
       return { state, lo, hi }
@@ -204,7 +202,7 @@ export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyA
 }
 
 /**
- * Checks a stored path step by step. The audit shows only that its states are still reached, by whichever actions.
+ * Checks that the stored path to a frontier state leads to its vector, which the audit does not see.
  *
  * @param path - the path to a state; nothing where it has a step that there is not.
  * @throws CheckpointFailed unless it still leads there.
@@ -220,6 +218,6 @@ export const verifyPath = (
     exploration.transitions.layout.fingerprint(leadsTo(exploration, path.initial, path.instances), 0, fingerprint)
   }
   if (path === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
-    throw ofAnotherSearch(writer.folder, "the model behaves differently now (a stored path leads elsewhere)")
+    throw behavesDifferently(writer.folder, "a stored path leads elsewhere")
   }
 }

@@ -10,7 +10,8 @@ import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import type { Progress } from "../report.ts"
 import type { Batch } from "../state/visited-set.ts"
-import { audit, Sampler } from "./audit.ts"
+import { Sampler } from "./audit-sample.ts"
+import { audit } from "./audit.ts"
 import type { OpenFolder } from "./checkpoint-folder.ts"
 import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import type { Part } from "./checkpoint.ts"
@@ -205,8 +206,7 @@ export class SearchThread {
     }
     try {
       const firstUses = lookUp(resume(parts, search, writer))
-      const { sample } = new Sampler(model, search, writer, { firstUses, size: this.#shared.sizes.audit })
-      lookUp(audit(model, this.#options, search, writer.folder, [sample]))
+      lookUp(audit(model, this.#options, new Sampler(search, writer, { firstUses, size: this.#shared.sizes.audit })))
       for (const one of samplesOf(search.frontier)) {
         verifyPath(search.exploration, writer, one, this.traces.path(one.state))
       }

@@ -2,24 +2,22 @@
  * The labels of a liveness search in a checkpoint. They are attached to its part: first the chunks of `labels.ts`, then
  * for each refinement with liveness the numbers of the abstract states.
  *
- * A label is never computed twice, so a resumed search compares a sample with the model: a predicate may depend on a
+ * A label is never computed twice, so a resumed search compares a sample with the model: a function may depend on a
  * value that its source text does not show.
  *
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
+import type { Asked } from "../../../src/model/errors.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { SafetyResults } from "../explore/phased-search.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
-import { ofAnotherSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
+import { AUDITED_STEPS } from "../thresholds.ts"
+import type { Audited } from "./audit.ts"
+import { behavesDifferently, ofAnotherSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
 
 /** The numbers of abstract states that are written at once. */
 const CHUNK = 2 ** 16
-
-/** The audit compares the first states, and as many that are spread over the rest. */
-const SAMPLED = 256
-/** It also takes the first state with each label, and ends once it has replayed this many steps. */
-const STEPS = 2 ** 18
 
 /** What the positions of a label stand for. */
 const meaningOf = ({ asked, countsStutters }: LivenessChecker): string =>
@@ -46,15 +44,29 @@ export const storedLabels = (
   return { liveness: { ...stored, ...(safety !== undefined && { safety }) }, attachments: attachments() }
 }
 
-/** The states whose labels are audited. */
-function* sampleOf(checker: LivenessChecker): Generator<number> {
-  const { states } = checker
-  for (let state = 0; state < Math.min(SAMPLED, states); state++) yield state
+const changedResult = ({ kind, name }: Asked): string =>
+  `${kind === "constraint" ? "a bound of the model" : `the property ${name}`} has a different result in a stored state`
+
+/** How the stored labels differ from those that the audit has given its sample. */
+const differenceInSample = (checker: LivenessChecker, { numbers, search }: Audited): string | undefined => {
+  const { exploration, reached, steps } = search
+  const changed = checker.firstDifference(exploration.liveness!, reached)
+  if (changed === "steps") return "a stored state has different steps"
+  if (changed !== undefined) return changedResult(changed)
+  const isKnown = steps.from.every((from, step) => checker.accountsFor(from, numbers[steps.to[step]!]!))
+  return isKnown ? undefined : "a stored state has a new step to an earlier state"
+}
+
+/** The same for the first state with each label, since the sample may lack a rare one. */
+const differenceInClasses = (checker: LivenessChecker, { paths }: Exploration): string | undefined => {
   const classes = new Set<number>()
-  for (let state = 0; state < states; state++) {
-    if (classes.size < classes.add(checker.classOf(state)).size && state >= SAMPLED) yield state
+  for (let state = 0, steps = 0; state < checker.states && steps <= AUDITED_STEPS; state++) {
+    if (classes.size === classes.add(checker.classOf(state)).size) continue
+    const changed = checker.firstChanged(state, paths.vector(state))
+    if (changed !== undefined) return changedResult(changed)
+    steps += checker.depthOf(state)
   }
-  for (let state = states - 1; state >= SAMPLED; state -= Math.ceil(states / SAMPLED)) yield state
+  return undefined
 }
 
 /**
@@ -62,7 +74,8 @@ function* sampleOf(checker: LivenessChecker): Generator<number> {
  *
  * @throws CheckpointFailed if the model labels states differently now; a ModelError; LimitReached.
  */
-export const restoreLabels = ({ counts, cycles, liveness, paths }: Exploration, part: Part): void => {
+export const restoreLabels = (exploration: Exploration, part: Part, audited: Audited): void => {
+  const { counts, cycles, liveness, paths } = exploration
   const checker = liveness as LivenessChecker
   const stored = part.header.liveness
   if (stored?.meaning !== meaningOf(checker)) {
@@ -70,15 +83,6 @@ export const restoreLabels = ({ counts, cycles, liveness, paths }: Exploration, 
   }
   checker.restore(counts.distinct, stored.levels, part.attachments(), (state) => paths.vector(state))
   if (cycles !== undefined) cycles.next = stored.nextCheck
-  let steps = 0
-  for (const state of sampleOf(checker)) {
-    const changed = checker.firstChanged(state, paths.vector(state))
-    if (changed !== undefined) {
-      const what = changed.kind === "constraint" ? "a bound of the model" : `the property ${changed.name}`
-      const reason = `the model behaves differently now (${what} has a different result in a stored state)`
-      throw ofAnotherSearch(part.place.folder, reason)
-    }
-    steps += checker.depthOf(state)
-    if (steps > STEPS) return
-  }
+  const difference = differenceInSample(checker, audited) ?? differenceInClasses(checker, exploration)
+  if (difference !== undefined) throw behavesDifferently(part.place.folder, difference)
 }
