@@ -110,6 +110,7 @@ describe("bundled for a browser", () => {
       "touchstone/runtime",
       "touchstone/experiment",
       "touchstone/simulation",
+      "touchstone/conformance",
       "touchstone/cluster",
       "touchstone/proof",
     ])

@@ -55,7 +55,8 @@ describe("the doors of the package", () => {
     expect(entryPoints).toEqual([...doors.values()])
   })
 
-  const tools = /^touchstone(\/(oracle|testing|vitest|experiment|simulation|model-check|cluster|proof|fast-check))?$/
+  const tools =
+    /^touchstone(\/(oracle|testing|vitest|experiment|simulation|conformance|model-check|cluster|proof|fast-check))?$/
   it.each([...exported].filter(([door]) => tools.test(door)))("%s: every name has a category", (_, symbols) => {
     const without = [...symbols].filter(([, symbol]) => symbol.getJsDocTags().every(({ name }) => name !== "category"))
     expect(without.map(([name]) => name)).toEqual([])

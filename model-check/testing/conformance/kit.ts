@@ -1,0 +1,189 @@
+/**
+ * Runs the searches of a kit, and turns them into a verdict and a report.
+ *
+ * @module
+ */
+import type * as FastCheck from "fast-check"
+import { drawnIn } from "../../report/failure-page.ts"
+import { tracePage } from "../../report/page.ts"
+import {
+  type Scenario,
+  simulate,
+  SimulationError,
+  type SimulationOptions,
+  type SimulationResult,
+  type World,
+} from "../simulation/index.ts"
+import { shown } from "../simulation/remote/payload.ts"
+import { count } from "../simulation/report.ts"
+import { invalid } from "../simulation/simulation-error.ts"
+import type { KitFault, KitSettings } from "./options.ts"
+import type { KitResult } from "./result.ts"
+
+/** What a kit checks. */
+export interface Kit<Case extends string> {
+  /** The name of its function, such as `checkLock`. */
+  readonly name: string
+  /** The sentence of each property that applies to the subject. */
+  readonly properties: { readonly [property: string]: string }
+  /** The faults that some execution must have, unless they are in `without`. */
+  readonly faults: ReadonlyArray<KitFault>
+  /** What some execution must reach. Each text continues "in no execution did …". */
+  readonly cases: { readonly [Name in Case]?: string }
+  /** The protocol that solves the problem, by its path in `src`, such as `lock/fenced-lease`. */
+  readonly reference: string
+}
+
+/** A scenario that reports the cases that it reaches. A `SimulationError` that it throws anywhere ends the check. */
+export type KitScenario<Case extends string> = (world: World, reach: (reached: Case) => void) => ReturnType<Scenario>
+
+/** One of several workloads of a kit: its part of a replay token, and its description. */
+export interface WorkloadLabel {
+  readonly id: string
+  readonly title: string
+}
+
+const UNCAUGHT = "No factory, timer or callback throws, and every rejection is handled."
+
+/** A client that polls until `timeout` takes many steps. One that polls without sleeping keeps time from advancing. */
+const LIMITS = {
+  maxSteps: 200_000,
+  maxStepsPerInstant: 2_000,
+  maxSeconds: Infinity,
+  maxExecutions: Infinity,
+  maxLines: 36,
+}
+
+/** Loads the optional peer that generates workloads. */
+export const loadFastCheck = (kit: string): Promise<typeof FastCheck> =>
+  import("fast-check").catch((error: { readonly code?: string }) => {
+    throw error.code === "ERR_MODULE_NOT_FOUND"
+      ? invalid(`${kit} needs fast-check; run npm install --save-dev fast-check`)
+      : error
+  })
+
+/** One call of a kit. It adds up what its searches have covered. */
+export class KitRun<Case extends string> {
+  executions = 0
+  readonly #kit: Kit<Case>
+  readonly #settings: KitSettings
+  readonly #reached = new Set<string>()
+  readonly #faults = new Map<string, number>()
+  #steps = 0
+  #cut: { readonly reason: string; readonly replay: string } | undefined
+
+  constructor(kit: Kit<Case>, settings: KitSettings) {
+    this.#kit = kit
+    this.#settings = settings
+  }
+
+  /** @throws {@link SimulationError} if the implementation cannot be checked. */
+  async search(scenario: KitScenario<Case>, options: SimulationOptions, id = ""): Promise<SimulationResult> {
+    const reach = (reached: Case): void => void this.#reached.add(reached)
+    const result = await simulate((world) => scenario(world, reach), { ...LIMITS, ...options })
+    const { cut, executions, faults, report, steps, violation } = result
+    if (violation?.error instanceof SimulationError) throw violation.error
+    this.executions += executions
+    this.#steps += steps
+    for (const [fault, times] of Object.entries(faults)) this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + times)
+    if (cut > 0 && violation === undefined) {
+      this.#cut ??= { reason: report.split("\n", 1)[0]!.replace(/^.*?, but /, ""), replay: this.#token(result, id) }
+    }
+    return result
+  }
+
+  /**
+   * Runs the execution of a token, which has the form `<kit>/<workload>/<token of the simulation>`.
+   *
+   * @param find - the workload with an id, if there is one.
+   */
+  async replay(
+    token: string,
+    find: (id: string) => { readonly scenario: KitScenario<Case>; readonly label?: WorkloadLabel } | undefined,
+    options: SimulationOptions = {},
+  ): Promise<KitResult> {
+    const { name } = this.#kit
+    const [, kit, id = "", replay = ""] = /^(\w+)\/([\w-]*)\/(.+)$/.exec(token) ?? []
+    const workload = kit === name ? find(id) : undefined
+    if (workload === undefined) throw invalid(`replay is ${shown(token)}; it must be a token that ${name} printed`)
+    const result = await this.search(workload.scenario, { ...options, replay })
+    return result.violation === undefined
+      ? { verdict: "incomplete", executions: 1, report: `${name} is ${result.report}` }
+      : this.violated(result, workload.label)
+  }
+
+  /** The result for a search that has found a violation. */
+  violated(result: SimulationResult, workload?: WorkloadLabel): KitResult {
+    const { name, properties, reference } = this.#kit
+    const { kind, message, property = kind === "deadlock" ? "progress" : "noUncaughtError" } = result.violation!
+    const replay = this.#token(result, workload?.id ?? "")
+    const headline = `${name}: ${property} is violated. ${properties[property] ?? UNCAUGHT}`
+    const story = [headline, ...workload ? [`Workload: ${workload.title}`] : [], ...result.schedule!, message].join(
+      "\n",
+    )
+    const report = [
+      story,
+      ...drawnIn(name, story, () => tracePage(name, story, result.diagram!, headline)),
+      `  rerun: { replay: "${replay}" }`,
+      `  reference: touchstone/src/${reference}.ts, explained in specifications/${reference.replace("/", "-")}.html`,
+    ].join("\n")
+    return { verdict: "violated", property, executions: this.executions, replay, report }
+  }
+
+  /**
+   * The result if no search has found a violation.
+   *
+   * @param success - the verdict, unless something was cut off or not reached.
+   * @param workloads - what was searched, in words.
+   */
+  finish(success: "holds" | "passed", workloads: string): KitResult {
+    const { cases, faults, name, properties } = this.#kit
+    const { seed, without } = this.#settings
+    const { executions } = this
+    const cut = this.#cut
+    const gaps = [
+      ...cut ? [`${cut.reason}; rerun it with { replay: "${cut.replay}" }`] : [],
+      ...Object.entries(cases).flatMap(([key, text]) => this.#reached.has(key) ? [] : [`in no execution did ${text}`]),
+      ...faults.filter((fault) => !without.includes(fault) && !this.#faults.get(fault)).map((fault) =>
+        `no execution had the fault "${fault}"; communicate only through what the kit passes in, or raise effort`
+      ),
+    ]
+    const verdict = gaps.length > 0 ? "incomplete" : success
+    const injected = Array.from(this.#faults, ([fault, times]) => `${times.toLocaleString("en-US")} ${fault}`)
+    const report = [
+      `${name} ${verdict === "incomplete" ? "is incomplete" : verdict}: no violation in ${
+        count(executions, "execution")
+      } (${count(this.#steps, "step")}, seed ${seed})`,
+      ...gaps.map((gap) => `  but ${gap}`),
+      `  properties: ${Object.keys(properties).join(", ")}`,
+      `  faults: ${injected.join(", ") || "none"}${without.length > 0 ? `; without ${without.join(", ")}` : ""}`,
+      `  workloads: ${workloads}`,
+    ].join("\n")
+    return { verdict, executions, report, ...cut && { replay: cut.replay } }
+  }
+
+  #token({ replay }: SimulationResult, id: string): string {
+    return `${this.#kit.name}/${id}/${replay}`
+  }
+}
+
+/**
+ * Runs a kit that is a single random search.
+ *
+ * @param options - of the simulation, with the seed and the budget.
+ * @param workloads - what the scenario generates, in words.
+ */
+export const runKit = async <Case extends string>(
+  kit: Kit<Case>,
+  settings: KitSettings,
+  { options, scenario, workloads }: {
+    readonly scenario: KitScenario<Case>
+    readonly options: SimulationOptions
+    readonly workloads: string
+  },
+): Promise<KitResult> => {
+  const run = new KitRun(kit, settings)
+  if (settings.replay !== undefined) return run.replay(settings.replay, () => ({ scenario }), options)
+  const result = await run.search(scenario, options)
+  return result.violation === undefined ? run.finish("passed", workloads) : run.violated(result)
+}

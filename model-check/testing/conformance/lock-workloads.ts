@@ -1,0 +1,80 @@
+/**
+ * What the clients of a lock do. Times are percentages of the lease.
+ *
+ * @module
+ */
+import type * as FastCheck from "fast-check"
+import type { KitFault } from "./options.ts"
+import { clientName, type Workload } from "./store-clients.ts"
+
+/** The ways to get a lock. */
+export const ACQUIRE_METHODS = ["tryAcquire", "acquire"] as const
+
+/** When a client arrives, and how long it holds the lock each time. Between two durations of a turn it calls `extend`. */
+type Script = readonly [arrival: number, ...turns: ReadonlyArray<ReadonlyArray<number>>]
+
+/** A workload of the lock kit. */
+export interface LockPlan {
+  readonly method: typeof ACQUIRE_METHODS[number]
+  readonly scripts: ReadonlyArray<Script>
+}
+
+/** What a lock offers. */
+export interface LockFeatures {
+  readonly methods: ReadonlyArray<LockPlan["method"]>
+  readonly canExtend: boolean
+  readonly isLeased: boolean
+  readonly renews: boolean
+}
+
+/** The longest delay or pause. It outlasts a lease, and ends while a client that arrived at 110 holds the lock. */
+export const MAX_DELAY = 125
+
+/**
+ * Polling takes many steps, so most of these workloads avoid it: they hold the lock only briefly, or their clients
+ * arrive just before or after a lease ends.
+ */
+export const fixedWorkloads = (
+  { canExtend, isLeased, methods, renews }: LockFeatures,
+): ReadonlyArray<Workload<LockPlan>> =>
+  methods.flatMap((method) => {
+    const workloads = (faults: ReadonlyArray<KitFault | undefined>, ...scripts: ReadonlyArray<Script>) =>
+      faults.map((fault) => ({ plan: { method, scripts }, fault }))
+    const none = [undefined]
+    return [
+      workloads(none, [0, canExtend ? [10, 10] : [10], [10]]),
+      workloads(none, [0, [0], [0]], [0, [0]]),
+      workloads(none, [0, [0]], [0, [0]], [0, [0]]),
+      workloads(none, [0, [10]], [10, [0]], [10, [0]]),
+      workloads(none, [0, [99]], [98, [10]], [98, [10]]),
+      workloads(["crash", "lost", "late"], [0, canExtend ? [10, 10] : [10]]),
+      isLeased && workloads(none, [0, [115], [10]], [110, [10]], [110, [10]]),
+      isLeased && workloads(["pause", "late"], [0, [10], [10]], [110, [30]]),
+      isLeased && workloads(["crash"], [0, [10]], [110, [0]], [110, [0]]),
+      isLeased && canExtend && workloads(none, [0, [150, 30]], [110, [90]]),
+      isLeased && canExtend && workloads([undefined, "pause", "lost"], [0, [70, 99]], [168, [40]]),
+      renews && workloads([undefined, "pause", "late"], [0, [450]], [190, [90]], [440, [10]]),
+      workloads(["pause", "late", "crash", "lost"], [0, [10], [10]], [0, [30]]),
+    ].flatMap((list) => list || [])
+  })
+
+/** Two to four clients, some of which overrun their leases. */
+export const generatedPlans = (
+  fc: typeof FastCheck,
+  { canExtend, methods, renews }: LockFeatures,
+): FastCheck.Arbitrary<LockPlan> => {
+  // Races need simultaneous steps, so times are on a coarse grid.
+  const time = fc.oneof(fc.nat(2), fc.nat(renews ? 30 : 15)).map((tenths) => 10 * tenths)
+  const turns = fc.array(fc.array(time, { minLength: 1, maxLength: canExtend ? 3 : 1 }), { minLength: 1, maxLength: 3 })
+  const script = fc.tuple(time, turns).map(([arrival, rest]): Script => [arrival, ...rest])
+  return fc.record({ method: fc.constantFrom(...methods), scripts: fc.array(script, { minLength: 2, maxLength: 4 }) })
+}
+
+/** A plan in words. */
+export const describePlan = ({ scripts }: LockPlan, milliseconds: (percent: number) => number): string =>
+  scripts.map(([arrival, ...turns], index) => {
+    const durations = turns.map((turn) => turn.map(milliseconds).join(" + ")).join(", then ")
+    return `${clientName(index)}${
+      arrival > 0 ? ` arrives at ${milliseconds(arrival)} ms and` : ""
+    } works for ${durations} ms`
+  }).join("; ")

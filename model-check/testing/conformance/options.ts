@@ -1,0 +1,52 @@
+/**
+ * The options that all kits share.
+ *
+ * @module
+ */
+import { checkOneOf, checkShape } from "./validation.ts"
+
+/**
+ * A kind of fault: a message is `lost` or `late`, a process has a `pause` or a `crash`, or the network a `partition`.
+ *
+ * @category Options and results
+ */
+export type KitFault = "lost" | "late" | "pause" | "crash" | "partition"
+
+const FAULTS: ReadonlyArray<KitFault> = ["lost", "late", "pause", "crash", "partition"]
+
+/**
+ * How a kit searches.
+ *
+ * @category Options and results
+ */
+export interface KitOptions {
+  /** The seed of random workloads and schedules. The default is 1. */
+  readonly seed?: number
+  /** Multiplies the budget, which counts steps, so that a verdict does not depend on the machine. The default is 1. */
+  readonly effort?: number
+  /** The virtual milliseconds that `progress` allows. The default is 60,000. */
+  readonly timeout?: number
+  /** The faults that the implementation need not tolerate. */
+  readonly without?: ReadonlyArray<KitFault>
+  /** Runs only the execution of this token, which a report printed. Keep `timeout` and `without` as they were. */
+  readonly replay?: string
+}
+
+/** The options with their defaults. */
+export interface KitSettings extends Required<Omit<KitOptions, "replay">> {
+  readonly replay: string | undefined
+}
+
+/** @throws {@link SimulationError} for an unknown or invalid option. */
+export const settingsOf = (kit: string, options: KitOptions = {}): KitSettings => {
+  checkShape(`the options of ${kit}`, options, {
+    seed: "integer?",
+    effort: "positive?",
+    timeout: "positive?",
+    without: "list?",
+    replay: "string?",
+  })
+  const { effort = 1, replay, seed = 1, timeout = 60_000, without = [] } = options
+  for (const fault of without) checkOneOf("a fault in without", fault, FAULTS)
+  return { seed, effort, timeout, without, replay }
+}
