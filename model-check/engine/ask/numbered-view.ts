@@ -12,14 +12,14 @@
  * @module
  */
 import { refuseChange } from "../state/snapshot.ts"
-import { declared, type Path, recordView, type View, viewOf } from "./views.ts"
+import { declared, freezingTraps, INSPECTABLE, type Path, recordView, type View, viewOf } from "./views.ts"
 
 type Getters = ReadonlyMap<string, () => unknown>
 
 /** Copies what the getters say now, and makes views of that copy. */
 const copier = (getters: Getters, path: Path): () => View => {
   const keys = Object.fromEntries(getters)
-  const guard: object = new Proxy({}, {
+  const guard: object = new Proxy(INSPECTABLE, {
     // `console.log` goes past the view, and tries the copy itself for what it may be.
     get: (plain, key, asked) =>
       Object.getPrototypeOf(asked) === guard ? Reflect.get(plain, key) as unknown : declared(keys, path, key),
@@ -29,15 +29,7 @@ const copier = (getters: Getters, path: Path): () => View => {
     handler.get = (target, key) => declared(target, path, key)
     return Object.freeze(Object.setPrototypeOf(copy, Object.prototype) as object)
   }
-  const handler: ProxyHandler<object> = {
-    getPrototypeOf: () => Object.prototype,
-    isExtensible: (copy) => Reflect.isExtensible(frozen(copy)),
-    preventExtensions: (copy) => Reflect.preventExtensions(frozen(copy)),
-    defineProperty: (copy, key, property) => Reflect.defineProperty(frozen(copy), key, property) || refuseChange(),
-    deleteProperty: refuseChange,
-    set: refuseChange,
-    setPrototypeOf: refuseChange,
-  }
+  const handler: ProxyHandler<object> = { ...freezingTraps(frozen), deleteProperty: refuseChange, set: refuseChange }
   const numbered = Array.from(getters, ([key, get]) => ({ key: Number(key), get }))
   const filled = (copy: { [key: number]: unknown }): object => {
     for (const { get, key } of numbered) copy[key] = get()

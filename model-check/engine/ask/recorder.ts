@@ -15,7 +15,7 @@ import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { isUnchanged, snapshot } from "../state/snapshot.ts"
 import { numberedView } from "./numbered-view.ts"
 import type { PartsGiven } from "./parts-given.ts"
-import { collectionView, listView, recordView, type View } from "./views.ts"
+import { collectionView, INSPECT, listView, recordView, type View } from "./views.ts"
 
 /** A search of a set or a bag: which elements it looks at. */
 interface Search {
@@ -446,6 +446,9 @@ export class Recorder {
       count,
       // Else it would be told by its size alone.
       toJSON: () => values(all()),
+      [INSPECT](this: Iterable<unknown>) {
+        return kind === "set" ? new Set(this) : [...this]
+      },
       [VIEW]: true,
       [Symbol.toPrimitive]: () => `the ${kind} s.${path.join(".")} (its members are [...s.${path.join(".")}])`,
     }

@@ -54,19 +54,51 @@ export const declared = (object: object, path: Path, key: string | symbol): unkn
   return Reflect.get(object, key)
 }
 
+/** The method by which `util.inspect` gets a view's contents. It bypasses the traps, and looks this up on the target. */
+export const INSPECT = Symbol.for("nodejs.util.inspect.custom")
+
+/** The hidden prototype of a record view's target. */
+export const INSPECTABLE = {
+  [INSPECT](this: object): object {
+    return { ...this }
+  },
+}
+
 /** Makes views of a record: frozen objects with these getters. */
 export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Path): View => {
-  const record = {}
-  for (const [key, get] of getters) Object.defineProperty(record, key, { enumerable: true, get })
-  Object.freeze(record)
+  const create = (): View => {
+    const record = Object.create(INSPECTABLE) as object
+    for (const [key, get] of getters) Object.defineProperty(record, key, { enumerable: true, get })
+    return viewOf(record, handler)
+  }
+  /** A proxy cannot hide the prototype of a frozen target, so the target is frozen on demand, and then replaced. */
+  const frozen = (record: object): object => {
+    view = create()
+    return Object.freeze(Object.setPrototypeOf(record, Object.prototype) as object)
+  }
   const handler: ProxyHandler<object> = {
-    get: (_, key) => {
+    get: (record, key) => {
       const getter = getters.get(key as string)
       return getter === undefined ? declared(record, path, key) : getter()
     },
+    ...freezingTraps(frozen),
   }
-  return viewOf(record, handler)
+  let view = create()
+  return (look) => view(look)
 }
+
+/**
+ * The traps that make an extensible target with a prototype of its own appear as a frozen plain object.
+ *
+ * @param frozen - turns the target into one.
+ */
+export const freezingTraps = (frozen: (target: object) => object): ProxyHandler<object> => ({
+  getPrototypeOf: () => Object.prototype,
+  isExtensible: (target) => Reflect.isExtensible(frozen(target)),
+  preventExtensions: (target) => Reflect.preventExtensions(frozen(target)),
+  defineProperty: (target, key, property) => Reflect.defineProperty(frozen(target), key, property) || refuseChange(),
+  setPrototypeOf: refuseChange,
+})
 
 /**
  * Makes views of a set or a bag, which have these methods.
@@ -91,6 +123,10 @@ export const collectionView = (methods: object, path: Path, compared: () => neve
 /** The place in a list that a key names; −1 if it names none. */
 const at = (key: string | symbol): number => typeof key === "string" && /^(?:0|[1-9]\d*)$/.test(key) ? Number(key) : -1
 
+function itemsOf(this: ReadonlyArray<unknown>): ReadonlyArray<unknown> {
+  return [...this]
+}
+
 /**
  * Makes views of a list: arrays, of which what is looked at is read, and nothing else.
  *
@@ -100,7 +136,7 @@ export const listView = (
   length: () => number,
   item: (place: number) => ReadonlyArray<unknown>,
 ): View<ReadonlyArray<unknown>> =>
-  viewOf<Array<unknown>>([], {
+  viewOf<Array<unknown>>(Object.assign([], { [INSPECT]: itemsOf }), {
     get: (target, key, receiver) =>
       key === "length" ? length() : at(key) >= 0 ? item(at(key))[0] : Reflect.get(target, key, receiver) as unknown,
     has: (target, key) => at(key) >= 0 ? item(at(key)).length > 0 : Reflect.has(target, key),

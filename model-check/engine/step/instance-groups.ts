@@ -16,7 +16,7 @@ import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
 import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"
 import type { Bound } from "./bindings.ts"
-import { ABORT, type Call, Part, SharedArguments } from "./shared-arguments.ts"
+import { ABORT, type Call, countUnsupported, Part, SharedArguments } from "./shared-arguments.ts"
 import type { Instance, Transitions } from "./transitions.ts"
 
 /** The bytes of a group besides its tree, and of an instance in a group or a split. */
@@ -177,6 +177,7 @@ export class InstanceGroups {
   #answer({ family: { action }, question, shared, splits }: Group): number {
     const transitions = this.#transitions
     const call: Call = {}
+    const unsupported = countUnsupported()
     const outcome = transitions.questions.run(question.asked, () => {
       try {
         const returned = transitions.call(action, shared.standIn(call))
@@ -189,7 +190,7 @@ export class InstanceGroups {
       }
       return 0
     })
-    if (outcome < 0) throw new CallFailed()
+    if (outcome < 0 || countUnsupported() > unsupported) throw new CallFailed()
     // An argument that was once written to the state is identical to what is read there; its stand-in is not.
     const part = call.differing ?? (call.replaced && this.#mayHaveReadObject(question) ? call.replaced : undefined)
     if (part === undefined) return 2 * outcome

@@ -2,7 +2,7 @@
  * Shared arguments: stand-ins for the arguments of several action instances, which expose only what all agree on.
  *
  * A part of the arguments (a parameter, or an element or property within one) on which the instances agree is given as
- * it is. Arrays or plain objects of one shape are given as an object of getters. Reading any other part aborts the
+ * it is. Arrays or plain objects of one shape are given as a proxy. Reading any other part aborts the
  * call. So a call that completes has the same result for every instance.
  *
  * @module
@@ -52,6 +52,22 @@ export interface Call {
   replaced?: Part
 }
 
+let unsupportedUses = 0
+
+/** Counts the operations that stand-ins could not imitate. A function may catch their errors, but its result is void. */
+export const countUnsupported = (): number => unsupportedUses
+
+const unsupported = (): never => {
+  unsupportedUses++
+  throw new Error("this operation needs the real arguments")
+}
+
+/** `util.inspect` bypasses a proxy's traps, and would print its empty target. With any options, it first reads the tag. */
+const targetOf = (empty: object): Container =>
+  Object.defineProperty(empty, Symbol.toStringTag, { configurable: true, get: unsupported }) as Container
+
+const [ARRAY_TARGET, OBJECT_TARGET] = [targetOf([]), targetOf({})]
+
 /** The arguments of a group of instances. */
 export class SharedArguments {
   readonly #all: ReadonlyArray<Bound>
@@ -88,23 +104,38 @@ export class SharedArguments {
   }
 
   #standIn(part: Part, first: Container, call: Call): Container {
-    const standIn = Array.isArray(first) ? [] : {}
-    for (const key of Object.keys(first)) {
-      let inner: Container | undefined
-      const get = (): unknown => {
-        const child = part.child(key)
-        const agreement = this.#agreement(child)
-        if (agreement === "value") return first[key]
-        if (agreement === "shape") {
-          call.replaced ??= child
-          return inner ??= this.#standIn(child, first[key] as Container, call)
-        }
-        call.differing ??= child
-        throw ABORT
+    const inner = new Map<string, Container>()
+    const read = (key: string): unknown => {
+      const child = part.child(key)
+      const agreement = this.#agreement(child)
+      if (agreement === "value") return first[key]
+      if (agreement === "shape") {
+        call.replaced ??= child
+        if (!inner.has(key)) inner.set(key, this.#standIn(child, first[key] as Container, call))
+        return inner.get(key)
       }
-      Object.defineProperty(standIn, key, { enumerable: true, get })
+      call.differing ??= child
+      throw ABORT
     }
-    return Object.freeze(standIn)
+    const isArray = Array.isArray(first)
+    const isPart = (key: string | symbol): key is string => Object.hasOwn(first, key) && !(isArray && key === "length")
+    return new Proxy(isArray ? ARRAY_TARGET : OBJECT_TARGET, {
+      get: (_, key) => isPart(key) ? read(key) : Reflect.get(first, key) as unknown,
+      has: (_, key) => key in first,
+      ownKeys: () => Reflect.ownKeys(first),
+      getOwnPropertyDescriptor: (_, key) =>
+        isPart(key)
+          ? { value: read(key), enumerable: true, configurable: true }
+          : Object.hasOwn(first, key)
+          ? { value: first["length"], writable: true }
+          : undefined,
+      set: unsupported,
+      defineProperty: unsupported,
+      deleteProperty: unsupported,
+      setPrototypeOf: unsupported,
+      isExtensible: unsupported,
+      preventExtensions: unsupported,
+    })
   }
 
   #agreement(part: Part): Agreement {

@@ -136,6 +136,18 @@ it.each(["votes", "sent", "queue", "lit", "nested"] as const)("lets console.log 
   expect(verdict(always((s) => inspect(s[name]) !== "" && s.moved < 2))).toBe("holds")
 })
 
+it("shows util.inspect the contents of records, lists and sets", () => {
+  const parts = variables({ at: struct({ n: [0, 1] }), queue: list([0, 1], 1), seen: set([0, 1]) })
+  const written = { at: { n: 1 }, queue: [1], seen: new Set([1] as const) } as const
+  const checked = check(parts.model({
+    name: "inspected",
+    initial: { at: { n: 0 }, queue: [], seen: [] },
+    actions: { write: parts.action(() => written) },
+    properties: { unwritten: parts.always((s) => inspect(s) !== inspect(written)) },
+  }))
+  expect(Effect.runSync(checked).verdict).toBe("violated")
+})
+
 it("does not blame an action that keeps a part of the state, into which the checker looks more often while it is new", () => {
   const inner = struct({ on: Schema.Boolean })
   const keeping = variables({ outer: struct({ inner }), kept: Schema.Unknown, count: Schema.Int })

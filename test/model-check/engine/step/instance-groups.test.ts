@@ -1,5 +1,6 @@
 import { Equal, Schema } from "effect"
 import * as fc from "fast-check"
+import { format, inspect } from "node:util"
 import { afterAll, beforeEach, describe, expect, it, vi } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { encode, type Model, range, record, set, type State, variables } from "../../../../src/index.ts"
@@ -255,4 +256,22 @@ describe("an action in groups is rejected if it", () => {
     const made = model({ name: "impure", initial, actions: { late, count }, properties: {} })
     expect(searched(made, true).result).toContain("is not a pure function")
   })
+})
+
+it.each<[string, (args: { readonly request: { readonly ids: ReadonlyArray<number> } }) => string]>([
+  ["util.format", ({ request }) => format("%O", request)],
+  ["util.inspect of all arguments", (args) => inspect(args)],
+  ["util.inspect without custom inspection", ({ request }) => inspect(request.ids, { customInspect: false })],
+  ["a property descriptor", ({ request }) => String(Object.getOwnPropertyDescriptor(request.ids, 0)?.value)],
+])("gives the same report if an action reads its arguments through %s", (_, text) => {
+  const requests = range(5, 8).map((id) => ({ ids: [id] }))
+  const formatting = model({
+    name: "formatting",
+    initial,
+    actions: { store: action({ request: requests }, (s, args) => s.x === 0 && text(args).includes("7") && { x: 1 }) },
+    properties: { zero: always((s) => s.x === 0) },
+  })
+  const { result } = searched(formatting, true)
+  expect(result).toMatchObject({ verdict: "violated" })
+  expect(result).toEqual(searched(formatting, false).result)
 })
