@@ -11,6 +11,7 @@ import type { AnyState } from "../../src/model/action.ts"
 import { encode } from "../../src/model/encoding.ts"
 import { InvalidDefinition, isModelError } from "../../src/model/errors.ts"
 import type { Model, Property } from "../../src/model/model.ts"
+import { withoutView } from "../../src/model/numbers.ts"
 import type { StateProperty } from "../../src/model/property.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 import { check } from "../check/check.ts"
@@ -23,17 +24,7 @@ import { traceMarkup } from "../report/space-time-drawing.ts"
 import { spaceTimeOf, type Telling } from "../report/space-time.ts"
 import { stepWords } from "../report/step-words.ts"
 import { changes, stateLines } from "../report/trace.ts"
-import {
-  asItIs,
-  asWritten,
-  beginning,
-  follow,
-  type Gone,
-  stepsBy,
-  type Taken,
-  type Way,
-  wayText,
-} from "../report/way.ts"
+import { asWritten, beginning, follow, type Gone, stepsBy, type Taken, type Way, wayText } from "../report/way.ts"
 import { Claims } from "./claims.ts"
 import { condition } from "./condition.ts"
 import { type Narrated, narration, storyOf } from "./narration.ts"
@@ -185,7 +176,7 @@ export class Explorer {
     source: Source = { lines: [], model: "model" },
     narrated?: Narrated,
   ) {
-    this.#model = asItIs(given)
+    this.#model = withoutView(given)
     this.#show = show
     this.#source = source
     const { processes = [] } = this.#model

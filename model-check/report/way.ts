@@ -6,7 +6,6 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../engine/step/compiled-model.ts"
 import { showValue } from "./value.ts"
 
@@ -136,12 +135,4 @@ export const follow = (
     state = step.state
   }
   return { initial, taken, state }
-}
-
-/**
- * Removes the view from a model, so that interactive exploration shows actual numbers instead of their representatives.
- */
-export const asItIs = (given: Model<any>): Model<any> => {
-  const { numbers: _, ...model } = given
-  return model
 }

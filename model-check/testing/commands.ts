@@ -8,6 +8,7 @@
  */
 import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
+import { withoutView } from "../../src/model/numbers.ts"
 import type { Variables } from "../../src/model/variable.ts"
 import { key } from "../engine/state/fingerprint.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
@@ -97,7 +98,7 @@ export const commandsOf = <V extends Variables, A, S>(
   model: Model<V, A>,
   actions: Acting<V, A, S>,
 ): ModelCommands<S> => {
-  const compiled = new CompiledModel({ ...model, properties: {} } as Model<any>)
+  const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
   const stateOf = ({ start, steps }: ModelRun): CompiledState => steps.at(-1)?.state ?? start
   const command = (number: number): ModelCommand<S> => {
     let text = `command ${number}`

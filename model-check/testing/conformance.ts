@@ -14,6 +14,7 @@ import { Cause, Data, Effect, Exit, Predicate, Result, type Scope } from "effect
 import { withKnownKeys } from "../../src/model/definition.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
+import { withoutView } from "../../src/model/numbers.ts"
 import { trialsOf } from "../../src/model/shorten.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import type { Plain, Variable, Variables } from "../../src/model/variable.ts"
@@ -290,7 +291,7 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
     const { depth = 20, replay, seed = 0, unreachable = {}, walks = 100 } = options
     const guided = yield* attempted(model, () => {
       validate(model, options)
-      return new GuidedWalker({ ...model, properties: {} }, Infinity, undefined, true)
+      return new GuidedWalker({ ...withoutView(model), properties: {} }, Infinity, undefined, true)
     })
     const times = new Map(Object.keys(model.actions).map((action) => [action, 0]))
     const most = replay === undefined ? walks : 1

@@ -8,6 +8,7 @@
  */
 import type { NondeterministicObject } from "../../src/history/sequential-object.ts"
 import type { Model } from "../../src/model/model.ts"
+import { withoutView } from "../../src/model/numbers.ts"
 import type { Variables } from "../../src/model/variable.ts"
 import { CompiledModel, type CompiledState } from "../engine/step/compiled-model.ts"
 import { Expected } from "../oracle/traces/expected-event.ts"
@@ -77,7 +78,7 @@ const BEGINNING = 0
  * @category Model-based testing
  */
 export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObject<V, A> => {
-  const compiled = new CompiledModel({ ...model, properties: {} } as Model<any>)
+  const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
   const states: Array<ReadonlyArray<CompiledState>> = []
   const numbers = new Map<string, number>()
   /** What was learned later is 0 at the end of those states that have not heard of it. */

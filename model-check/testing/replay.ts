@@ -7,6 +7,7 @@ import { Effect, Result, Schema, SchemaIssue, SchemaTransformation } from "effec
 import { encode } from "../../src/model/encoding.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
+import { withoutView } from "../../src/model/numbers.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { CompiledModel } from "../engine/step/compiled-model.ts"
 import { judgeLasso } from "../engine/walk/lasso-judge.ts"
@@ -14,7 +15,7 @@ import { type Course, type Violation, type Walk, Walker } from "../engine/walk/w
 import { asJson } from "../report/json.ts"
 import { TraceJson } from "../report/result-schema.ts"
 import { showAction, showValue } from "../report/value.ts"
-import { asItIs, follow, wayIn } from "../report/way.ts"
+import { follow, wayIn } from "../report/way.ts"
 import { keptSteps } from "./kept-trace.ts"
 
 /**
@@ -69,7 +70,7 @@ const decode = Schema.decodeUnknownResult(TraceJson)
 
 /** The same for a way, which has no states: so nothing but its steps can be others than they were. */
 const replayWay = (given: Model<any>, way: string): Replay => {
-  const model = asItIs(given)
+  const model = withoutView(given)
   const compiled = new CompiledModel(model)
   const { initial, lost, taken } = follow(compiled, wayIn(way))
   const replayed = replay(model, compiled.trace(compiled.initial(initial), taken.map(({ step }) => step)))

@@ -258,6 +258,12 @@ export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
   }
 }
 
+/** Removes the view from a model, so that its states have the actual numbers instead of their representatives. */
+export const withoutView = (viewed: Model<any>): Model<any> => {
+  const { numbers: _, ...model } = viewed
+  return model
+}
+
 /** A model whose function calls are repeated under renumberings, with a canonical representative for each state. */
 export interface Viewed extends Model<any> {
   /** The scope of its states, if they are replaced by their representatives. */

@@ -7,6 +7,7 @@ import * as fc from "fast-check"
 import { withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
+import { withoutView } from "../../../src/model/numbers.ts"
 import type { Plain, Variables } from "../../../src/model/variable.ts"
 import { showAction } from "../../report/value.ts"
 import { type Acting, performStep } from "../perform-step.ts"
@@ -72,24 +73,26 @@ export const commands = <V extends Variables, A, S>(
     throw new InvalidDefinition({ reason: `commands(…) needs a function for the action ${missing} of ${model.name}` })
   }
   const { depth = 20 } = options
-  return new BehaviourArbitrary({ ...model, properties: {} }, { ...options, depth }, true).map((behaviour) => {
-    const { steps } = behaviour
-    const sequence = steps.slice(1).map(({ action, parameters, state }, at): fc.AsyncCommand<object, S> => ({
-      check: () => true,
-      run: (_, system) =>
-        performStep(
-          model,
-          actions,
-          system,
-          { action: action!, parameters, state },
-          () => ({ steps: steps.slice(0, at + 2) }),
-        ),
-      toString: () => showAction(action!, parameters),
-    }))
-    return {
-      initial: steps[0]!.state as Plain<V>,
-      [Symbol.iterator]: () => sequence.values(),
-      [fc.toStringMethod]: () => String(behaviour),
-    }
-  })
+  return new BehaviourArbitrary({ ...withoutView(model), properties: {} }, { ...options, depth }, true).map(
+    (behaviour) => {
+      const { steps } = behaviour
+      const sequence = steps.slice(1).map(({ action, parameters, state }, at): fc.AsyncCommand<object, S> => ({
+        check: () => true,
+        run: (_, system) =>
+          performStep(
+            model,
+            actions,
+            system,
+            { action: action!, parameters, state },
+            () => ({ steps: steps.slice(0, at + 2) }),
+          ),
+        toString: () => showAction(action!, parameters),
+      }))
+      return {
+        initial: steps[0]!.state as Plain<V>,
+        [Symbol.iterator]: () => sequence.values(),
+        [fc.toStringMethod]: () => String(behaviour),
+      }
+    },
+  )
 }
