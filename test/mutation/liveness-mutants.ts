@@ -6,6 +6,7 @@
  */
 
 const COMPONENTS = "liveness/fair-components.ts"
+const ACCOUNTS = "liveness/accounts.ts"
 const LASSO = "liveness/lasso.ts"
 const LIVENESS = "liveness/liveness.ts"
 const ESCAPES = "liveness/escapes.ts"
@@ -141,21 +142,21 @@ export const livenessMutants = [
   },
   {
     name: "liveness: a cycle need not come to a state in which a weakly fair action is not enabled",
-    file: LASSO,
-    from: "return [obligation, enabled.has(obligation) ? done : KEPT]",
-    to: "return [obligation, KEPT]",
+    file: ACCOUNTS,
+    from: "(this.#weak & ~enabled)",
+    to: "this.#weak",
   },
   {
     name: "liveness: a cycle need not take a strongly fair action that is enabled on its way",
-    file: LASSO,
-    from: "done === UNSEEN && enabled.has(obligation) ? OWED : done",
-    to: "done",
+    file: ACCOUNTS,
+    from: " | (enabled & ~this.#weak)",
+    to: "",
   },
   {
     name: "liveness: a cycle takes every strongly fair action, also one that is never enabled in it",
-    file: LASSO,
-    from: "?.strength === \"strong\" ? UNSEEN : OWED",
-    to: "?.strength === \"strong\" ? OWED : OWED",
+    file: ACCOUNTS,
+    from: "isStrong(obligation) ? UNSEEN : OWED",
+    to: "OWED",
   },
   {
     name: "liveness: a step is said to be taken one step too early",

@@ -127,15 +127,17 @@ export class CycleChecks {
       memory.lift()
       memory.limit = limit
     }
+    const isOutOfTime = (): boolean => performance.now() > this.#deadline
     for (let states = Math.max(FIRST_PREFIX, 2 * this.#checked);; states *= PREFIX_GROWTH) {
-      const check = findings.findLassos(this.#expanders.apart(Math.min(states, this.#liveness.states)))
+      const scope = this.#expanders.apart(Math.min(states, this.#liveness.states))
+      const check = findings.findLassos({ ...scope, isOutOfTime })
       let turn = check.next()
       for (; turn.done !== true; turn = check.next()) {
-        if (states > FIRST_PREFIX && performance.now() > this.#deadline) return
+        if (states > FIRST_PREFIX && isOutOfTime()) return
         yield
       }
       if (states >= this.#liveness.states || (turn.value && !this.#keepsGoing)) return
-      if (performance.now() > this.#deadline) return
+      if (isOutOfTime()) return
     }
   }
 }

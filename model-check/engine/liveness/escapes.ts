@@ -76,10 +76,15 @@ export interface Explored {
   readonly isSpent: (state: number) => boolean
   /** The number of the first state that lies as many levels deep, from 0; behind the last level, of the one behind the last. */
   readonly level: (depth: number) => number
+  /** Whether a lasso is no longer worth shortening. */
+  readonly isOutOfTime: () => boolean
 }
 
 /** Looks for escapes among the states of a search. */
 export class Escapes {
+  /** Receives each lasso as soon as it is known, since a limit may end the search for a shorter one. */
+  onLasso: (lasso: Lasso) => void = () => {}
+
   readonly #obligations: Obligations
   readonly #transitions: Transitions
   readonly #explored: Explored
@@ -173,7 +178,7 @@ export class Escapes {
     const isPossible = yield* components.find(open, isVisited, (state) => isCutOff(state) || isSpent(state))
     const { isAlsoVisited = always } = escape
     const cycles = new Cycles(graph, obligations, components, isVisited, (state) => isAlsoVisited(graph.number(state)))
-    const lasso = isPossible ? this.#shortest(graph, tail, components, cycles) : undefined
+    const lasso = isPossible ? yield* this.#shortest(graph, tail, components, cycles) : undefined
     let end = lasso === undefined ? tail.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && tail.states.some(isSpent)) {
       // A budget leaves a promise open only if a behaviour breaks it by staying where the budget is used up.
@@ -271,25 +276,48 @@ export class Escapes {
     return { states, ends, step, before }
   }
 
-  #shortest(
+  /** The shortest lasso into the fair components. It pauses only after it has reported some lasso. */
+  *#shortest(
     graph: StepGraph,
-    { before, ends, states, step }: Tail,
+    tail: Tail,
     components: FairComponents,
     cycles: Cycles,
-  ): Lasso | undefined {
-    let best: { readonly state: number; readonly cycle: ReadonlyArray<number>; readonly length: number } | undefined
+  ): Generator<undefined, Lasso | undefined> {
+    const { ends, states } = tail
+    let best: Lasso | undefined
     let distance = 0
+    const report = (state: number, cycle: ReadonlyArray<number>): Lasso => {
+      const lasso = this.#lasso(graph, tail, cycles, state, cycle, distance + Math.max(1, cycle.length))
+      this.onLasso(lasso)
+      return lasso
+    }
     for (let index = 0; index < states.length && (best === undefined || cycles.mayLook); index++) {
       while (index >= (ends[distance] as number)) distance++
       if (best !== undefined && distance + 1 >= best.length) break
       const state = states[index] as number
       const component = components.of(state)
       if (component === undefined || !cycles.isPossibleIn(component)) continue
-      const cycle = cycles.from(state, component, best === undefined ? Infinity : best.length - distance)
-      if (cycle !== undefined) best = { state, cycle, length: distance + Math.max(1, cycle.length) }
+      const search = cycles.shortest(state, (best?.length ?? Infinity) - distance)
+      let turn = search.next()
+      for (; turn.done !== true; turn = search.next()) {
+        best ??= report(state, cycles.greedy(state))
+        if (this.#explored.isOutOfTime()) return best
+        yield
+      }
+      if (turn.value !== undefined) best = report(state, turn.value)
+      best ??= report(state, cycles.greedy(state))
     }
-    if (best === undefined) return undefined
-    const { cycle, length, state } = best
+    return best
+  }
+
+  #lasso(
+    graph: StepGraph,
+    { before, step }: Tail,
+    cycles: Cycles,
+    state: number,
+    cycle: ReadonlyArray<number>,
+    length: number,
+  ): Lasso {
     const way: Array<number> = []
     let entry = state
     for (; step[entry] !== ENTERED; entry = before[entry] as number) way.push((step[entry] as number) - 1)

@@ -3,34 +3,22 @@
  *
  * A fair cycle could visit its whole component, but a counterexample should be short. The shortest is found by
  * breadth-first search over pairs of a state and the obligations met so far. That space grows with the number of
- * obligations; if the search takes too long, a greedy one repeatedly moves to the nearest state that meets another
- * obligation.
+ * obligations, so the search can pause and has a budget. A greedy cycle, which repeatedly moves to the nearest state
+ * that meets another obligation, stands in until it ends.
  *
  * @module
  */
 import type { KeptFairness } from "../report.ts"
+import { LASSO_BUDGET, LASSO_WORK } from "../thresholds.ts"
+import { Accounts } from "./accounts.ts"
 import type { FairComponents } from "./fair-components.ts"
-import type { Kept, Numbered, Obligations, Role } from "./obligations.ts"
+import type { Kept, Numbered, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
-
-/** How many states, with what was kept on the way to them, are looked at for one shortest cycle; and for all of them. */
-const MOST = 50_000
-
-/** What a cycle has done about an obligation. */
-const OWED = 0
-const KEPT = 1
-/** A strong one that was never enabled: it is owed once it is. */
-const UNSEEN = 2
-
-/** The keys of an account for the two kinds of states that a cycle must visit. */
-const [VISITED, ALSO_VISITED] = [-1, -3]
-
-type Account = ReadonlyMap<number, number>
 
 /** A state on the way around, and how it was reached. */
 interface Place {
   readonly state: number
-  readonly account: Account
+  readonly account: bigint
   readonly step: number
   readonly before: Place | undefined
 }
@@ -39,6 +27,22 @@ const stepsTo = (place: Place): ReadonlyArray<number> => {
   const steps: Array<number> = []
   for (let at = place; at.before !== undefined; at = at.before) steps.push(at.step)
   return steps.toReversed()
+}
+
+/** A string, since V8 hashes only the lowest 64 bits of a bigint. */
+const keyOf = ({ account, state }: Place): string => `${state} ${account.toString(32)}`
+
+/** Extends a path to the nearest wanted place, by breadth-first search over states. */
+const nearest = (accounts: Accounts, start: Place, isWanted: (place: Place) => boolean): Place => {
+  const places = new Map([[start.state, start]])
+  for (const before of places.values()) {
+    for (const { effect, step, to } of accounts.movesFrom(before.state)) {
+      const place: Place = { state: to, account: before.account | effect, step, before }
+      if (isWanted(place)) return place
+      if (!places.has(to)) places.set(to, place)
+    }
+  }
+  throw new Error("internal error: a fair component has no fair cycle")
 }
 
 /** Finds cycles within fair components. */
@@ -50,9 +54,10 @@ export class Cycles {
   readonly #isAlsoVisited: (state: number) => boolean
   /** Per component: whether it has a state of the second kind. */
   readonly #possible = new Map<Int32Array, boolean>()
-  /** Per component: what is owed in it. */
-  readonly #accounts = new Map<Int32Array, Account>()
+  readonly #accounts = new Map<Int32Array, Accounts>()
+  /** The places and the steps of all searches for a shortest cycle. */
   #looked = 0
+  #work = 0
 
   /**
    * @param isVisited - the cycle must visit such a state. Every fair component has one.
@@ -79,20 +84,52 @@ export class Cycles {
     return this.#possible.get(component)!
   }
 
-  /** Whether there is time to look for more. */
+  /** Whether some of the budget is left. */
   get mayLook(): boolean {
-    return this.#looked < MOST
+    return this.#looked < LASSO_BUDGET
   }
 
   /**
-   * The steps of a cycle from a state back to it, by their places in the graph; none if the behaviour may stop there.
+   * The steps of a shortest fair cycle through a state, by their places in the graph; none if a behaviour may stop there.
    *
-   * @param component - the fair component of the state.
-   * @param fewer - only a cycle with fewer steps is looked for. Without such a bound, one is found.
+   * @returns `undefined` if it has `fewer` steps or more, or if the budget runs out.
    */
-  from(state: number, component: Int32Array, fewer = Infinity): ReadonlyArray<number> | undefined {
-    const account = this.#arrive(state, this.#begin(component))
-    return this.#shortest(state, account, fewer) ?? (fewer === Infinity ? this.#greedy(state, account) : undefined)
+  *shortest(state: number, fewer: number): Generator<undefined, ReadonlyArray<number> | undefined> {
+    if (this.#components.mayStop(state) && this.#isVisited(state) && this.#isAlsoVisited(state)) return []
+    const accounts = this.#accountsOf(state)
+    const start: Place = { state, account: accounts.at(state), step: -1, before: undefined }
+    const seen = new Set([keyOf(start)])
+    const most = LASSO_BUDGET - this.#looked
+    for (let level = [start], length = 1; level.length > 0 && length < fewer; length++) {
+      const next: Array<Place> = []
+      for (const before of level) {
+        for (const { effect, step, to } of accounts.movesFrom(before.state)) {
+          if (++this.#work % LASSO_WORK === 0) yield
+          const place: Place = { state: to, account: before.account | effect, step, before }
+          if (to === state && accounts.isSettled(place.account)) return stepsTo(place)
+          const key = keyOf(place)
+          if (seen.has(key)) continue
+          if (seen.size >= most) return undefined
+          seen.add(key)
+          next.push(place)
+          this.#looked++
+        }
+      }
+      level = next
+    }
+    return undefined
+  }
+
+  /** The steps of some fair cycle through a state. It meets one obligation after another, the nearest first. */
+  greedy(state: number): ReadonlyArray<number> {
+    const accounts = this.#accountsOf(state)
+    // A fair component can meet all obligations, including those that a cycle could avoid.
+    let at: Place = { state, account: accounts.at(state) | accounts.allOwed, step: -1, before: undefined }
+    while (!accounts.isSettled(at.account)) {
+      const { account } = at
+      at = nearest(accounts, at, (place) => place.account !== account)
+    }
+    return stepsTo(at.state === state ? at : nearest(accounts, at, (place) => place.state === state))
   }
 
   /** Why a cycle from a state is fair, for all that fairness promises anywhere. Steps are counted from 1, the state itself being 0. */
@@ -112,35 +149,12 @@ export class Cycles {
     })
   }
 
-  /** The fairness obligations within a component, including the states that must be visited. */
-  #begin(component: Int32Array): Account {
-    const known = this.#accounts.get(component)
-    if (known !== undefined) return known
-    const account = new Map([[VISITED, OWED], [ALSO_VISITED, OWED]])
-    for (const state of component) {
-      for (const obligation of this.#components.enabledIn(state)) {
-        account.set(obligation, this.#obligations.all[obligation]?.strength === "strong" ? UNSEEN : OWED)
-      }
-      for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
-        if (this.#components.isInternal(state, step)) {
-          for (const needed of this.#needs(step)) account.set(needed, UNSEEN)
-        }
-      }
-    }
-    this.#accounts.set(component, account)
-    return account
-  }
-
-  /** The account after a state: a weak obligation is kept where the action is not enabled. */
-  #arrive(state: number, account: Account): Account {
-    const enabled = new Set(this.#components.enabledIn(state))
-    return new Map(Array.from(account, ([obligation, done]) => {
-      if (obligation === VISITED) return [VISITED, this.#isVisited(state) ? KEPT : done]
-      if (obligation === ALSO_VISITED) return [ALSO_VISITED, this.#isAlsoVisited(state) ? KEPT : done]
-      const isStrong = this.#obligations.all[obligation]?.strength === "strong"
-      if (isStrong) return [obligation, done === UNSEEN && enabled.has(obligation) ? OWED : done]
-      return [obligation, enabled.has(obligation) ? done : KEPT]
-    }))
+  #accountsOf(state: number): Accounts {
+    const component = this.#components.of(state)!
+    const accounts = this.#accounts.get(component) ??
+      new Accounts(this.#graph, this.#obligations, this.#components, component, [this.#isVisited, this.#isAlsoVisited])
+    this.#accounts.set(component, accounts)
+    return accounts
   }
 
   /** What a step keeps. In a plain model, every action that leads from the one state to the other counts as taken. */
@@ -153,80 +167,4 @@ export class Cycles {
     }
     return taken
   }
-
-  #needs(step: number): ReadonlyArray<number> {
-    return (this.#obligations.roles[this.#graph.role(step)] as Role).needs
-  }
-
-  /** The account after a step. */
-  #take(from: number, step: number, account: Account): Account {
-    const [taken, needs] = [this.#taken(from, step), this.#needs(step)]
-    const after = Array.from(account, ([obligation, done]) => {
-      if (taken.has(obligation)) return [obligation, KEPT] as const
-      return [obligation, done === UNSEEN && needs.includes(obligation) ? OWED : done] as const
-    })
-    return this.#arrive(this.#graph.to[step] as number, new Map(after))
-  }
-
-  /** All places that are reached from one, the nearest first, until one of them is wanted. */
-  #search(
-    start: Place,
-    isWanted: (place: Place) => boolean,
-    key: (place: Place) => string,
-    fewer: number,
-    most: number,
-  ) {
-    const seen = new Set([key(start)])
-    let level = [start]
-    for (let length = 1; level.length > 0 && length < fewer; length++) {
-      const next: Array<Place> = []
-      for (const before of level) {
-        for (let step = this.#graph.begin(before.state); step < this.#graph.end(before.state); step++) {
-          const state = this.#graph.to[step] as number
-          if (!this.#components.isInternal(before.state, step)) continue
-          const place: Place = { state, account: this.#take(before.state, step, before.account), step, before }
-          if (isWanted(place)) return place
-          const name = key(place)
-          if (seen.has(name)) continue
-          if (seen.size >= most) return undefined
-          seen.add(name)
-          next.push(place)
-          this.#looked++
-        }
-      }
-      level = next
-    }
-    return undefined
-  }
-
-  #shortest(state: number, account: Account, fewer: number): ReadonlyArray<number> | undefined {
-    const start: Place = { state, account, step: -1, before: undefined }
-    if (isSettled(account) && this.#components.mayStop(state)) return []
-    const place = this.#search(
-      start,
-      (place) => place.state === state && isSettled(place.account),
-      (place) => `${place.state} ${[...place.account.values()].join("")}`,
-      fewer,
-      MOST - this.#looked,
-    )
-    return place && stepsTo(place)
-  }
-
-  /** Keeps one thing after the other, the nearest first, and then comes back. */
-  #greedy(state: number, account: Account): ReadonlyArray<number> {
-    // All can be kept within a fair component, also what might be avoided.
-    const all = new Map(Array.from(account, ([obligation, done]) => [obligation, done === KEPT ? KEPT : OWED]))
-    const name = (place: Place) => String(place.state)
-    const owed = ({ account }: Place) => Array.from(account.values()).filter((done) => done === OWED).length
-    let at: Place = { state, account: all, step: -1, before: undefined }
-    while (owed(at) > 0) {
-      const before = owed(at)
-      at = this.#search(at, (place) => owed(place) < before, name, Infinity, Infinity) as Place
-    }
-    return stepsTo(
-      at.state === state ? at : this.#search(at, (place) => place.state === state, name, Infinity, Infinity) as Place,
-    )
-  }
 }
-
-const isSettled = (account: Account): boolean => !Array.from(account.values()).includes(OWED)

@@ -52,6 +52,8 @@ export interface Scope {
   readonly states: number
   /** Whether they are all reachable states, and the exploration is over. */
   readonly isWhole: boolean
+  /** Whether the time is up, so that any lasso will do. */
+  readonly isOutOfTime?: () => boolean
   readonly expander: (obligations: Obligations) => Expander
 }
 
@@ -240,15 +242,24 @@ export class LivenessChecker implements Observer, Labeller {
       shortest.set(property, lengthOf(found))
       report({ property, parameters, found })
     }
+    function* search(
+      property: string,
+      parameters: Broken["parameters"],
+      deciding: Generator<undefined, Broken["found"] | undefined>,
+    ): Generator<undefined, void> {
+      if (shortest.has(property) && scope.isOutOfTime?.() === true) return
+      escapes.onLasso = (lasso) => note(property, parameters, lasso)
+      note(property, parameters, yield* deciding)
+    }
     for (const promised of this.#promised) {
       if (!isWanted(promised.name)) continue
-      note(promised.name, promised.parameters, yield* this.#decide(promised, escapes, scope))
+      yield* search(promised.name, promised.parameters, this.#decide(promised, escapes, scope))
     }
     for (const [refinement, promises] of this.#abstract.entries()) {
       if (!isWanted(promises.property)) continue
       const states = this.#abstractStates[refinement] as ReadonlyArray<number>
       for (const promise of promises.all()) {
-        note(promises.property, { promise: promise.words }, yield* this.#decideAbstract(promise, states, escapes))
+        yield* search(promises.property, { promise: promise.words }, this.#decideAbstract(promise, states, escapes))
       }
     }
     escapes.free()
@@ -342,6 +353,7 @@ export class LivenessChecker implements Observer, Labeller {
       states,
       steps: this.#counts.generated * states / labels.states,
       expander: scope.expander,
+      isOutOfTime: () => scope.isOutOfTime?.() === true,
       isExpanded: (state) => labels.is(state, EXPANDED),
       isCutOff: (state) => this.#isCutOff(state),
       isPartial: (state) => labels.is(state, this.#isPartial),

@@ -1,0 +1,131 @@
+/**
+ * Accounts: which fairness obligations a path within a fair component has incurred, and which it has met.
+ *
+ * An account has two bits per obligation, chosen so that a step only sets bits. Its effect is thus one mask.
+ *
+ * @module
+ */
+import { LASSO_CACHE } from "../thresholds.ts"
+import type { FairComponents } from "./fair-components.ts"
+import type { Obligations } from "./obligations.ts"
+import type { StepGraph } from "./step-graph.ts"
+
+/** A strong obligation is unseen until its action is enabled; a weak one is owed from the start. */
+const [UNSEEN, OWED, MET] = [0n, 1n, 3n]
+
+const bitAt = (position: number): bigint => OWED << BigInt(2 * position)
+
+/** A step within the component: its place in the graph, its target, and the bits that it and its target set. */
+export interface Move {
+  readonly step: number
+  readonly to: number
+  readonly effect: bigint
+}
+
+/** The accounts of one fair component. */
+export class Accounts {
+  /** The account that owes every obligation. */
+  readonly allOwed: bigint
+
+  readonly #graph: StepGraph
+  readonly #obligations: Obligations
+  readonly #components: FairComponents
+  readonly #visits: ReadonlyArray<(state: number) => boolean>
+  /** Per obligation: its lower bit. */
+  readonly #bits = new Map<number, bigint>()
+  readonly #empty: bigint
+  /** The lower bits of the weak obligations. */
+  readonly #weak: bigint
+  readonly #moves = new Map<number, ReadonlyArray<Move>>()
+  readonly #arrivals = new Map<number, bigint>()
+  #cached = 0
+
+  /** @param visits - the kinds of states that a cycle must visit. Each is an obligation, in the lowest bits. */
+  constructor(
+    graph: StepGraph,
+    obligations: Obligations,
+    components: FairComponents,
+    component: Int32Array,
+    visits: ReadonlyArray<(state: number) => boolean>,
+  ) {
+    this.#graph = graph
+    this.#obligations = obligations
+    this.#components = components
+    this.#visits = visits
+    const isStrong = (obligation: number): boolean => obligations.all[obligation]?.strength === "strong"
+    const initial = new Map<number, bigint>()
+    for (const state of component) {
+      for (const obligation of components.enabledIn(state)) {
+        initial.set(obligation, isStrong(obligation) ? UNSEEN : OWED)
+      }
+      for (let step = graph.begin(state); step < graph.end(state); step++) {
+        if (!components.isInternal(state, step)) continue
+        for (const needed of this.#needs(step)) initial.set(needed, UNSEEN)
+      }
+    }
+    const all = [...initial.keys()]
+    all.forEach((obligation, at) => this.#bits.set(obligation, bitAt(visits.length + at)))
+    const unvisited = visits.reduce((mask, _, at) => mask | bitAt(at), 0n)
+    this.allOwed = unvisited | this.#mask(all)
+    this.#empty = unvisited | this.#mask(all.filter((obligation) => initial.get(obligation) === OWED))
+    this.#weak = this.#mask(all.filter((obligation) => !isStrong(obligation)))
+  }
+
+  /** The account of a path that consists of one state. */
+  at(state: number): bigint {
+    return this.#empty | this.#arrival(state)
+  }
+
+  /** Whether an account owes nothing. */
+  isSettled(account: bigint): boolean {
+    return (account & this.allOwed) === ((account >> 1n) & this.allOwed)
+  }
+
+  /** The steps out of a state that stay in the component. */
+  movesFrom(state: number): ReadonlyArray<Move> {
+    const known = this.#moves.get(state)
+    if (known !== undefined) return known
+    const graph = this.#graph
+    // In a plain model, every action that leads from the one state to the other counts as taken.
+    const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step]! : step
+    const taken = new Map<number, bigint>()
+    for (let step = graph.begin(state); step < graph.end(state); step++) {
+      const kept = this.#mask(this.#obligations.keptBy(graph.role(step)).keys())
+      taken.set(edgeOf(step), (taken.get(edgeOf(step)) ?? 0n) | kept)
+    }
+    const moves: Array<Move> = []
+    for (let step = graph.begin(state); step < graph.end(state); step++) {
+      if (!this.#components.isInternal(state, step)) continue
+      const to = graph.to[step]!
+      moves.push({
+        step,
+        to,
+        effect: MET * taken.get(edgeOf(step))! | this.#mask(this.#needs(step)) | this.#arrival(to),
+      })
+    }
+    if ((this.#cached += moves.length) <= LASSO_CACHE) this.#moves.set(state, moves)
+    return moves
+  }
+
+  /** A state meets the weak obligations that are disabled in it, and incurs the strong ones that are enabled. */
+  #arrival(state: number): bigint {
+    const known = this.#arrivals.get(state)
+    if (known !== undefined) return known
+    const enabled = this.#mask(this.#components.enabledIn(state))
+    const visited = this.#visits.reduce((mask, isVisited, at) => isVisited(state) ? mask | bitAt(at) : mask, 0n)
+    const effect = MET * (visited | (this.#weak & ~enabled)) | (enabled & ~this.#weak)
+    if (this.#arrivals.size < LASSO_CACHE) this.#arrivals.set(state, effect)
+    return effect
+  }
+
+  #needs(step: number): ReadonlyArray<number> {
+    return this.#obligations.roles[this.#graph.role(step)]!.needs
+  }
+
+  /** The account that owes these obligations. */
+  #mask(obligations: Iterable<number>): bigint {
+    let mask = 0n
+    for (const obligation of obligations) mask |= this.#bits.get(obligation) ?? 0n
+    return mask
+  }
+}
