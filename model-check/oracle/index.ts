@@ -61,6 +61,7 @@ export { assertConsistent, type AssertionOptions, NotConsistent, type RecordedHi
 export type { Consistency, JudgedObject } from "./histories/consistency.ts"
 export type { Evidence } from "./histories/evidence.ts"
 export { explain } from "./histories/explanation.ts"
+export type * from "./histories/history-verdict.ts"
 export type { Held } from "./histories/holder.ts"
 export * from "./histories/judge.ts"
 export { AnswerTooLate, OnlineJudge, type OnlineVerdict } from "./histories/online-judge.ts"

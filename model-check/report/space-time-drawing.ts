@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { maximum } from "../../src/model/extremes.ts"
 import { escaped } from "./markup.ts"
 import type { Message, Row, Since, SpaceTime } from "./space-time.ts"
 import { THEME, withColours } from "./theme.ts"
@@ -355,7 +356,7 @@ export const traceSvg = (diagram: SpaceTime): string => {
   const { lanes, loop = Infinity, rows } = diagram
   const says = rows.map((row) => cut(row.says, LONGEST))
   const rail = lanes.length * LANE
-  const width = Math.ceil(rail + 24 + Math.max(...says.map((words) => words.length)) * LETTER)
+  const width = Math.ceil(rail + 24 + maximum(says.map((words) => words.length)) * LETTER)
   const [names, labels] = [namesOf(diagram), labelsOf(diagram)]
   const top = Math.ceil(names.height * 12)
   const height = top + rows.length * ROW + 8

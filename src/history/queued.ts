@@ -271,7 +271,7 @@ export const judgeQueue = (
   for (const [index, items] of between.entries()) {
     const ordered = inOrder(items)
     if (ordered === undefined) return mayBeElsewhere ? undefined : wrong(items)
-    order.push(...operationsOn(ordered))
+    for (const entry of operationsOn(ordered)) order.push(entry)
     const look = looks[index]
     if (look !== undefined) order.push(look.entry)
   }

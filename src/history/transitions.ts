@@ -6,6 +6,7 @@
  */
 import { Data } from "effect"
 import { Children } from "../model/children.ts"
+import { minimum } from "../model/extremes.ts"
 import { show } from "../model/show.ts"
 import { Numbered } from "./numbered.ts"
 import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
@@ -234,7 +235,7 @@ export class Transitions {
         }
         last = next
       }
-      if (suspects.size > 0) return Math.min(...suspects.values())
+      if (suspects.size > 0) return minimum([...suspects.values()])
     }
     return undefined
   }

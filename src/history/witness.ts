@@ -13,6 +13,7 @@
  * - A read-only operation takes effect as soon as its result matches.
  * - A pending operation takes effect only if it changes the state, and not if fewer would do.
  * - Among equal candidates with equal results, the one that returned first goes first.
+ * - If partitions are given, an operation waits until one that is due can depend on it (partial-order reduction).
  *
  * @module
  */
@@ -27,6 +28,19 @@ export interface Entry extends Recorded {
    * The latest time at which it can take effect, if it has a result. It precedes every operation invoked after that.
    */
   readonly returned: number
+  /** Entries of other threads that precede it, although the times do not say so. Each has a result. */
+  readonly after?: ReadonlyArray<Entry>
+}
+
+/** The {@link Entry.after} of the entries that have one, with indices for entries. */
+export const predecessorsIn = (entries: ReadonlyArray<Entry>): ReadonlyMap<number, ReadonlyArray<number>> => {
+  const predecessors = new Map<number, ReadonlyArray<number>>()
+  if (entries.every(({ after }) => after === undefined)) return predecessors
+  const indices = new Map(entries.map((entry, index) => [entry, index]))
+  entries.forEach(({ after }, index) => {
+    if (after !== undefined) predecessors.set(index, after.map((entry) => indices.get(entry)!))
+  })
+  return predecessors
 }
 
 /** How a search ended: a witness was `found`, there is `none`, or it ran out of `memory`. */
@@ -34,6 +48,8 @@ export type SearchEnding = "found" | "none" | "memory"
 
 /** There was nothing else to try. */
 const FORCED = -1
+/** The number of entries on each side of an update whose results are checked immediately after it. */
+const LOOKAHEAD = 64
 
 /**
  * A search for a witness.
@@ -59,10 +75,14 @@ export class WitnessSearch {
   readonly #answered: Int32Array
   readonly #kind: Int32Array
   readonly #bit: Int32Array
+  readonly #parts: ReadonlyArray<unknown> | undefined
+  readonly #predecessors: ReadonlyMap<number, ReadonlyArray<number>>
   /** The one before in the order of return that is of the same kind, if they are interchangeable where both may come next. */
   readonly #twin: Int32Array
-  /** Those that overwrite the state. */
-  readonly #overwriting: Int32Array
+  /** Those that overwrite the state, by partition if partitions are given. */
+  readonly #overwriting: ReadonlyMap<unknown, ReadonlyArray<number>>
+  /** If partitions are given: the entries of each, in invocation order. */
+  readonly #members: ReadonlyMap<unknown, ReadonlyArray<number>> | undefined
   /** By kind: where in `#overwriting` the last write was found that made its result possible. The next scan starts there. */
   readonly #rescuer = new Map<number, number>()
   /** By rank: when the first of those from there on was invoked. */
@@ -103,8 +123,16 @@ export class WitnessSearch {
    * @param transitions - the object's transition table.
    *
    * @param bytes - the memory limit of the visited set.
+   * @param parts - the partition of each entry, to search several together. An entry without a result must then be alone
+   *   in its thread.
    */
-  constructor(transitions: Transitions, threads: ReadonlyArray<ReadonlyArray<Entry>>, bytes: number = Infinity) {
+  constructor(
+    transitions: Transitions,
+    threads: ReadonlyArray<ReadonlyArray<Entry>>,
+    bytes: number = Infinity,
+    parts?: ReadonlyArray<unknown>,
+  ) {
+    this.#parts = parts
     this.#transitions = transitions
     this.#most = bytes
     const entries = threads.flat()
@@ -117,7 +145,7 @@ export class WitnessSearch {
     this.#kind = new Int32Array(count)
     this.#invoked = new Float64Array(count)
     this.#returned = new Float64Array(count + 1).fill(Infinity)
-    /** Whether what comes after it in its thread was all invoked when it was over. */
+    /** Whether all its successors were invoked after it returned. */
     const isFree = new Uint8Array(count)
     let end = 0
     for (const [thread, { length }] of threads.entries()) {
@@ -139,6 +167,8 @@ export class WitnessSearch {
         later = Math.min(later, invoked)
       }
     }
+    this.#predecessors = predecessorsIn(entries)
+    for (const earlier of this.#predecessors.values()) for (const entry of earlier) isFree[entry] = 0
 
     const byInvocation = Int32Array.from(entries.keys()).toSorted((one, other) =>
       (this.#invoked[one] as number) - (this.#invoked[other] as number) || one - other
@@ -155,7 +185,9 @@ export class WitnessSearch {
       const isAnswered = entries[entry]?.answer !== undefined
       this.#bit[entry] = this.#configurations.bitOf(isAnswered ? answered++ : open++, isAnswered)
     }
-    this.#overwriting = byInvocation.filter((entry) => transitions.overwrites(this.#kind[entry] as number))
+    const overwriting = byInvocation.filter((entry) => transitions.overwrites(this.#kind[entry] as number))
+    this.#overwriting = Map.groupBy(overwriting, (entry) => parts?.[entry])
+    this.#members = parts && Map.groupBy(byInvocation, (entry) => parts[entry])
     this.#rank = new Int32Array(count + 1)
     this.#earliest = new Float64Array(count + 1).fill(Infinity)
     this.#twin = new Int32Array(count)
@@ -225,7 +257,7 @@ export class WitnessSearch {
     if (this.#pick < 0) {
       const query = this.#query()
       if (query >= 0) return this.#take(query, this.#state, FORCED)
-      const late = this.#tooLate()
+      const late = this.#members === undefined ? this.#tooLate() : this.#spoiled(this.#members)
       if (late >= 0) {
         if (this.#left < this.#fewestLeft) {
           const lost = this.#possible().filter((entry) => this.#isLost(entry))
@@ -253,6 +285,13 @@ export class WitnessSearch {
     return this.#returned[this.#next[this.entries.length] as number] as number
   }
 
+  /** Whether neither real time nor a predecessor in another thread keeps an entry from coming next. */
+  #isReady(entry: number, limit: number): boolean {
+    if (this.#invoked[entry] > limit) return false
+    if (this.#predecessors.size === 0) return true
+    return this.#predecessors.get(entry)?.every((earlier) => earlier < this.#done[this.#thread[earlier]]) ?? true
+  }
+
   /**
    * Of those that may come next, one that only asks, and would now be answered as it was; or -1. In whatever order there is a witness from
    * here on, it may as well come first.
@@ -263,7 +302,7 @@ export class WitnessSearch {
     for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
       if ((this.#earliest[this.#rank[entry] as number] as number) > limit) return -1
       const kind = this.#kind[entry] as number
-      if (!this.#transitions.isQuery(kind) || (this.#invoked[entry] as number) > limit) continue
+      if (!this.#transitions.isQuery(kind) || !this.#isReady(entry, limit)) continue
       // Where one that was not answered is before it in its thread, that may still take effect.
       if (this.#done[this.#thread[entry] as number] !== entry || this.#answered[entry] !== entry) continue
       if (this.#transitions.after(this.#state, kind, 0) !== NONE) return entry
@@ -280,20 +319,36 @@ export class WitnessSearch {
     const end = this.entries.length
     for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
       const isNext = (this.#invoked[entry] as number) <= limit
-      if ((isNext || this.#overwriting.length === 0) && this.#isLost(entry)) return entry
+      if ((isNext || this.#overwriting.size === 0) && this.#isLost(entry)) return entry
       if (!isNext && (this.#earliest[this.#rank[entry] as number] as number) > limit) return -1
     }
     return -1
+  }
+
+  /**
+   * A nearby entry whose result the latest update has made impossible, or -1. If that showed only when the entry is due,
+   * the search would first try all orders of the other partitions in between.
+   */
+  #spoiled(members: ReadonlyMap<unknown, ReadonlyArray<number>>): number {
+    let depth = this.#depth - 1
+    while (depth >= 0 && this.#alternativeOf[depth] === FORCED) depth--
+    if (depth < 0) return -1
+    const own = members.get(this.#parts![this.#picked[depth]])!
+    const at = own.indexOf(this.#picked[depth])
+    return own.slice(Math.max(0, at - LOOKAHEAD), at + LOOKAHEAD)
+      .find((entry) => entry >= this.#done[this.#thread[entry]] && this.#isLost(entry)) ?? -1
   }
 
   /** Whether it is too late for an answer, and nothing is left that would overwrite the state. */
   #isLost(entry: number): boolean {
     const kind = this.#kind[entry] as number
     if (!this.#transitions.isTooLate(this.#state, kind)) return false
-    const { length } = this.#overwriting
+    const overwriting = this.#overwriting.get(this.#parts?.[entry]) ?? []
+    const { length } = overwriting
     for (let tried = 0, at = this.#rescuer.get(kind) ?? 0; tried < length; tried++, at = at + 1 < length ? at + 1 : 0) {
-      const change = this.#overwriting[at]
+      const change = overwriting[at]
       if (change < this.#done[this.#thread[change]]) continue
+      if (this.#parts !== undefined && this.#invoked[change] > this.#returned[entry]) continue
       const overwritten = this.#transitions.after(this.#state, this.#kind[change], 0)
       if (overwritten === NONE || this.#transitions.isTooLate(overwritten, kind)) continue
       this.#rescuer.set(kind, at)
@@ -302,13 +357,37 @@ export class WitnessSearch {
     return true
   }
 
+  /**
+   * The partitions of a stubborn set (Valmari 1990): that of the entry which is due, and those of whatever blocks an entry
+   * on one of them. In any witness, the first entry on these partitions can be moved to the front.
+   */
+  #stubborn(limit: number): ReadonlySet<unknown> | undefined {
+    const parts = this.#parts
+    if (parts === undefined) return undefined
+    const due = this.#next[this.entries.length]
+    const stubborn = new Set([parts[due]])
+    for (const part of stubborn) {
+      for (let head = due; head < parts.length && this.#earliest[this.#rank[head]] <= limit; head = this.#next[head]) {
+        for (let entry = head; entry < this.#end[this.#thread[head]] && this.#invoked[entry] <= limit; entry++) {
+          if (parts[entry] !== part) continue
+          stubborn.add(parts[head])
+          for (const earlier of this.#predecessors.get(head) ?? []) stubborn.add(parts[earlier])
+          break
+        }
+      }
+    }
+    return stubborn
+  }
+
   /** The first of those that may come next, from this one on in the order of return. */
   #candidate(from: number): number {
     const limit = this.#limit()
     const end = this.entries.length
+    const stubborn = this.#stubborn(limit)
     for (let entry = from; entry !== end; entry = this.#next[entry] as number) {
       if ((this.#earliest[this.#rank[entry] as number] as number) > limit) return end
-      if ((this.#invoked[entry] as number) <= limit && !this.#hasTwin(entry, limit)) return entry
+      if (stubborn?.has(this.#parts?.[entry]) === false) continue
+      if (this.#isReady(entry, limit) && !this.#hasTwin(entry, limit)) return entry
     }
     return end
   }
@@ -318,7 +397,7 @@ export class WitnessSearch {
     const first = this.#rank[this.#next[this.entries.length] as number] as number
     for (let twin = this.#twin[entry] as number; twin >= 0; twin = this.#twin[twin] as number) {
       if ((this.#rank[twin] as number) < first) return false
-      if (this.#done[this.#thread[twin] as number] === twin && (this.#invoked[twin] as number) <= limit) return true
+      if (this.#done[this.#thread[twin] as number] === twin && this.#isReady(twin, limit)) return true
     }
     return false
   }
@@ -417,9 +496,10 @@ export class WitnessSearch {
   /** Those that were answered, and may come next. */
   #possible(): ReadonlyArray<number> {
     const possible: Array<number> = []
+    const stubborn = this.#stubborn(this.#limit())
     const end = this.entries.length
     for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
-      if ((this.#invoked[entry] as number) > this.#limit()) continue
+      if (!this.#isReady(entry, this.#limit()) || stubborn?.has(this.#parts?.[entry]) === false) continue
       if (this.entries[entry]?.answer !== undefined) possible.push(entry)
     }
     return possible

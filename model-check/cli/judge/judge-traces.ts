@@ -133,7 +133,7 @@ export const judgeTraces = Effect.fnUntraced(
       const readers = files.map(() => new TraceReader(model, format))
       const logs = yield* Effect.forEach(readers, (reader, log) => {
         const events: Array<TraceEvent> = []
-        const read = (piece: string) => void events.push(...reader.readText(piece))
+        const read = (piece: string) => reader.readText(piece).forEach((event) => events.push(event))
         return readText(files[log] as string, { read, end: () => [...events, ...reader.end()] })
       })
       const verdict = yield* Effect.try({
@@ -149,11 +149,11 @@ export const judgeTraces = Effect.fnUntraced(
         const verdict = yield* readText(file, {
           read: (piece) => {
             const events = reader.readText(piece)
-            ordered([file], [reader], () => oracle.record(...events))
+            ordered([file], [reader], () => oracle.recordAll(events))
           },
           end: () => {
             const events = reader.end()
-            return ordered([file], [reader], () => oracle.record(...events))
+            return ordered([file], [reader], () => oracle.recordAll(events))
           },
         })
         yield* tell([file], [reader], verdict, (performance.now() - began) / 1_000)

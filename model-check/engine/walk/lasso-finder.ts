@@ -12,6 +12,7 @@
  */
 import type { AnyState } from "../../../src/model/action.ts"
 import type { Asked } from "../../../src/model/errors.ts"
+import { maximum } from "../../../src/model/extremes.ts"
 import type { LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
@@ -152,7 +153,7 @@ export class LassoFinder {
     if (ends.size === 0) return []
     const tracked = Array.from(ends, ([goal, ends]) => ({ goal, ends, from: 0, isDue: goal.after === undefined }))
     const candidates: Array<Candidate> = []
-    const last = Math.max(...tracked.map(({ ends }) => ends.at(-1)!))
+    const last = maximum(tracked.map(({ ends }) => ends.at(-1)!))
     this.#walker.follow({ start, taken: taken.slice(0, last) }, (junction, at) => {
       const found = new Map<string, number>()
       for (const one of tracked) {

@@ -15,6 +15,7 @@
  */
 import { encode } from "../../../src/model/encoding.ts"
 import type { Asked } from "../../../src/model/errors.ts"
+import { maximum } from "../../../src/model/extremes.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { CHANGE, DISABLED, FRESH, HEADER, HI, LO } from "../abi.ts"
@@ -388,7 +389,7 @@ export class Walker {
   /** The initial state that a number chooses. */
   #startOf(choice: number): number {
     const ranks = this.#initialHashes.map((hash) => mix(choice, hash))
-    return ranks.indexOf(Math.max(...ranks))
+    return ranks.indexOf(maximum(ranks))
   }
 
   #makeRare(seed: number): void {

@@ -113,7 +113,7 @@ export interface Criterion {
   readonly isCausal: boolean
   /** Whether the check is vacuous, because no query follows the last update. */
   readonly isEmpty: boolean
-  /** Whether the object's partitions can be checked separately. */
+  /** Whether the object's partitions are checked separately. */
   readonly byPart: boolean
   /** The processes whose results are checked separately; `undefined` stands for all together. */
   readonly processes: ReadonlyArray<string | undefined>
@@ -134,6 +134,8 @@ export interface Criterion {
     process: string | undefined,
   ) => Threads
 }
+
+type Threaded = readonly [thread: unknown, entry: Entry]
 
 type Interval = readonly [from: number, to: number]
 const EVER: Interval = [-Infinity, Infinity]
@@ -204,7 +206,7 @@ export const criterionOf = (
     recorded: RecordedOperation,
     answers: ReadonlySet<RecordedOperation>,
     process: string | undefined,
-  ): readonly [thread: unknown, entry: Entry] | undefined => {
+  ): Threaded | undefined => {
     const { invoked, operation, outcome } = recorded
     const answer = answers.has(recorded) && outcome._tag === "Ok" ? { result: outcome.result } : undefined
     const own = (): Interval => intervalsOf(recorded.process, answers).get(recorded) ?? EVER
@@ -241,6 +243,21 @@ export const criterionOf = (
         return asks ? undefined : [recorded, entry(undefined, EVER)]
     }
   }
+  /** Orders an entry after the completed ones of its process, where neither times nor threads do, and updates `latest`. */
+  const inProgramOrder = (recorded: RecordedOperation, found: Threaded, latest: Map<string, Array<Threaded>>) => {
+    const [thread, entry] = found
+    const earlier = latest.get(recorded.process) ?? []
+    // A stale query may take effect before them.
+    if (entry.invoked < recorded.invoked) {
+      earlier.push(found)
+      latest.set(recorded.process, earlier)
+      return found
+    }
+    const tied = earlier.filter(([other, { returned }]) => other !== thread && returned >= entry.invoked)
+    const ordered: Threaded = tied.length === 0 ? found : [thread, { ...entry, after: tied.map(([, one]) => one) }]
+    if (entry.answer !== undefined) latest.set(recorded.process, [ordered])
+    return ordered
+  }
   return {
     object,
     isRealTime: consistency === "linearizable",
@@ -261,10 +278,12 @@ export const criterionOf = (
     },
     threadsOf: (operations, answers, process) => {
       const threads = new Map<unknown, Array<readonly [RecordedOperation, Entry]>>()
+      /** By process, the completed entries that may have returned just as its next operation was invoked. */
+      const latest = new Map<string, Array<Threaded>>()
       for (const recorded of operations) {
         const found = seen(recorded, answers, process)
         if (found === undefined) continue
-        const [thread, entry] = found
+        const [thread, entry] = consistency === "linearizable" ? inProgramOrder(recorded, found, latest) : found
         const list = threads.get(thread)
         if (list === undefined) threads.set(thread, [[recorded, entry]])
         else list.push([recorded, entry])

@@ -42,7 +42,9 @@ export const coreOf = <Operation, Result>(
   let left = EXPLAINING
   const blamable = criterion.suspectsOf(operations, process) as Some
   const all = criterion.threadsOf(operations, new Set(blamable), process)
-  const impossible = transitions.impossible(all.threads.flat(), Math.min(EXPLAINING, 4 * operations.length ** 2))
+  // If a fast path has blamed one or two results, a single impossible result is not worth a long search.
+  const steps = Math.min(suspects.length <= 2 ? TRIAL : EXPLAINING, 4 * operations.length ** 2)
+  const impossible = transitions.impossible(all.threads.flat(), steps)
   if (impossible !== undefined) {
     return { operations: [all.recorded[impossible] as RecordedOperation<Operation, Result>], isMinimal: true }
   }

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { HistoryVerdict } from "./judge.ts"
+import { maximum } from "../../../src/model/extremes.ts"
+import type { HistoryVerdict } from "./history-verdict.ts"
 import { answerText, recordedText } from "./operation-text.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 
@@ -16,7 +17,7 @@ const lines = (
   text: (recorded: RecordedOperation, index: number) => string,
   most = Infinity,
 ): ReadonlyArray<string> => {
-  const width = Math.max(...recorded.map(({ process }) => process.length))
+  const width = maximum(recorded.map(({ process }) => process.length))
   return [
     ...recorded.slice(0, most).map((one, index) => `  ${one.process.padEnd(width)}  ${text(one, index)}`),
     ...(recorded.length > most ? [`  and ${recorded.length - most} others`] : []),

@@ -29,10 +29,10 @@ const ENOUGH = 20_000
  * @param core - the operations whose results conflict.
  */
 export const heldMeanwhile = <Operation, Result>(
-  { isRealTime, object, search: searchFor, threadsOf }: Criterion,
+  { byPart, isRealTime, object, search: searchFor, threadsOf }: Criterion,
   core: ReadonlyArray<RecordedOperation<Operation, Result>>,
 ): Held<Operation, Result> | undefined => {
-  if (!isRealTime || !("step" in object) || object.owned === undefined) return undefined
+  if (!isRealTime || !byPart || !("step" in object) || object.owned === undefined) return undefined
   const { initial, owned, step } = object
   const threads = threadsOf(core, new Set(core), undefined)
   const search = searchFor(new Transitions(object), threads)

@@ -142,13 +142,13 @@ class Frontier {
   /** @returns whether there is still a way after what has happened; `undefined` if there are too many to know. */
   take(happened: Happened): boolean | undefined {
     let isRight: boolean | undefined = true
-    const left = [happened]
+    let left = [happened]
     for (let next = left.shift(); next !== undefined && isRight === true; next = left.shift()) {
       try {
         isRight = this.#next(next)
       } catch (error) {
         if (!(error instanceof AnswerTooLate)) throw error
-        left.unshift(...this.#since(next.operation.id, error))
+        left = [...this.#since(next.operation.id, error), ...left]
       }
     }
     this.#later.clear()

@@ -5,41 +5,51 @@
  *
  * @module
  */
+import { predecessorsIn } from "../../../src/history/witness.ts"
 import type { Threads } from "./consistency.ts"
 
 type Entries = Threads["threads"]
 
-/** Whether an order of the entries, which are numbered thread by thread, keeps the order within each thread. */
-export const keepsProgramOrder = (threads: Entries, order: ReadonlyArray<number>): boolean => {
-  const threadOf = threads.flatMap((entries, thread) => entries.map(() => thread))
-  const last = new Int32Array(threads.length).fill(-1)
-  for (const entry of order) {
-    if (entry < last[threadOf[entry]!]!) return false
-    last[threadOf[entry]!] = entry
+/** The pairs of entries, which are numbered thread by thread, that are adjacent in program order and overlap in time. */
+export const tiesIn = (threads: Entries): ReadonlyArray<readonly [earlier: number, later: number]> => {
+  const ties: Array<readonly [number, number]> = []
+  let entry = 0
+  for (const thread of threads) {
+    for (const [index, { invoked }] of thread.entries()) {
+      if (index > 0 && thread[index - 1].returned >= invoked) ties.push([entry - 1, entry])
+      entry++
+    }
   }
-  return true
+  for (const [later, all] of predecessorsIn(threads.flat())) for (const earlier of all) ties.push([earlier, later])
+  return ties
+}
+
+/** Whether an order of the entries that respects their times also respects program order. */
+export const keepsProgramOrder = (threads: Entries, order: ReadonlyArray<number>): boolean => {
+  const places = new Float64Array(threads.reduce((sum, { length }) => sum + length, 0)).fill(Infinity)
+  order.forEach((entry, place) => places[entry] = place)
+  return tiesIn(threads).every(([earlier, later]) => places[earlier] <= places[later])
 }
 
 /**
- * The entries with distinct times, in which each response precedes the next invocation of its thread. That also orders
+ * The entries with distinct times, in which each response precedes the next invocation of its process. That also orders
  * some concurrent entries of different threads, so an order for the result is valid, but its absence proves nothing.
  *
  * Tied invocations keep the order of the history, which is usually the true one.
  */
 export const withoutTies = ({ operations, recorded, threads }: Threads): Entries[number] => {
-  const entries = threads.flat().map((entry) => ({ ...entry }))
+  const entries = threads.flat().map(({ after: _, ...entry }) => entry)
   const places = new Map(operations.map((operation, place) => [operation, place]))
-  const placeOf = (entry: number): number => places.get(recorded[entry]!)!
-  // At equal times, an event without a tie in its thread is as early (invocation) or as late (response) as possible.
+  // At equal times, an event without a tie in its process is as early (invocation) or as late (response) as possible.
+  const ranks = { invoked: entries.map(() => -1), returned: entries.map(() => places.size) }
+  for (const [earlier, later] of tiesIn(threads)) {
+    ranks.invoked[later] = places.get(recorded[later])!
+    ranks.returned[earlier] = Math.min(ranks.returned[earlier], ranks.invoked[later] - 0.5)
+  }
   const events: Array<readonly [time: number, rank: number, entry: number, side: "invoked" | "returned"]> = []
-  let entry = 0
-  for (const thread of threads) {
-    for (const [index, { invoked, returned }] of thread.entries()) {
-      events.push([invoked, thread[index - 1]?.returned === invoked ? placeOf(entry) : -1, entry, "invoked"])
-      const rank = thread[index + 1]?.invoked === returned ? placeOf(entry + 1) : places.size
-      if (returned < Infinity) events.push([returned, rank, entry, "returned"])
-      entry++
-    }
+  for (const [entry, { invoked, returned }] of entries.entries()) {
+    events.push([invoked, ranks.invoked[entry], entry, "invoked"])
+    if (returned < Infinity) events.push([returned, ranks.returned[entry], entry, "returned"])
   }
   events.sort((one, other) => one[0] - other[0] || one[1] - other[1])
   for (const [time, [, , entry, side]] of events.entries()) entries[entry]![side] = time

@@ -6,6 +6,7 @@
 import { judgeByCauses } from "../../../src/history/causes.ts"
 import { judgeLock } from "../../../src/history/locked.ts"
 import { judgeQueue, takenFromNowhere } from "../../../src/history/queued.ts"
+import { judgeGrowOnlySet } from "../../../src/history/set-linearizability.ts"
 import type { Transitions } from "../../../src/history/transitions.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
 import { judgeByZones, type ZoneVerdict } from "../../../src/history/zones.ts"
@@ -68,7 +69,7 @@ export const quickVerdict = (
   const hasBatches = [...following].some(takeTime)
   if (hasBatches && !("queued" in object)) return undefined
   const byTimes = (entries: Threads["threads"][number], follows: (entry: number) => boolean) => {
-    const found = "apply" in object ? judgeByZones(object, entries) : undefined
+    const found = "apply" in object ? judgeByZones(object, entries) : judgeGrowOnlySet(object, entries)
     if (found !== undefined || !isRealTime) return found
     return "apply" in object ? judgeQueue(object, entries, follows) : judgeLock(object, entries)
   }

@@ -4,6 +4,7 @@
  * @module
  */
 import { Data, Effect } from "effect"
+import { show } from "../../../src/model/show.ts"
 
 /**
  * The outcome of an operation (Jepsen's `:ok`, `:fail` and `:info`):
@@ -301,15 +302,30 @@ export const inInvocationOrder = <Recorded extends RecordedOperation>(
 ): ReadonlyArray<Recorded> =>
   isInInvocationOrder(operations) ? operations : operations.toSorted((one, other) => one.invoked - other.invoked)
 
+const OUTCOMES: ReadonlyArray<string> = ["Ok", "Failed", "Unknown"]
+
+/** @throws {@link InvalidHistory} unless a field of an operation is a number: comparing anything else fails silently. */
+export const validateTime = (index: number, process: string, field: string, time: unknown): void => {
+  if (typeof time === "number" && !Number.isNaN(time)) return
+  const reason = `a timestamp of ${process} is not a number: ${field} is ${show(time)}; ` +
+    "give a number, such as Date.parse(text) or Number(nanoseconds - start)"
+  throw new InvalidHistory({ what: "operation", index, reason })
+}
+
 /** @throws {@link InvalidHistory} if the history is malformed. */
 export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): void => {
   const refuse = (index: number, reason: string): never => {
     throw new InvalidHistory({ what: "operation", index, reason })
   }
   operations.forEach((operation, index) => {
-    const { invoked, process } = operation
+    const { invoked, outcome, process } = operation
+    if (!OUTCOMES.includes(outcome?._tag)) {
+      refuse(index, `the outcome of ${process} is ${show(outcome)}; its _tag must be one of: ${OUTCOMES.join(", ")}`)
+    }
     const over = overAt(operation)
-    if (Number.isNaN(invoked) || Number.isNaN(over)) refuse(index, `a timestamp of ${process} is not a number`)
+    validateTime(index, process, "invoked", invoked)
+    // No verdict depends on the time of a failure.
+    if (outcome._tag === "Ok" || over !== undefined) validateTime(index, process, "outcome.at", over)
     if (over < invoked) {
       refuse(index, `${process} invoked it at ${invoked}, but it completed earlier, at ${over}`)
     }

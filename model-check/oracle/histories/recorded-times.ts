@@ -4,7 +4,7 @@
  * @module
  */
 import type { During, TimeUnit } from "../../../src/history/sequential-object.ts"
-import { InvalidHistory, isCounted, overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { InvalidHistory, isCounted, overAt, type RecordedOperation, validateTime } from "./recorded-operation.ts"
 
 const MILLISECONDS: { readonly [unit in TimeUnit]: number } = {
   seconds: 1_000,
@@ -34,7 +34,11 @@ export const timesOf = (
 ): ReadonlyMap<RecordedOperation, During> => {
   const times = operations.map((recorded, index) => {
     const during = shown(recorded, unit)
-    if (during !== undefined) return { recorded, during }
+    if (during !== undefined) {
+      validateTime(index, recorded.process, "milliseconds.invoked", during.from)
+      validateTime(index, recorded.process, "milliseconds.at", during.until)
+      return { recorded, during }
+    }
     const reason = `the object is timed, but this operation of ${recorded.process} has no clock time; ` +
       (isCounted(recorded)
         ? "record the `milliseconds` of each event, as a number"

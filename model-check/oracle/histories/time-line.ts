@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { maximum } from "../../../src/model/extremes.ts"
 import { escaped } from "../../report/markup.ts"
 import { THEME, withColours } from "../../report/theme.ts"
 import { explain } from "./explanation.ts"
-import type { HistoryVerdict } from "./judge.ts"
+import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText } from "./operation-text.ts"
 import { overAt, type RecordedOperation } from "./recorded-operation.ts"
 
@@ -99,7 +100,7 @@ export const timeLine = <Operation, Result>(
   const processes = [...new Set(shown.map(({ process }) => process))]
     .toSorted((one, other) => one.localeCompare(other, "en", { numeric: true }))
   const names = processes.map((process) => cut(process, 24))
-  const left = Math.ceil(Math.max(0, ...names.map((name) => name.length)) * CHARACTER) + 20
+  const left = Math.ceil(maximum([0, ...names.map((name) => name.length)]) * CHARACTER) + 20
 
   const labels = new Map(shown.map((one) => [one, cut(recordedText(one), LONGEST)]))
   const width = (one: RecordedOperation): number => (labels.get(one as never) ?? "").length * CHARACTER + 14
@@ -114,13 +115,13 @@ export const timeLine = <Operation, Result>(
       if (one.invoked < time) at = Math.max(at, (x.get(one.invoked) ?? 0) + width(one))
     }
     x.set(time, at)
-    at += Math.max(
+    at += maximum([
       GAP,
       ...(ending.get(time) ?? []).filter(({ invoked }) => invoked === time).map((one) => width(one) + GAP),
-    )
+    ])
   }
   const start = (one: RecordedOperation): number => x.get(one.invoked) as number
-  const right = Math.max(at, ...shown.map((one) => start(one) + width(one)))
+  const right = maximum([at, ...shown.map((one) => start(one) + width(one))])
 
   const bars = shown.map((one) => {
     const { invoked, outcome, process } = one

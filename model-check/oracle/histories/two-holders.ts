@@ -29,11 +29,11 @@ const ENOUGH = 500
  * @returns `undefined` if the object is not a lock, the violation is of another kind, or time runs out.
  */
 export const twoHolders = (
-  { isRealTime, object, search, threadsOf }: Criterion,
+  { byPart, isRealTime, object, search, threadsOf }: Criterion,
   operations: ReadonlyArray<RecordedOperation<any, any>>,
   hasTime: () => boolean = () => true,
 ): ReadonlyArray<RecordedOperation<any, any>> | undefined => {
-  if (!isRealTime || !("step" in object) || object.owned === undefined) return undefined
+  if (!isRealTime || !byPart || !("step" in object) || object.owned === undefined) return undefined
   const { initial, owned, step, timed } = object
   const { recorded, threads } = threadsOf(operations, new Set(operations.filter(isAnswered)), undefined)
   const during = new Map(threads.flat().map((entry, index) => [recorded[index], entry.during]))

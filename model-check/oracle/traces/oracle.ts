@@ -106,8 +106,13 @@ export class Oracle {
    *   takes a step before it has started; a ModelError.
    */
   record(...events: ReadonlyArray<TraceEvent>): TraceVerdict {
+    return this.recordAll(events)
+  }
+
+  /** Like {@link record}, for an array that may be too long to spread. */
+  recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
     if (events.length > 0) this.#isClocked ??= tellsClock(events[0])
-    if (this.#isClocked === true && this.#forClocks !== undefined) return this.#forClocks.record(...events)
+    if (this.#isClocked === true && this.#forClocks !== undefined) return this.#forClocks.recordAll(events)
     return this.#search.record(
       this.#told(events).map((event) => {
         const expected = new Expected(this.#model, event)

@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { maximum } from "../../../src/model/extremes.ts"
 import { DISABLED } from "../../engine/abi.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
@@ -224,7 +225,7 @@ interface Crowd {
 const isSum = (crowds: ReadonlyArray<Crowd>, common: Counts): boolean => {
   /** How often some names can take an action at most. */
   const most = (names: ReadonlyArray<ReadonlyArray<Counts>>, action: number): number =>
-    names.reduce((sum, runs) => sum + Math.max(...runs.map((run) => run.get(action) ?? 0)), 0)
+    names.reduce((sum, runs) => sum + maximum(runs.map((run) => run.get(action) ?? 0)), 0)
   const everybody = crowds.flatMap(({ counts }) => counts)
   const digits = new Digits()
   common.forEach((_, action) => digits.add(action, most(everybody, action)))

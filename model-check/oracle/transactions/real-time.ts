@@ -37,8 +37,16 @@ const addRealTime = (
   /** The junction of the latest end. */
   let latest: number | undefined
   let latestAt = -Infinity
+  const completed = new Map<string, { readonly at: number; readonly index: number }>()
   for (const index of beginnings) {
-    const { invoked } = of(index)
+    const { invoked, outcome, process } = of(index)
+    // Equal times leave transactions concurrent, unless they are of one process.
+    const previous = completed.get(process)
+    if (previous?.at === invoked) {
+      depend("real-time", previous.index, nodes)
+      depend("junction", nodes++, index)
+    }
+    if (outcome._tag === "Ok") completed.set(process, { at: outcome.at, index })
     for (let end = ends[next]; end !== undefined && end.at < invoked; end = ends[++next]) {
       if (latest === undefined || end.at > latestAt) {
         if (latest !== undefined) depend("junction", latest, nodes)

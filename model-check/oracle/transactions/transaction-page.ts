@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HistoryVerdict } from "../histories/judge.ts"
+import type { HistoryVerdict } from "../histories/history-verdict.ts"
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import { timeLinePage } from "../histories/time-line.ts"
 import type { IsolationVerdict } from "./judge-transactions.ts"

@@ -9,6 +9,7 @@
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { range } from "../../model/domain.ts"
 import { encode } from "../../model/encoding.ts"
+import { maximum } from "../../model/extremes.ts"
 import { andThen, ignore } from "../../system/process.ts"
 import type { MachineRole } from "../../system/role.ts"
 import { hasQuorum, type QuorumSystem } from "../quorum-system.ts"
@@ -73,7 +74,7 @@ export const leader = ({ object, quorums, rounds, self }: {
     const { role } = state
     if (role._tag !== "Candidate" || !hasQuorum(quorums.phase1, role.promised)) return next(state)
     const { ballot, slot, votes } = role
-    const last = Math.max(-1, ...votes.map(({ slot }) => slot))
+    const last = maximum([-1, ...votes.map(({ slot }) => slot)])
     const open = range(state.log.length, last).filter((slot) => !isKnown(state, slot))
     // The vote in the highest ballot that was reported for the slot: why, single-decree-paxos.ts says where a proposer
     // takes its value.
@@ -107,7 +108,7 @@ export const leader = ({ object, quorums, rounds, self }: {
         const entry: LogEntry = { _tag: "Operation", client, sequence, operation }
         const underway = [...state.ahead, ...role.proposals]
         if (underway.some((choice) => encode(choice.entry) === encode(entry))) return ignore
-        const slot = Math.max(state.log.length, ...underway.map((choice) => choice.slot + 1))
+        const slot = maximum([state.log.length, ...underway.map((choice) => choice.slot + 1)])
         return propose(state, [{ slot, entry }])
       },
       Promise: (state, { ballot, votes }, { from }) => {

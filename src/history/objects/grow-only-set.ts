@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { encode } from "../../model/encoding.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
+import { growOnlySets } from "../set-linearizability.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
 /**
@@ -58,8 +59,15 @@ const encodings = (values: ReadonlyArray<unknown>): ReadonlyArray<string> =>
  *
  * @category Data types
  */
-export const growOnlySet = (): NondeterministicObject<ReadonlyArray<string>, GrowOnlySetOperation, GrowOnlySetResult> =>
-  withOwnAnswers({ operations: GrowOnlySetOperation.cases, results: GrowOnlySetResult.cases }, {
+export const growOnlySet = (): NondeterministicObject<
+  ReadonlyArray<string>,
+  GrowOnlySetOperation,
+  GrowOnlySetResult
+> => {
+  const object: ReturnType<typeof growOnlySet> = withOwnAnswers({
+    operations: GrowOnlySetOperation.cases,
+    results: GrowOnlySetResult.cases,
+  }, {
     initial: [],
     isQuery: ({ _tag }) => _tag === "Read",
     step: (state, operation, answer) => {
@@ -71,3 +79,6 @@ export const growOnlySet = (): NondeterministicObject<ReadonlyArray<string>, Gro
       return isSeen ? [state] : []
     },
   })
+  growOnlySets.add(object)
+  return object
+}

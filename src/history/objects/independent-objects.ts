@@ -6,6 +6,7 @@
 import { encode } from "../../model/encoding.ts"
 import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
+import { growOnlySets } from "../set-linearizability.ts"
 import { withWords, wordsOf } from "../words.ts"
 
 /**
@@ -66,7 +67,7 @@ export const independentObjects = <S, Operation, Result>(
   const withSameWords = <O extends object>(object: O): O => words === undefined ? object : withWords(words, object)
   if ("step" in one) {
     const { locked, timed } = one
-    return withSameWords({
+    const lifted = withSameWords<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
       ...same,
       ...(locked !== undefined && { locked }),
       ...(timed !== undefined && { timed }),
@@ -74,6 +75,8 @@ export const independentObjects = <S, Operation, Result>(
         one.step(stateOf(states, operation), operation, answer, during)
           .map((state) => withState(states, operation, state)),
     })
+    if (growOnlySets.has(one)) growOnlySets.add(lifted)
+    return lifted
   }
   const { isTooLate, overwrites, queued } = one
   const lifted = withSameWords<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({

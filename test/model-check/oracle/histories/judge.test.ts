@@ -371,7 +371,7 @@ describe("is refused", () => {
     expect(refusal(() => judge(register(0), [ok("a", 3, 2, write, { _tag: "WriteOk" })])))
       .toBe("operation 0: a invoked it at 3, but it completed earlier, at 2")
     expect(refusal(() => judge(register(0), [ok("a", Number.NaN, 2, write, { _tag: "WriteOk" })])))
-      .toBe("operation 0: a timestamp of a is not a number")
+      .toContain("operation 0: a timestamp of a is not a number: invoked is NaN; give a number")
   })
 
   it.each([0, -1, Number.NaN])("a limit of %s", (value) => {

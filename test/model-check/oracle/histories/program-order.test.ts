@@ -28,7 +28,7 @@ const coarse = (history: ReadonlyArray<RecordedOperation<any, any>>, resolution:
     outcome: outcome._tag === "Unknown" ? outcome : { ...outcome, at: Math.floor(outcome.at / resolution) },
   }))
 
-it.each(subjects.filter(({ name }) => ["register", "keyValueStore", "queue", "mutex"].includes(name)))(
+it.each(subjects.filter(({ name }) => ["register", "keyValueStore", "queue", "mutex", "growOnlySet"].includes(name)))(
   "agrees with brute force on histories of a $name with a coarse clock",
   (subject) => {
     let decidedByProgramOrder = 0

@@ -495,15 +495,15 @@ export const bruteForce = (
   const answered = history.filter(({ outcome }) => outcome._tag === "Ok")
   const unknown = history.filter(({ outcome }) => outcome._tag === "Unknown")
   const inTurn = (one: RecordedOperation, other: RecordedOperation): boolean =>
-    one.process === other.process && one.invoked < other.invoked
+    one.process === other.process &&
+    (one.invoked - other.invoked || history.indexOf(one) - history.indexOf(other)) < 0
   switch (consistency) {
     case "linearizable":
       return hasOrder(subject, answered, unknown, {
         versions,
         precedes: (one, other) =>
           overAt(one) < other.invoked - (asks(other) ? time : 0) ||
-          (time === 0 && one.outcome._tag === "Ok" && other.outcome._tag === "Ok" && one.process === other.process &&
-            overAt(one) === other.invoked && history.indexOf(one) < history.indexOf(other)),
+          (one.outcome._tag === "Ok" && inTurn(one, other) && !(asks(other) && time > 0)),
       })
     case "causal": {
       const happened = [...answered, ...unknown].toSorted((one, other) => one.invoked - other.invoked)

@@ -43,7 +43,9 @@ const isSerializable = (
     !left.some(isOk) || left.some((next) => {
       const rest = left.filter((other) => other !== next)
       const isTooEarly = rest.some((other) =>
-        other.outcome._tag === "Ok" && other.outcome.at < next.invoked && isOrdered(other, next)
+        other.outcome._tag === "Ok" && isOrdered(other, next) &&
+        (other.outcome.at < next.invoked || (other.process === next.process &&
+          (other.invoked - next.invoked || history.indexOf(other) - history.indexOf(next)) < 0))
       )
       const reached = isTooEarly ? undefined : after(state, next)
       return reached !== undefined && search(reached, rest)

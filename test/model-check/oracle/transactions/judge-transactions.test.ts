@@ -116,6 +116,21 @@ describe.each([{ of: "lists", isList: true }, { of: "registers", isList: false }
   })
 })
 
+it.each(levels.slice(-2))("orders the transactions of one process although their times are equal: %s", (level) => {
+  let decidedByProgramOrder = 0
+  fc.assert(
+    fc.property(blindHistory, (exact) => {
+      const apart = exact.map((one) => ({ ...one, invoked: 0, outcome: { ...one.outcome, at: 0 } }))
+      const history = apart.map((one, index) => ({ ...one, process: `p${index % 2}` }))
+      const isPossible = bruteForce(level, history)
+      expect(judgeTransactions(level, history).verdict).toBe(isPossible ? "consistent" : "inconsistent")
+      if (isPossible !== bruteForce(level, apart)) decidedByProgramOrder++
+    }),
+    { numRuns: models(400, 50), ...replay },
+  )
+  expect(decidedByProgramOrder).toBeGreaterThan(0)
+})
+
 describe("a database that keeps its promise is believed", () => {
   it.each(levels)("%s", (level) => {
     fc.assert(
