@@ -49,6 +49,10 @@ export interface Message {
   readonly label: () => string
   /** What happens instead of `run` if the message is lost. Absent if it cannot be. */
   readonly lose: (() => void) | undefined
+  /** Whether the caller has aborted this request, so that it may never have been sent. */
+  isAbandoned?: boolean
+  /** Whether this reply comes from the client itself, so that it cannot be late. */
+  readonly isLocal?: boolean
 }
 
 /** What the code of an actor needs from its execution. */

@@ -10,8 +10,8 @@ import type { Actor, PendingEvent } from "./actor.ts"
 import type { FaultBudgets } from "./options.ts"
 
 /**
- * What can happen next. `drop` discards a request of a crashed process, which it may not have sent yet. `choose` is one
- * of the values that code asks for in the middle of a step.
+ * What can happen next. `drop` discards a request that may not have been sent before a crash or an abort. `choose` is
+ * one of the values that code asks for in the middle of a step.
  */
 export type Choice =
   | { readonly action: "run" | "late" | "lost" | "drop"; readonly event: PendingEvent; readonly actor: Actor }
@@ -100,7 +100,7 @@ export class Agenda {
     const plain = choices[0]!.event
     if (plain !== undefined && !plain.actor.isReliable) {
       const { actor, held, kind, message } = plain
-      if (budgets.late > 0 && message !== undefined && held === undefined) {
+      if (budgets.late > 0 && message !== undefined && !message.isLocal && held === undefined) {
         choices.push({ action: "late", event: plain, actor })
       }
       if (budgets.pause > 0 && actor.kind === "process" && kind !== "request" && kind !== "resume") {
@@ -111,7 +111,7 @@ export class Agenda {
       const { event } = choices[index]!
       if (event?.message?.lose === undefined) continue
       const { actor } = event
-      if (actor.status === "crashed") choices.push({ action: "drop", event, actor })
+      if (actor.status === "crashed" || event.message.isAbandoned) choices.push({ action: "drop", event, actor })
       else if (budgets.lost > 0 && !actor.isReliable) choices.push({ action: "lost", event, actor })
     }
     if (budgets.crash > 0) { for (const actor of crashable()) choices.push({ action: "crash", actor }) }

@@ -7,6 +7,7 @@ import { type Actor, keepsAlive } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
 import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
+import { isError } from "./remote/reflection.ts"
 import { atPlace } from "./source-place.ts"
 import type { Trace } from "./trace.ts"
 import type { Population } from "./world.ts"
@@ -27,7 +28,7 @@ interface Waiting {
 
 /** Where an error was thrown, and what it says. */
 export const thrown = ({ trace }: Stopped, error: unknown): string =>
-  error instanceof Error
+  isError(error)
     ? `${atPlace(trace && error.stack)}: ${error.name}: ${error.message.trimEnd() || shown({ ...error })}`
     : `: ${shown(error)}`
 

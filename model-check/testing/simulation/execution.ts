@@ -29,6 +29,7 @@ export interface Session {
   readonly scenario: Scenario
   readonly settings: Settings
   readonly loop: EventLoop
+  readonly assumptions: Set<string>
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -226,6 +227,10 @@ export class Execution implements Controller {
 
   wake(): void {
     this.#session.loop.wake()
+  }
+
+  assume(sentence: string): void {
+    if (this.isScheduling) this.#session.assumptions.add(sentence)
   }
 
   touchShared(): void {
@@ -441,8 +446,9 @@ export class Execution implements Controller {
       this.population.cluster.crashed(actor)
     } else if (action === "late") event.held = agenda.delay()
     else if (action === "drop") {
-      // On an ordered connection, the later requests were not sent either.
-      for (const unsent of event.lane?.slice() ?? [event]) agenda.remove(unsent)
+      // On an ordered connection, the later requests of a crashed process were not sent either.
+      const lane = actor.status === "crashed" ? event.lane : undefined
+      for (const unsent of lane?.slice() ?? [event]) agenda.remove(unsent)
     } else {
       agenda.remove(event)
       agenda.last = actor

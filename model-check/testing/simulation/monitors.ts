@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { isThenable, shown } from "./remote/payload.ts"
+import { shown } from "./remote/payload.ts"
+import { isThenable } from "./remote/reflection.ts"
 import { invalid } from "./simulation-error.ts"
 
 /** An invariant that returned `false`, or threw `error`. */

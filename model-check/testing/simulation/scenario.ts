@@ -9,6 +9,8 @@ import type { Disk, NodeContext, SimulatedNode } from "./cluster/node.ts"
 import type { FaultProfile } from "./fault-profile.ts"
 import type { RecordedCall } from "./recording.ts"
 import type { RemoteOptions } from "./remote/connection.ts"
+import type { FetchOptions } from "./remote/fetch.ts"
+import type { FetchHandler } from "./remote/http-handler.ts"
 import type { ArbitraryLike } from "./sample.ts"
 
 /**
@@ -66,6 +68,13 @@ export interface World {
    * @param name - several connections to one server may share it.
    */
   readonly remote: <Target extends object>(name: string, target: Target, options?: RemoteOptions) => Target
+  /**
+   * Puts an HTTP application behind the global `fetch`. Requests are unordered and abortable, and a lost one fails with
+   * the `TypeError` of `fetch`. The handler's own calls are scheduled, and go on after the client gives up.
+   *
+   * @returns the same `fetch`, for a client that takes it as an option.
+   */
+  readonly fetch: (handler: FetchHandler, options?: FetchOptions) => typeof fetch
   /** Starts a history, and returns the function that records operations in it. It must be linearizable. */
   readonly record: <Operation, Result>(object: JudgedObject<Operation, Result>) => RecordedCall<Operation, Result>
   /** Runs a cleanup after this execution, however it ends. Cleanups run in reverse order, and each is awaited. */

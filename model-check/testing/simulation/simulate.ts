@@ -142,7 +142,8 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
   const covered = coverageOf(progress)
   if (limit === undefined && cut === undefined) {
     const budgets = FAULTS.filter((fault) => faults[fault] > 0).map((fault) => `${fault}: ${faults[fault]}`)
-    const report = `holds in all schedules (${count(executions, "execution")}; ${budgets.join(", ") || "no faults"})`
+    const verdict = `holds in all schedules (${count(executions, "execution")}; ${budgets.join(", ") || "no faults"})`
+    const report = [verdict, ...session.assumptions].join("\n")
     return { result: { verdict: "holds", ...covered, report }, passed }
   }
   const ending = cut && (await repeated(session, cut)).run.ending
@@ -172,6 +173,7 @@ export const explore = async (
     scenario,
     settings: replay === undefined ? settings : { ...settings, faults: replay.faults },
     loop: new EventLoop(),
+    assumptions: new Set(),
   }
   const findings = await underControl(
     session.loop,

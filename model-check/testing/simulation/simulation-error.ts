@@ -4,6 +4,7 @@
  * @module
  */
 import { Data } from "effect"
+import { isError } from "./remote/reflection.ts"
 
 /**
  * A scenario cannot be simulated. The message names the place and says what to do.
@@ -36,4 +37,4 @@ export const checkKeys = (what: string, given: unknown, known: ReadonlyArray<str
 
 /** Whether an assertion of `node:assert`, chai, vitest or jest threw this. */
 export const isAssertion = (error: unknown): boolean =>
-  error instanceof Error && (error.name === "AssertionError" || "matcherResult" in error)
+  isError(error) && (error.name === "AssertionError" || "matcherResult" in error)

@@ -15,6 +15,7 @@ import { SequenceHash } from "./hash.ts"
 import { Recording } from "./recording.ts"
 import { Client } from "./remote/client.ts"
 import type { Network } from "./remote/connection.ts"
+import { serve } from "./remote/fetch.ts"
 import { shown } from "./remote/payload.ts"
 import type { ProcessOptions, World } from "./scenario.ts"
 import { checkKeys, invalid, type SimulationError } from "./simulation-error.ts"
@@ -118,12 +119,14 @@ export class Population {
           throw invalid(`remote ${name} is ${shown(target)}; give an object with methods, or a function`)
         }
         if (options.methods?.length === 0) throw invalid(`remote ${name} has an empty list of methods`)
-        const order = this.scenario.order + 1 + this.remotes.size
-        const remote = this.remotes.get(name) ??
-          new Actor(this.#network, "remote", name, { history: this.shared, order })
-        this.remotes.set(name, remote)
+        const remote = this.#remoteNamed(name)
         if (options.blocked !== undefined) remote.isReal = true
         return new Client(this.#network, remote, options).proxy(target, name)
+      }),
+    fetch: (handler, options = {}) =>
+      this.#validated(() => {
+        checkTypes("fetch", options, { origin: "string", name: "string", volatile: "boolean" })
+        return serve(this.#network, (name) => this.#remoteNamed(name), handler, options)
       }),
     record: (object) =>
       this.#validated(() => {
@@ -219,6 +222,13 @@ export class Population {
       restarts: restarts + 1,
     })
     this.#scheduleStart(this.processes[order])
+  }
+
+  #remoteNamed(name: string): Actor {
+    const order = this.scenario.order + 1 + this.remotes.size
+    const remote = this.remotes.get(name) ?? new Actor(this.#network, "remote", name, { history: this.shared, order })
+    this.remotes.set(name, remote)
+    return remote
   }
 
   #checkNew(what: "process" | "node", name: string): void {

@@ -3,11 +3,12 @@
  *
  * @module
  */
-import { syncBuiltinESMExports } from "node:module"
 import type { EventLoop } from "../event-loop.ts"
+import { interceptFetch } from "../remote/fetch.ts"
 import { interceptClocks } from "./clocks.ts"
 import { Interception } from "./interception.ts"
 import { interceptLogging } from "./logging.ts"
+import { findNamedImports, syncNamedImports } from "./named-imports.ts"
 import { interceptRandomness } from "./randomness.ts"
 import { interceptRealIo, realIoHook } from "./real-io.ts"
 import { interceptTimers } from "./timers.ts"
@@ -23,6 +24,7 @@ const PARTS = [
   // Before the detection on sockets, which standard output thus bypasses.
   interceptLogging,
   interceptRealIo,
+  interceptFetch,
 ]
 
 /** Concurrent tests may run simulations that overlap. */
@@ -31,8 +33,7 @@ let simulations = 0
 const acquire = (): true => {
   if (simulations++ > 0) return true
   for (const intercept of PARTS) intercept(interception)
-  // Updates bindings such as `import { setTimeout } from "node:timers/promises"`.
-  syncBuiltinESMExports()
+  syncNamedImports()
   hook.enable()
   return true
 }
@@ -41,7 +42,7 @@ const release = (): true => {
   if (--simulations > 0) return true
   hook.disable()
   interception.restore()
-  syncBuiltinESMExports()
+  syncNamedImports()
   return true
 }
 
@@ -50,6 +51,7 @@ const release = (): true => {
  * to its main process and puts it back in a tick, which would undo a change made in between.
  */
 export const underControl = async <A>(loop: EventLoop, simulation: () => Promise<A>): Promise<A> => {
+  await findNamedImports()
   try {
     await loop.repeat(acquire)
     return await simulation()

@@ -13,6 +13,7 @@ import fs from "node:fs"
 import { Socket } from "node:net"
 import { MessagePort } from "node:worker_threads"
 import { currentActor, outside } from "../actor.ts"
+import { interceptBlobRead } from "./blobs.ts"
 import type { Interception } from "./interception.ts"
 import { interceptComputation } from "./thread-pool.ts"
 
@@ -39,7 +40,9 @@ export const realIoHook = (): AsyncHook =>
     init: (_, type, __, resource) => {
       if (!RESOURCES.has(type)) return
       const actor = currentActor()
-      if (actor === undefined || interceptComputation(type, resource)) return
+      if (actor === undefined || interceptComputation(type, resource) || interceptBlobRead(actor, type, resource)) {
+        return
+      }
       if (type === "Timeout" || type === "Immediate") actor.environment.didIo(actor, "starts a real timer", SAVED_TIMER)
       else actor.environment.didIo(actor, `does real I/O (${type})`)
     },
@@ -70,7 +73,7 @@ export const interceptRealIo = (interception: Interception): void => {
   detect(Socket.prototype, "write", "writes to a real socket")
   detect(MessagePort.prototype, "postMessage", "posts a message to a real port")
   interception.substitute(globalThis, "fetch", (actor, args, original) => {
-    actor.environment.didIo(actor, "calls fetch")
+    actor.environment.didIo(actor, "calls fetch", "Give it a handler with world.fetch.")
     // The simulation is about to end with an error, so the request of a process is not sent.
     return actor.kind === "process" ? new Promise(() => {}) : outside(() => original(...args))
   })

@@ -3,7 +3,11 @@
  *
  * @module
  */
+import { runInThisContext } from "node:vm"
 import type { Interception, Substitute } from "./interception.ts"
+
+/** Under Jest the global `process` is a copy, on which Node emits nothing. */
+const realProcess: NodeJS.Process = runInThisContext("process")
 
 const guarded: Substitute = (actor, [callback, ...args], original) =>
   original(typeof callback === "function" ? () => actor.dispatch(() => callback(...args)) : callback)
@@ -13,7 +17,7 @@ export const interceptUncaughtErrors = (interception: Interception): void => {
   interception.substitute(process, "nextTick", guarded)
   interception.substitute(globalThis, "queueMicrotask", guarded)
   // Node emits these events in the asynchronous context of the rejected promise, or of the tick that threw.
-  interception.substitute(process, "emit", (actor, args, original) => {
+  interception.substitute(realProcess, "emit", (actor, args, original) => {
     const [event, error] = args
     if (event !== "unhandledRejection" && event !== "uncaughtException") return original(...args)
     actor.environment.threw(actor, error, event === "unhandledRejection" ? "has an unhandled rejection" : "throws")

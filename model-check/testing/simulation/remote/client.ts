@@ -6,13 +6,27 @@
  */
 import leven from "leven"
 import { EventEmitter } from "node:events"
-import { types } from "node:util"
+import { promisify, types } from "node:util"
 import { type Actor, currentActor, type Lane } from "../actor.ts"
 import { invalid, SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
+import { Callbacks, sharesFunction } from "./callbacks.ts"
+import { viewOf } from "./collection.ts"
 import type { Connection, Network, RemoteOptions } from "./connection.ts"
-import { copy, hasMethod, isData, isThenable } from "./payload.ts"
-import { send, sharesFunction } from "./request.ts"
+import { type ProxyConnection, send } from "./method-call.ts"
+import { contains, copy } from "./payload.ts"
+import {
+  hasMethod,
+  isAsync,
+  isBuiltIn,
+  isClass,
+  isCollection,
+  isData,
+  isObject,
+  isPromise,
+  isThenable,
+  rejectsProxies,
+} from "./reflection.ts"
 
 /** A method of a proxied object, or a proxied function. */
 interface Method {
@@ -29,16 +43,23 @@ interface Method {
 
 const isLocal = (key: string): boolean => key in EventEmitter.prototype || key === "then" || key === "toJSON"
 
-/** Such as a `Response` or a `URL`. Node's own functions do not accept a proxy in its place. */
-const isBuiltIn = ({ constructor }: object): boolean =>
-  typeof constructor === "function" && constructor !== Object &&
-  Reflect.get(globalThis, constructor.name) === constructor
+const ADDS_LISTENER = /^(on|once|(add|prepend|prependOnce)Listener|(add|remove)EventListener)$/
+const FINDS_LISTENER = /^(off|removeListener|listenerCount)$/
+
+const FUNCTION_KEYS = new Set<string | symbol>(["length", "name", "prototype", "arguments", "caller"])
+
+/** Whether a function is also an object with members, as a model of Mongoose is. */
+const hasStatics = (code: Function): boolean => Reflect.ownKeys(code).some((key) => !FUNCTION_KEYS.has(key))
+
+/** The proxies of all remotes. One that is passed to another remote still leads to its own. */
+const proxies = new WeakSet<object>()
 
 /** Makes the proxies of one remote. */
-export class Client implements Connection {
+export class Client implements ProxyConnection {
   readonly network: Network
   readonly remote: Actor
   readonly options: RemoteOptions
+  readonly callbacks: Callbacks = new Callbacks(this)
   readonly #lanes = new Map<Actor, { readonly requests: Lane; readonly replies: Lane }>()
   readonly #proxies = new Map<object, object>()
   readonly #targets = new Map<object, object>()
@@ -55,49 +76,62 @@ export class Client implements Connection {
     return this.#lanes.get(caller)
   }
 
-  readonly inbound = (value: unknown): unknown => copy(value, (part) => this.#targets.get(part))
+  readonly targetOf = (value: object): object | undefined =>
+    this.#targets.get(value) ?? (proxies.has(value) ? value : undefined)
 
   readonly outbound = (value: unknown): unknown =>
-    copy(value, (part) => {
-      if (this.#targets.has(part)) return part
-      if (this.#proxies.has(part)) return this.#proxies.get(part)
-      return this.#isHandle(part) ? this.proxy(part, this.remote.name, true) : undefined
-    })
+    copy(value, (part) =>
+      proxies.has(part) ? part : this.#proxies.get(part) ?? this.callbacks.originalOf(part) ??
+        (this.#isHandle(part) ? this.proxy(part, this.remote.name, true) : undefined))
+
+  readonly exposed = (value: unknown): unknown =>
+    contains(value, (part) => this.#proxies.has(part) || this.#isHandle(part)) ? this.outbound(value) : value
+
+  readonly #unwrapped = (value: unknown): unknown => (isObject(value) && this.#targets.get(value)) || value
 
   /** @param isResult - whether a call returned the target. Unless listed, only its `async` methods are calls. */
   proxy<Target extends object>(target: Target, path: string, isResult = false): Target {
     if (this.#targets.has(target)) return target
-    const known = this.#proxies.get(target)
-    if (known !== undefined) return known as Target
-    // A stand-in, since a proxy cannot replace the properties of a frozen target. It holds added methods.
-    const added: object = typeof target === "function" ? () => {} : {}
+    if (!this.#proxies.has(target)) this.#proxies.set(target, this.#newProxy(target, path, isResult))
+    return this.#proxies.get(target) as Target
+  }
+
+  /** @param method - how to call the target, if it is a method of another object. */
+  #newProxy(target: object, path: string, isResult: boolean, method?: Method): object {
+    // A stand-in, since a proxy cannot replace the properties of a frozen target. It holds added methods. A bound
+    // function can be constructed, yet has no `prototype` that the proxy would have to report.
+    const added: object = typeof target === "function" ? Object.bind(undefined) : {}
     const get = (key: string | symbol): unknown => {
-      if (typeof target !== "function" && Object.hasOwn(added, key)) return Reflect.get(added, key)
-      const value: unknown = Reflect.get(target, key)
-      if (key === Symbol.asyncIterator && typeof value === "function") return () => this.proxy(value.call(target), path)
-      if (typeof key === "symbol") return typeof value === "function" ? value.bind(target) : value
-      if (key === "constructor" || (key in Function.prototype && value === Object(added)[key])) return value
-      const name = `${path}.${key}`
-      if (typeof value === "function") {
-        const method = { name, key, target, code: value, isResult, isCall: this.#isCall(key, value, isResult) }
-        return (...args: Array<unknown>) => this.#invoke(method, args)
-      }
-      const isNested = typeof value === "object" && value !== null && !isData(value) && !isBuiltIn(value)
-      // Reading a property is as good as a call that takes no time.
-      this.network.touchShared()
-      return isNested ? this.proxy(value, name, isResult) : value
+      if (Object.prototype.propertyIsEnumerable.call(added, key)) return Reflect.get(added, key)
+      return typeof key === "symbol"
+        ? this.#symbolMember(target, key, path, isResult)
+        : this.#member(target, key, path, isResult)
     }
-    const proxy = new Proxy(added, {
+    const proxy: object = new Proxy(added, {
       get: (_, key) => get(key),
       set: (_, key, value) => {
         this.network.touchShared()
-        return Reflect.set(typeof value === "function" ? added : target, key, value)
+        if (typeof value !== "function") return Reflect.set(target, key, this.#unwrapped(value))
+        // A handler such as `onmessage` is for the remote to call. Any other function extends the client.
+        if (!/^on(?!ce$)./.test(String(key))) return Reflect.set(added, key, value)
+        return Reflect.set(target, key, this.#localArguments(`${path}.${String(key)}`, "on", target, [value])[0])
+      },
+      deleteProperty: (_, key) => {
+        this.network.touchShared()
+        return Reflect.deleteProperty(Object.hasOwn(added, key) ? added : target, key)
       },
       apply: (_, __, args) =>
         this.#invoke(
-          { name: path, key: "", target: undefined, code: target as Function, isResult, isCall: true },
+          method ?? { name: path, key: "", target: undefined, code: target as Function, isResult, isCall: true },
           args,
         ),
+      construct: (_, args, subclass) => {
+        this.network.touchShared()
+        const instance: object = this.remote.enter(() =>
+          Reflect.construct(target as Function, args.map(this.#unwrapped), this.#unwrapped(subclass) as Function)
+        )
+        return this.#isClient(instance) ? this.proxy(instance, path, true) : instance
+      },
       has: (_, key) => key in added || key in target,
       getPrototypeOf: () => Object.getPrototypeOf(target),
       ownKeys: () => [...new Set([...Reflect.ownKeys(target), ...Reflect.ownKeys(added)])],
@@ -109,9 +143,81 @@ export class Client implements Connection {
           : { value: get(key), enumerable, configurable: true, writable: true }
       },
     })
-    this.#proxies.set(target, proxy)
+    proxies.add(proxy)
     this.#targets.set(proxy, target)
-    return proxy as Target
+    return proxy
+  }
+
+  #member(target: object, key: string, path: string, isResult: boolean): unknown {
+    const value: unknown = Reflect.get(target, key)
+    const isInherited = key in Function.prototype && typeof value === "function" &&
+      value === Reflect.get(typeof target === "function" ? Function.prototype : Object.prototype, key)
+    if (key === "constructor" || key === "prototype" || isInherited) return value
+    const name = `${path}.${key}`
+    if (typeof value === "function" && !isClass(value)) {
+      const method = { name, key, target, code: value, isResult, isCall: this.#isCall(key, value, isResult) }
+      return this.callbacks.originalOf(value) ?? (hasStatics(value)
+        ? this.#newProxy(value, name, isResult, method)
+        : (...args: Array<unknown>) => this.#invoke(method, args))
+    }
+    // Reading a property is as good as a call that takes no time.
+    this.network.touchShared()
+    return this.#nested(value, name, isResult)
+  }
+
+  #symbolMember(target: object, key: symbol, path: string, isResult: boolean): unknown {
+    const code: unknown = Reflect.get(target, key)
+    if (typeof code !== "function") return code
+    if (key === Symbol.asyncIterator) return () => this.proxy(code.call(target), path)
+    if (key === Symbol.iterator) {
+      return () => (this.network.touchShared(), Iterator.from(code.call(target)).map(this.exposed))
+    }
+    if (!isAsync(code) && key !== Symbol.asyncDispose && key !== promisify.custom) return code.bind(target)
+    const name = key === promisify.custom ? path : `${path}.${key.description?.replace(/^.*\./, "")}`
+    return (...args: Array<unknown>) => this.#invoke({ name, key: "", target, code, isResult, isCall: true }, args)
+  }
+
+  /** The value of a property, as the caller sees it. */
+  #nested(value: unknown, name: string, isResult: boolean): unknown {
+    if (!isObject(value)) return value
+    if (typeof value === "function" || this.#canProxy(value)) return this.proxy(value, name, isResult)
+    if (isPromise(value)) {
+      const promise = value.then((result) => this.#element(result, name, isResult))
+      // Merely reading the property must not cause an unhandled rejection.
+      promise.catch(() => {})
+      return promise
+    }
+    if (!isCollection(value) || !this.#holdsClient(value)) return value
+    return viewOf(value, {
+      outward: (element, key) => this.#element(element, `${name}[${isObject(key) ? "…" : String(key)}]`, isResult),
+      inward: this.#unwrapped,
+      touch: () => this.network.touchShared(),
+    })
+  }
+
+  #element(value: unknown, name: string, isResult: boolean): unknown {
+    const isHidden = isObject(value) && !proxies.has(value) && this.#holdsClient(value)
+    return isHidden ? this.#nested(value, name, isResult) : value
+  }
+
+  #holdsClient(value: object): boolean {
+    // `contains` does not look into an instance of a subclass.
+    const parts = isCollection(value) ? [...value] : value
+    return contains(parts, (part) => typeof part === "function" || this.#isClient(part))
+  }
+
+  #isClient(object: object): boolean {
+    return proxies.has(object) || (!isData(object) && hasMethod(object, () => true) && this.#canProxy(object))
+  }
+
+  #canProxy(object: object): boolean {
+    if (isData(object) || isBuiltIn(object)) return false
+    if (!rejectsProxies(object) || hasMethod(object, (key, method) => this.#isCall(key, method, true))) return true
+    this.network.assume(
+      `A ${object.constructor.name} from ${this.remote.name} is a value, whose methods are not calls. If it is a ` +
+        "client, list them in `methods`.",
+    )
+    return false
   }
 
   /**
@@ -120,15 +226,17 @@ export class Client implements Connection {
    */
   #isHandle(result: object): boolean {
     if (typeof result === "function") return true
-    if (isData(result) || isBuiltIn(result)) return false
-    return hasMethod(result, (key, method) => !this.remote.isReal || this.#isCall(key, method, true))
+    return !isData(result) &&
+      hasMethod(result, (key, method) => !this.remote.isReal || this.#isCall(key, method, true)) &&
+      this.#canProxy(result)
   }
 
   #isCall(key: string, method: Function, isResult: boolean): boolean {
     return this.options.methods?.includes(key) ?? (isResult ? types.isAsyncFunction(method) : !isLocal(key))
   }
 
-  #invoke({ code, isCall, isResult, key, name, target }: Method, args: Array<unknown>): unknown {
+  #invoke(method: Method, args: Array<unknown>): unknown {
+    const { code, isCall, isResult, key, name, target } = method
     const { network, remote } = this
     const caller = currentActor()
     if (caller !== undefined && caller.environment !== network) {
@@ -137,9 +245,11 @@ export class Client implements Connection {
           "inside the scenario, and do not keep it in a module",
       ))
     }
-    if (!network.isScheduling) {
-      return this.#reachable(remote.enter(() => Reflect.apply(code, target, args)), name, isResult)
+    const runDirectly = (): unknown => {
+      const given = this.#localArguments(name, key, target, args)
+      return remote.enter(() => Reflect.apply(code, target, given))
     }
+    if (!network.isScheduling) return this.#reachable(runDirectly(), name, isResult)
     if (caller === undefined) {
       throw network.abort(
         new SimulationError({
@@ -148,12 +258,11 @@ export class Client implements Connection {
         }),
       )
     }
-    if (isCall) return send(this, caller, name, (given) => Reflect.apply(code, target, given), args)
+    if (isCall) return send(this, caller, method, args)
 
     network.touchShared()
     const hasFunction = typeof args.at(-1) === "function"
-    if (hasFunction && network.isIsolated) throw network.abort(sharesFunction(name))
-    const result: unknown = remote.enter(() => Reflect.apply(code, target, args))
+    const result = runDirectly()
     if (isThenable(result) || (hasFunction && !isLocal(key) && this.options.callbacks === true)) {
       throw network.abort(invalid(
         `${name} is asynchronous${atPlace(captureStack())}, but is not scheduled as a call; list it in the ` +
@@ -169,11 +278,26 @@ export class Client implements Connection {
     return this.#reachable(result, name, isResult)
   }
 
+  /** The arguments of a method that runs directly. They are not copied. */
+  #localArguments(name: string, key: string, target: object | undefined, args: Array<unknown>): Array<unknown> {
+    const { callbacks, network } = this
+    const caller = currentActor()
+    const { listeners }: Partial<EventEmitter> = FINDS_LISTENER.test(key) ? Object(target) : {}
+    return args.map((arg) => {
+      if (typeof arg !== "function" || proxies.has(arg) || isClass(arg)) return this.#unwrapped(arg)
+      if (typeof listeners === "function") {
+        return callbacks.registered(Reflect.apply(listeners, target, [args[0]]), arg, caller)
+      }
+      if (!network.isScheduling || caller === undefined) return arg
+      if (network.isIsolated && arg === args.at(-1)) throw network.abort(sharesFunction(name))
+      return callbacks.wrap(ADDS_LISTENER.test(key) || FINDS_LISTENER.test(key) ? "listener" : "hook", arg, caller)
+    })
+  }
+
   /** The result of a method that ran directly. A client that it returns may be used by a process later. */
   #reachable(result: unknown, name: string, isResult: boolean): unknown {
-    if (result instanceof Promise) return result.then(this.outbound)
-    const isClient = typeof result === "object" && result !== null && !isData(result) && !isBuiltIn(result) &&
-      hasMethod(result, () => true)
+    if (isPromise(result)) return result.then(this.outbound)
+    const isClient = typeof result === "object" && result !== null && this.#isClient(result)
     return isClient ? this.proxy(result, name, isResult) : this.outbound(result)
   }
 }

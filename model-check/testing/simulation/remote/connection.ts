@@ -37,18 +37,22 @@ export interface OpenCall {
   readonly request: PendingEvent
   readonly connection: Connection
   /** How many of the functions that the caller passed are running. The remote waits for those. */
-  nested: number
+  readonly nested: number
 }
 
 /** What calls need from their execution. */
 export interface Network extends Environment {
   /** False during the setup and the final check, when calls go straight to the target. */
   readonly isScheduling: boolean
+  /** The number of steps so far. */
+  readonly step: number
   readonly isTraced: boolean
   readonly isIsolated: boolean
   readonly openCalls: Set<OpenCall>
   /** Notes that the current step uses state that actors share, so its order among such steps matters. */
   touchShared(): void
+  /** Names, in the report, an assumption that has excluded schedules. */
+  assume(sentence: string): void
   /** Schedules a reply, which a real server may produce at any time. */
   reply(event: PendingEvent): void
   /** Runs a cleanup after the execution, however it ends, and before those of the scenario. */
@@ -64,8 +68,11 @@ export interface Connection {
   readonly options: RemoteOptions
   /** The two directions between a caller and the remote. There are none if the connection is not ordered. */
   readonly lanesOf: (caller: Actor) => { readonly requests: Lane; readonly replies: Lane } | undefined
-  /** A value as the remote receives it. */
-  readonly inbound: (value: unknown) => unknown
-  /** A value as the caller receives it. */
-  readonly outbound: (value: unknown) => unknown
 }
+
+/** The error of a call whose request or reply is lost. */
+export const connectionLost = ({ name }: Actor): Error =>
+  Object.assign(new Error(`the connection to ${name} was lost (a simulated fault)`), { code: "ECONNRESET" })
+
+/** The error with which Node's `fetch` reports any failure of the network. */
+export const fetchFailed = (cause: Error): TypeError => new TypeError("fetch failed", { cause })

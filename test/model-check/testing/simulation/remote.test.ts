@@ -11,6 +11,7 @@ import {
   simulate,
   type World,
 } from "../../../../model-check/testing/simulation/index.ts"
+import { logsOf } from "./outcomes.ts"
 
 class Row {
   count = 0
@@ -169,18 +170,6 @@ it("reports a failed assertion in a fake, even if the caller swallows it", async
   })
   expect(violation?.message).toMatch(/^db throws .*two writers/)
 })
-
-/** All the logs that a scenario can write. */
-const logsOf = async (faults: FaultBudgets, setUp: (world: World, log: (entry: unknown) => void) => void) => {
-  const logs = new Set<string>()
-  const { report } = await simulate((world) => {
-    const log: Array<unknown> = []
-    setUp(world, (entry) => void log.push(entry))
-    return () => void logs.add(log.join(" "))
-  }, { faults })
-  expect(report).toMatch(/^holds/)
-  return [...logs].toSorted()
-}
 
 it.each([[true, ["1 2"]], [false, ["1 2", "2 1"]]])("ordered: %s", async (ordered, expected) => {
   const logs = await logsOf({}, (world, log) => {

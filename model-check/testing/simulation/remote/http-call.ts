@@ -1,0 +1,125 @@
+/**
+ * One HTTP request and its response. Each travels whole, as one message.
+ *
+ * @module
+ */
+import type { Actor } from "../actor.ts"
+import { invalid, isAssertion } from "../simulation-error.ts"
+import { Call, type Reply } from "./call.ts"
+import { type Connection, connectionLost, fetchFailed } from "./connection.ts"
+import { ConnectionClosed, EMPTY_STATUSES } from "./node-http.ts"
+import { shown } from "./payload.ts"
+
+/** A handler behind the simulated network. */
+export interface HttpServer {
+  readonly connection: Connection
+  readonly handle: (request: Request) => unknown
+}
+
+/** A request whose body has been read. */
+export interface HttpRequest {
+  readonly url: URL
+  readonly method: string
+  readonly headers: Headers
+  readonly body: ArrayBuffer | null
+  /** The caller's request, and related ones. The signal of a `Request` stops working once that is garbage collected. */
+  readonly sources: [Request, ...Array<unknown>]
+  readonly stack: string | undefined
+}
+
+interface HttpResponse {
+  readonly response: Response
+  readonly describe: () => string
+}
+
+const shownBody = (body: ArrayBuffer | null): string =>
+  body?.byteLength ? ` ${shown(new TextDecoder().decode(body))}` : ""
+
+const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> => {
+  const { connection: { network, remote }, handle } = server
+  const { body, headers, method, sources, url } = request
+  const received = new Request(url.href.replace(/#.*/, ""), { method, headers, body, signal })
+  sources.push(received)
+  received.headers.set("host", url.host)
+  if (body !== null) received.headers.set("content-length", String(body.byteLength))
+  try {
+    const response = await handle(received)
+    if (!(response instanceof Response)) {
+      throw network.abort(invalid(
+        `${remote.name} returns ${shown(response)} for ${method} ${url.pathname}; a handler must return a Response`,
+      ))
+    }
+    if (response.type === "error") throw new ConnectionClosed("other side closed")
+    const { headers, status, statusText } = response
+    const content = method === "HEAD" || EMPTY_STATUSES.has(status) ? null : await response.arrayBuffer()
+    return {
+      response: new Response(content, { headers, status, statusText }),
+      describe: () => `${status}${shownBody(content)}`,
+    }
+  } catch (error) {
+    if (error instanceof ConnectionClosed) throw fetchFailed(error)
+    if (isAssertion(error)) network.threw(remote, error)
+    // As in any server, an error of the handler fails only its request.
+    return {
+      response: new Response(null, { status: 500, statusText: "Internal Server Error" }),
+      describe: () => `500, since the handler throws ${shown(error)}`,
+    }
+  }
+}
+
+class HttpCall extends Call {
+  readonly result = Promise.withResolvers<Response>()
+  protected readonly isAwaited = true
+  protected readonly name: string
+  protected readonly label: string
+  readonly #respond: () => Promise<HttpResponse>
+
+  constructor(server: HttpServer, caller: Actor, request: HttpRequest) {
+    super(server.connection, caller, request.stack)
+    const { body, method, sources, url } = request
+    this.label = `${method} ${url.pathname}`
+    this.name = `${server.connection.remote.name} ${this.label}`
+    // Bodies are not compared, since they often carry the ids and timestamps of a real database.
+    this.carry(method, [url.href], () => `${this.name}${url.search}${shownBody(body)}`)
+    const signal = this.follow(sources[0].signal)
+    this.#respond = () => respond(server, request, signal)
+    this.abandonIfAborted()
+  }
+
+  /** The client gives up without asking the handler, which goes on. */
+  protected override get isAbortable(): boolean {
+    return this.phase !== "done"
+  }
+
+  protected perform(): void {
+    this.#respond().then(
+      ({ describe, response }) =>
+        this.complete({
+          isError: false,
+          content: [response.status],
+          describe,
+          deliver: () => this.result.resolve(response),
+        }),
+      (error) => this.complete(this.#failure(error), false),
+    )
+  }
+
+  protected reject(reason: unknown): void {
+    this.result.reject(reason)
+  }
+
+  protected loss(): Reply {
+    return this.#failure(fetchFailed(connectionLost(this.connection.remote)))
+  }
+
+  #failure(error: unknown): Reply {
+    return { isError: true, content: [], describe: () => `throws ${shown(error)}`, deliver: () => this.reject(error) }
+  }
+}
+
+/** Sends a request. During the setup and the final check, it goes straight to the handler. */
+export const exchange = async (server: HttpServer, caller: Actor, request: HttpRequest): Promise<Response> => {
+  const { network, remote } = server.connection
+  if (network.isScheduling || network.isOver) return new HttpCall(server, caller, request).result.promise
+  return (await remote.enter(() => respond(server, request, request.sources[0].signal))).response
+}
