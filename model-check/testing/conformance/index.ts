@@ -4,10 +4,14 @@
  *
  * @module touchstone/conformance
  */
+export type { Disk, NodeContext, Peer } from "../simulation/index.ts"
+export { assertAtomicCommit, type AtomicCommitSubject, checkAtomicCommit, type CommitState } from "./atomic-commit.ts"
 export { assertBalancer, type BalancerSubject, checkBalancer } from "./balancer.ts"
+export { assertConsensus, checkConsensus, type ConsensusSubject } from "./consensus.ts"
 export { assertIdempotency, checkIdempotency, type IdempotencySubject } from "./idempotency.ts"
 export { assertLock, checkLock, type LockSubject, type LockUnderTest } from "./lock.ts"
 export { assertOptimisticLock, checkOptimisticLock, type OptimisticLockSubject } from "./optimistic-lock.ts"
 export type { KitFault, KitOptions } from "./options.ts"
 export type { Async } from "./outcome.ts"
+export { assertReplicatedStore, checkReplicatedStore, type ReplicatedStoreSubject } from "./replicated-store.ts"
 export type { KitResult } from "./result.ts"

@@ -66,6 +66,7 @@ export const summaryLines = (steps: ReadonlyArray<TracedStep>, maxLines: number,
   const stages = [
     joinReplies,
     fold((line) => line.role !== "step" ? undefined : isTimer(line) ? shapeOf(line) : `${line.text} ${line.place}`, 1),
+    fold((line) => line.choice.action === "call" && !isRelevant(line) ? shapeOf(line) : undefined, 2),
     fold((line) => line.role === "fault" || isRelevant(line) ? undefined : shapeOf(line), PERIODIC),
   ]
   let lines = steps.map((step): Line => ({ ...step, times: 1, until: step.time }))

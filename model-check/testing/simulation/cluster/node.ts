@@ -14,7 +14,7 @@ type Reply<A> = A extends Effect.Effect<infer Success, unknown, unknown> ? Succe
  *
  * @category Nodes
  */
-export type Peer<Methods> = {
+export type Peer<Methods> = 0 extends 1 & Methods ? any : {
   readonly [Key in keyof Methods as Methods[Key] extends (...args: never) => unknown ? Key : never]:
     Methods[Key] extends (...args: infer Args) => infer Result ? (...args: Args) => Promise<Reply<Awaited<Result>>> :
       never

@@ -1,0 +1,245 @@
+/**
+ * The kit for atomic commitment (Bernstein, Hadzilacos and Goodman, 1987, section 7.3). Its `agreement` ranges over all
+ * times and includes the coordinator's result, so it covers `agreement`, `stability` and `truthful` of
+ * `spec/commit/atomic-commitment.ts`; `nonTriviality` is `abortsForCause` there.
+ *
+ * @module
+ */
+import type * as FastCheck from "fast-check"
+import type { Disk, NodeContext, Peer, SimulatedNode } from "../simulation/index.ts"
+import { invalid } from "../simulation/simulation-error.ts"
+import { type Kit, type KitScenario, loadFastCheck, runKit } from "./kit.ts"
+import { sleep, swarm, tolerated, within } from "./nodes.ts"
+import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
+import { type Async, attempt, described, type Outcome } from "./outcome.ts"
+import { asserted, type KitResult } from "./result.ts"
+import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
+
+/**
+ * The state of a participant. One that is `prepared` has voted yes, and waits for the decision.
+ *
+ * @category Nodes
+ */
+export type CommitState = "working" | "prepared" | "committed" | "aborted"
+
+interface Runner {
+  run(): Async<boolean>
+}
+
+/**
+ * A commit protocol, for {@link checkAtomicCommit}. The type parameters give the peers their methods.
+ *
+ * @category Nodes
+ */
+export interface AtomicCommitSubject<Participant = any, Coordinator = any> {
+  /** Starts or restarts a participant. `vote` says whether it can commit. */
+  readonly participant: (
+    context: NodeContext<Participant> & { readonly vote: boolean; readonly coordinator: Peer<Coordinator> },
+  ) => Participant
+  /** Starts or restarts the coordinator. The kit calls its `run()` once, which returns whether it has committed. */
+  readonly coordinator: (
+    context: { readonly participants: Array<Peer<Participant>>; readonly disk: Disk },
+  ) => Coordinator & Runner
+  /** Is read after every step. */
+  readonly state: (participant: Participant) => CommitState
+  /** Whether nodes may crash, and the transaction must end after any faults. The default is `false`. */
+  readonly recovers?: boolean
+  /** The number of participants. By default it is 2 or 3. */
+  readonly nodes?: number
+}
+
+interface Workload {
+  readonly votes: ReadonlyArray<boolean>
+  /** The longest delay or downtime, and about the time for which faults happen. The protocol's timeouts are unknown. */
+  readonly scale: number
+}
+
+type Decision = "committed" | "aborted"
+type Case = "commit" | "veto"
+
+const STEPS = 120_000
+const STATES: ReadonlyArray<CommitState> = ["working", "prepared", "committed", "aborted"]
+
+/** Enough milliseconds for three round trips. */
+const ROUNDS = 30
+
+const workloadsOf = (fc: typeof FastCheck, size: number | undefined): FastCheck.Arbitrary<Workload> =>
+  fc.record({
+    // About half of the transactions can commit, whatever their size.
+    votes: fc.array(fc.nat(size ?? 3).map((drawn) => drawn < (size ?? 3)), {
+      minLength: size ?? 2,
+      maxLength: size ?? 3,
+      size: "max",
+    }),
+    scale: fc.constantFrom(10, 100, 1_000, 10_000, 30_000),
+  })
+
+const scenarioOf =
+  (subject: AtomicCommitSubject, settings: KitSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
+  (world, reach) => {
+    const { scale, votes } = world.choose("workload", workloads)
+    const veto = votes.indexOf(false)
+    world.note(() => `the votes are ${votes.map((vote, id) => `p${id}: ${vote ? "yes" : "no"}`).join(", ")}`)
+    const coordinator: SimulatedNode<Runner> = world.node("coordinator", ({ disk }) => {
+      const context = { disk, participants: participants.map(({ remote }) => remote) }
+      return checkMethods("coordinator of checkAtomicCommit", subject.coordinator(context), ["run"])
+    })
+    const participants = world.cluster<object>(
+      "p",
+      votes.length,
+      (context) => subject.participant({ ...context, vote: votes[context.id]!, coordinator: coordinator.remote }),
+    )
+    const states = votes.map((): CommitState => "working")
+    const firstTo: { [Key in Decision]?: string } = {}
+    let result: Outcome<unknown> | undefined
+
+    const decide = (name: string, decision: Decision): void => {
+      firstTo[decision] ??= name
+      const { aborted, committed } = firstTo
+      if (committed && veto >= 0) world.fail("validity", `${name} has committed, but the vote of p${veto} is no`)
+      if (committed && aborted) world.fail("agreement", `${committed} has committed, and ${aborted} has aborted`)
+      if (aborted && veto < 0 && world.faults.length === 0) {
+        world.fail("nonTriviality", `${name} has aborted, although all votes are yes and nothing has failed`)
+      }
+    }
+
+    // Only `state` can throw here.
+    world.invariant("noUncaughtError", () => {
+      for (const [id, { instance, name }] of participants.entries()) {
+        const state = instance === undefined ? states[id]! : subject.state(instance)
+        if (state === states[id]) continue
+        checkOneOf(`state of checkAtomicCommit for ${name}`, state, STATES)
+        states[id] = state
+        world.note(`${name} is ${state}`)
+        if (state === "committed" || state === "aborted") decide(name, state)
+      }
+    })
+
+    const run = async (): Promise<void> => {
+      result = await attempt(() => coordinator.local.run())
+      if (typeof result.value === "boolean") decide("the coordinator", result.value ? "committed" : "aborted")
+      // After a fault, a missing result says that the outcome is unknown.
+      else if (result.ok && (result.value !== undefined || world.faults.length === 0)) {
+        throw invalid(`run of checkAtomicCommit ${described(result)}; return true for a commit, and false for an abort`)
+      }
+    }
+
+    // A participant that was never asked to prepare need not learn of an abort.
+    const hasEnded = (): boolean =>
+      result !== undefined && states.every((state) => firstTo.committed ? state === "committed" : state !== "prepared")
+
+    world.process("kit", async () => {
+      const crash = subject.recovers ? [0, 0.1, 0.25] : 0
+      world.setFaults(tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], crash, maxDelay: scale }, settings))
+      void run()
+      await sleep(ROUNDS + scale)
+      world.endFaults()
+      // A late message may still undo a transaction that seems to have ended.
+      await sleep(ROUNDS + scale)
+      const isOver = await within(settings.timeout, world.until(hasEnded).then(() => true))
+      const isFaultFree = world.faults.length === 0
+      if (isOver ? isFaultFree && veto < 0 && !result!.ok : isFaultFree || subject.recovers) {
+        const summary = `run ${result ? described(result) : "is pending"}, and ${
+          states.map((state, id) => `p${id} is ${state}`).join(", ")
+        }`
+        world.fail(
+          "progress",
+          `${isFaultFree ? "without any fault" : `${settings.timeout} ms after the faults`}, ${summary}`,
+        )
+      }
+      if (firstTo.committed) reach("commit")
+      if (veto >= 0) reach("veto")
+      world.stop()
+    }, { reliable: true })
+  }
+
+/**
+ * Checks one transaction of a commit protocol for `agreement`, `validity`, `nonTriviality` and `progress`, while
+ * messages are late or lost and, with `recovers`, nodes crash and restart.
+ *
+ * @throws {@link touchstone/simulation!SimulationError | SimulationError} if the subject or the options are invalid.
+ *
+ * @example
+ * ```ts
+ * import { checkAtomicCommit } from "touchstone/conformance"
+ *
+ * const { property } = await checkAtomicCommit({
+ *   participant: () => ({}),
+ *   coordinator: () => ({ run: () => false }),
+ *   state: () => "working",
+ * })
+ * property // => "nonTriviality"
+ * ```
+ *
+ * @category Nodes
+ */
+export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
+  subject: AtomicCommitSubject<Participant, Coordinator>,
+  options?: KitOptions,
+): Promise<KitResult> => {
+  const name = "checkAtomicCommit"
+  checkShape(`the subject of ${name}`, subject, {
+    participant: "function",
+    coordinator: "function",
+    state: "function",
+    recovers: "boolean?",
+    nodes: "integer?",
+  })
+  const { nodes, recovers } = subject
+  if (nodes !== undefined && nodes < 2) {
+    throw invalid(`nodes in the subject of ${name} is ${nodes}; it must be at least 2`)
+  }
+  const settings = settingsOf(name, options)
+  const kit: Kit<Case> = {
+    name,
+    properties: {
+      agreement: "If one node commits, none ever aborts.",
+      validity: "A node commits only if all votes are yes.",
+      nonTriviality: "The transaction commits if all votes are yes and nothing fails.",
+      progress: `${
+        recovers ? "Once the faults end" : "Without faults"
+      }, run ends, no participant stays prepared, and all commit if one does.`,
+    },
+    faults: recovers ? ["lost", "late", "crash"] : ["lost", "late"],
+    cases: { commit: "the transaction commit", veto: "a participant vote no" },
+    reference: "commit/two-phase-commit",
+  }
+  return runKit(kit, settings, {
+    scenario: scenarioOf(subject, settings, workloadsOf(await loadFastCheck(name), nodes)),
+    options: swarm(STEPS, settings),
+    workloads: `one transaction of ${nodes ?? "2 or 3"} participants${
+      recovers ? "" : "; crashes need { recovers: true }"
+    }`,
+  })
+}
+
+/**
+ * {@link checkAtomicCommit} as a test: throws the report unless the verdict is `passed`.
+ *
+ * @example
+ * ```ts
+ * import { assertAtomicCommit } from "touchstone/conformance"
+ *
+ * const { verdict } = await assertAtomicCommit({
+ *   participant: ({ vote }) => {
+ *     let state = vote ? "prepared" : "aborted"
+ *     return { state: () => state, vote: () => vote, end: (decision: string) => state = decision }
+ *   },
+ *   coordinator: ({ participants }) => ({
+ *     async run() {
+ *       const commits = (await Promise.all(participants.map((one) => one.vote()))).every(Boolean)
+ *       await Promise.all(participants.map((one) => one.end(commits ? "committed" : "aborted")))
+ *       return commits
+ *     },
+ *   }),
+ *   state: (participant) => participant.state(),
+ * }, { effort: 0.02 })
+ * verdict // => "passed"
+ * ```
+ *
+ * @category Nodes
+ */
+export const assertAtomicCommit = <Participant = any, Coordinator = any>(
+  subject: AtomicCommitSubject<Participant, Coordinator>,
+  options?: KitOptions,
+): Promise<KitResult> => asserted(checkAtomicCommit(subject, options))

@@ -1,0 +1,221 @@
+/**
+ * The kit for consensus on one value. It checks `agreement` and `validity` of `spec/consensus/agreement.ts` on the
+ * results of proposals. Progress is due only after the faults have ended, since no protocol can guarantee it before
+ * (Fischer, Lynch and Paterson, 1985).
+ *
+ * @module
+ */
+import type * as FastCheck from "fast-check"
+import { faultProfiles, type NodeContext, type SimulatedNode } from "../simulation/index.ts"
+import { shown } from "../simulation/remote/payload.ts"
+import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
+import {
+  clusterSize,
+  connected,
+  recover,
+  recoveries,
+  type Recovery,
+  REPLICA_FAULTS,
+  sleep,
+  split,
+  swarm,
+  tolerated,
+  within,
+} from "./nodes.ts"
+import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
+import { type Async, attempt, described } from "./outcome.ts"
+import { asserted, type KitResult } from "./result.ts"
+import { checkMethods, checkShape } from "./validation.ts"
+
+interface Proposer {
+  propose(value: string): Async<string | null | undefined>
+}
+
+/**
+ * A consensus protocol, for {@link checkConsensus}.
+ *
+ * @typeParam Node - the type of a node, which gives `peers` its methods.
+ *
+ * @category Nodes
+ */
+export interface ConsensusSubject<Node = any> {
+  /**
+   * Starts or restarts a node. Its `propose(value)` returns the decided value; if it throws or returns nothing, the kit
+   * proposes again. A node has one proposal at a time.
+   */
+  readonly node: (context: NodeContext<Node>) => Node & Proposer
+  /** The default is 3. */
+  readonly nodes?: number
+}
+
+interface Workload {
+  /** When each node starts to propose, in eighths of `spread` milliseconds; or that it does not. */
+  readonly starts: ReadonlyArray<number | null>
+  readonly spread: number
+  /** Whether the first node that decides is partitioned from the majority, which may not have learnt the decision. */
+  readonly isolatesDecider: boolean
+  /** The steps per node after which the faults end. */
+  readonly faultySteps: number
+  readonly recovery: Recovery
+}
+
+type Case = "contention" | "decision" | "failover"
+
+const STEPS = 700_000
+const MAX_FAULTY_TIME = 10_000
+
+/** Bugs of persistence and of stale replies need the most attempts. */
+const { bareQuorums, delays, mixed, restarts } = faultProfiles
+const PROFILES = [bareQuorums, restarts, restarts, restarts, delays, delays, mixed]
+
+const workloadsOf = (fc: typeof FastCheck, size: number, settings: KitSettings): FastCheck.Arbitrary<Workload> =>
+  fc.record({
+    recovery: recoveries(fc, size, settings),
+    isolatesDecider: fc.constantFrom(false, false, false, !settings.without.includes("partition")),
+    starts: fc.array(fc.option(fc.nat(8), { freq: 6 }), { minLength: size, maxLength: size }),
+    spread: fc.constantFrom(0, 0, 8, 8, 24, 200),
+    faultySteps: fc.constantFrom(60, 60, 60, 200),
+  })
+
+const scenarioOf =
+  (subject: ConsensusSubject, settings: KitSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
+  (world, reach) => {
+    const { faultySteps, isolatesDecider, recovery, spread, starts } = world.choose("workload", workloads)
+    const nodes = world.cluster<Proposer>(
+      "n",
+      starts.length,
+      (context) => checkMethods("node of checkConsensus", subject.node(context), ["propose"]),
+    )
+    const proposed = new Set<string>()
+    const failures = new Map<SimulatedNode<Proposer>, () => string>()
+    let first: { readonly name: string; readonly value: string } | undefined
+    let pending = 0
+    let isFaulty = true
+
+    /** Returns whether the node has decided. */
+    const propose = async (node: SimulatedNode<Proposer>): Promise<boolean> => {
+      const { local, name } = node
+      const own = `v${proposed.size + 1}`
+      proposed.add(own)
+      if (++pending > 1) reach("contention")
+      const outcome = await attempt(() => local.propose(own))
+      pending--
+      const { value } = outcome
+      if (value === undefined || value === null) {
+        failures.set(node, () => `the last of its proposals that ended ${described(outcome)}`)
+        return false
+      }
+      if (!proposed.has(value)) world.fail("validity", `${name} decides ${shown(value)}, which no node has proposed`)
+      if (first === undefined && isFaulty) {
+        reach("decision")
+        if (isolatesDecider) world.partition(...split(nodes, nodes.indexOf(node)))
+      }
+      first ??= { name, value }
+      if (first.value !== value) {
+        world.fail("agreement", `${first.name} decided ${shown(first.value)}, but ${name} decides ${shown(value)}`)
+      }
+      return true
+    }
+
+    /** The first retries are quick, to duel. Later ones back off, to outlast an election. */
+    const insist = async (node: SimulatedNode<Proposer>, goesOn: () => boolean): Promise<void> => {
+      for (let retry = 0; goesOn() && !await propose(node); retry++) {
+        await sleep(Math.min(3 ** retry, 250) * world.choose(node.name, [1, 2, 3, 4]))
+      }
+    }
+
+    world.process("kit", async () => {
+      world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
+      let active = nodes.length
+      const proposers = starts.map(async (start, id) => {
+        if (start !== null) await sleep(start * spread / 8).then(() => insist(nodes[id]!, () => isFaulty))
+        active--
+      })
+      let steps = 0
+      await within(MAX_FAULTY_TIME, world.until(() => active === 0 || ++steps > faultySteps * nodes.length))
+      isFaulty = false
+
+      const live = recover(world, nodes, recovery)
+      for (const node of live) {
+        const decided = proposers[nodes.indexOf(node)]!.then(() => insist(node, () => true)).then(() => true)
+        if (await within(settings.timeout + MAX_FAULTY_TIME, decided)) continue
+        const reason = failures.get(node)?.() ?? "its proposal is pending"
+        return world.fail(
+          "progress",
+          `${connected(live, settings.timeout)}, but ${node.name} does not decide: ${reason}`,
+        )
+      }
+      if (recovery.losesMinority) reach("failover")
+      world.stop()
+    }, { reliable: true })
+  }
+
+/**
+ * Checks a consensus protocol for `agreement`, `validity` and `progress`, while nodes crash and restart, the network is
+ * partitioned, and messages are late or lost.
+ *
+ * @throws {@link touchstone/simulation!SimulationError | SimulationError} if the subject or the options are invalid.
+ *
+ * @example
+ * ```ts
+ * import { checkConsensus } from "touchstone/conformance"
+ *
+ * const { property } = await checkConsensus({ node: () => ({ propose: (value: string) => value }) })
+ * property // => "agreement"
+ * ```
+ *
+ * @category Nodes
+ */
+export const checkConsensus = async <Node = any>(
+  subject: ConsensusSubject<Node>,
+  options?: KitOptions,
+): Promise<KitResult> => {
+  const name = "checkConsensus"
+  checkShape(`the subject of ${name}`, subject, { node: "function", nodes: "integer?" })
+  const size = clusterSize(name, subject.nodes)
+  const settings = settingsOf(name, options)
+  const kit = {
+    name,
+    properties: {
+      agreement: "No two proposals return different values.",
+      validity: "A decided value was proposed.",
+      progress: "Once the faults end, each node of a connected majority decides.",
+    },
+    faults: REPLICA_FAULTS,
+    cases: {
+      contention: "two proposals overlap",
+      decision: "a node decide before the faults ended",
+      ...!settings.without.includes("crash") && { failover: "the majority decide while a minority was down" },
+    },
+    reference: "consensus/single-decree-paxos",
+  }
+  return runKit<Case>(kit, settings, {
+    scenario: scenarioOf(subject, settings, workloadsOf(await loadFastCheck(name), size, settings)),
+    options: swarm(STEPS, settings),
+    workloads: `competing proposals at ${size} nodes`,
+  })
+}
+
+/**
+ * {@link checkConsensus} as a test: throws the report unless the verdict is `passed`.
+ *
+ * @example
+ * ```ts
+ * import { assertConsensus } from "touchstone/conformance"
+ *
+ * // Node 0 decides alone, which is correct as long as it cannot crash.
+ * const { verdict } = await assertConsensus({
+ *   node: ({ peers }) => {
+ *     let chosen: string | undefined
+ *     return { choose: (value: string) => chosen ??= value, propose: (value: string) => peers[0].choose(value) }
+ *   },
+ * }, { without: ["crash"], effort: 0.01 })
+ * verdict // => "passed"
+ * ```
+ *
+ * @category Nodes
+ */
+export const assertConsensus = <Node = any>(
+  subject: ConsensusSubject<Node>,
+  options?: KitOptions,
+): Promise<KitResult> => asserted(checkConsensus(subject, options))
