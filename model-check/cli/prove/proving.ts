@@ -10,6 +10,7 @@ import { pathToFileURL } from "node:url"
 import { type Proof, proofsIn } from "../../../src/system/proof.ts"
 import type { ProveOptions } from "../../proof/options.ts"
 import { proveAll } from "../../proof/prove.ts"
+import type { ProofResult } from "../../proof/result.ts"
 import { proofText } from "../../proof/text.ts"
 import { ExitStatus } from "../../report/exit-status.ts"
 import { isPlace } from "../load/argument.ts"
@@ -46,20 +47,41 @@ const proofsOfSuite = Effect.fnUntraced(function*(target: string) {
   )
 })
 
+/** Succeeds at the first signal to stop. */
+const interrupt = Effect.callback<void>((resume) => {
+  const release = (): void => void process.off("SIGINT", stop).off("SIGTERM", stop)
+  const stop = (): void => {
+    release()
+    resume(Effect.void)
+  }
+  process.on("SIGINT", stop).on("SIGTERM", stop)
+  return Effect.sync(release)
+})
+
 /** Proves the targets and prints the results. The exit status is 0 only if all are proved. */
 export const proveTargets = Effect.fnUntraced(function*(
   { json, targets, ...options }: ProveOptions & { readonly json: boolean; readonly targets: ReadonlyArray<string> },
 ) {
-  const proofs: Array<Proof> = targets.length === 0 ? [...yield* shipped] : []
-  for (const target of targets) proofs.push(...yield* isPlace(target) ? proofsOfFile(target) : proofsOfSuite(target))
   const console = yield* Console.Console
-  const results = yield* proveAll([...new Set(proofs)], options, {
-    loader: LOADER,
-    onResult: (result) => json || console.log(`${proofText(result)}\n`),
-  }).pipe(Effect.mapError(({ message }) => new Refused(message)))
+  const proofs = new Set<Proof>()
+  const results: Array<ProofResult> = []
+  const onResult = (result: ProofResult): void => {
+    results.push(result)
+    if (!json) console.log(`${proofText(result)}\n`)
+  }
+  const proving = Effect.gen(function*() {
+    const sources = targets.map((target) => isPlace(target) ? proofsOfFile(target) : proofsOfSuite(target))
+    for (const proof of targets.length === 0 ? yield* shipped : (yield* Effect.all(sources)).flat()) proofs.add(proof)
+    yield* proveAll([...proofs], options, { loader: LOADER, onResult })
+      .pipe(Effect.mapError(({ message }) => new Refused(message)))
+  })
+  const isInterrupted = yield* Effect.raceFirst(Effect.as(interrupt, true), Effect.as(proving, false))
   const proved = results.filter(({ verdict }) => verdict === "proved").length
   console.log(
-    json ? JSON.stringify({ format: FORMAT, proofs: results }, null, 2) : `${proved} of ${results.length} proved`,
+    json
+      ? JSON.stringify({ format: FORMAT, proofs: results, ...(isInterrupted && { interrupted: true }) }, null, 2)
+      : `${proved} of ${proofs.size} proved${isInterrupted ? "; interrupted" : ""}`,
   )
-  if (proved < results.length) process.exitCode = ExitStatus.notAsExpected
+  if (isInterrupted) process.exitCode = ExitStatus.notCarriedOut
+  else if (proved < results.length) process.exitCode = ExitStatus.notAsExpected
 })
