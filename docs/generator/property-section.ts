@@ -118,14 +118,15 @@ export const propertySection = (subject: Subject, links: Links): string => {
     const row = documented(subject, links, name) ?? timerRow(property)
     // Some tables describe a property in words under the heading "formula".
     const [formula, words] = row?.formula?.includes("`") ? [row.formula] : [undefined, row?.formula]
-    const meaning = page?.claims?.[name] ?? row?.meaning ?? words ?? proved.get(name)?.description
+    const meaning = page?.claims?.[name] ?? row?.meaning ?? words
+    // A claim may say less than the suite's property of the same name, so the badge stands with the claim's own words.
+    const claim = proved.get(name)
     const written = page?.formulas?.[name]?.replace(/^[^`]*$/, "`$&`") ?? formula
     const derived = written === undefined && property !== undefined ? formulaOf(property) : undefined
     const limits = checked.filter(({ outcome: { configuration, expected } }) =>
       expected.verdict === "violated" && expected.property === name && kindOf(page, configuration) === "limitation"
     )
     const evidence = [
-      ...proved.has(name) ? [`<a class="badge proved" href="#proof">Proved for any size</a>`] : [],
       ...largest === undefined
         ? []
         : [
@@ -140,7 +141,7 @@ export const propertySection = (subject: Subject, links: Links): string => {
         ? []
         : [`<a class="badge limitation" href="#limitation">Violated in ${counted(limits.length, "scenario")}</a>`],
     ]
-    const kind = KINDS[property?.about ?? (proved.get(name)?.kind === "step" ? "steps" : "states")]
+    const kind = KINDS[property?.about ?? (claim?.kind === "step" ? "steps" : "states")]
     return `<div><dt><code>${escaped(name)}</code> <span class="quiet">${kind}</span></dt>${
       meaning === undefined ? "" : `<dd>${inline(linked(sentence(meaning), links))}</dd>`
     }${
@@ -149,7 +150,11 @@ export const propertySection = (subject: Subject, links: Links): string => {
         : derived === undefined
         ? ""
         : `<dd class="formula">${escaped(derived)}</dd>`
-    }<dd class="quiet">${evidence.join(" ")}</dd></div>`
+    }${
+      claim === undefined
+        ? ""
+        : `<dd><a class="badge proved" href="#proof">Proved for any size</a> ${escaped(claim.description)}</dd>`
+    }${evidence.length === 0 ? "" : `<dd class="quiet">${evidence.join(" ")}</dd>`}</div>`
   }
 
   // Proved properties first, then those that the page explains, in its order.

@@ -120,7 +120,7 @@ describe("the page of a specification", () => {
         proof.scope,
         proof.trusted,
         proof.notCovered,
-        ...proof.statements.filter(({ kind }) => kind === "lemma").map(({ description }) => description),
+        ...proof.statements.map(({ description }) => description),
       ]
     ) {
       expect(page.body.textContent).toContain(text)
