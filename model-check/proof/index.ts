@@ -14,7 +14,8 @@ export type {
   Unknowns,
   ViewOf,
 } from "../../src/system/proof-language.ts"
-export { type Proof, proof, type ProofSummary } from "../../src/system/proof.ts"
+export type { ProofSummary } from "../../src/system/proof-summary.ts"
+export { type Proof, proof } from "../../src/system/proof.ts"
 export type { ProveOptions } from "./options.ts"
 export { ProofFailed, prove, SolverMissing } from "./prove.ts"
 export type * from "./result.ts"

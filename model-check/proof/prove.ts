@@ -7,7 +7,7 @@ import { Data, Effect } from "effect"
 import { createRequire } from "node:module"
 import { extname } from "node:path"
 import { Worker } from "node:worker_threads"
-import { isProof, type Proof } from "../../src/system/proof.ts"
+import { isProof, type Proof, serialOf } from "../../src/system/proof.ts"
 import { type ProveOptions, withDefaults } from "./options.ts"
 import type { ProofResult } from "./result.ts"
 import type { Job, Report } from "./worker.ts"
@@ -24,8 +24,8 @@ export class SolverMissing extends Data.TaggedError("SolverMissing")<{}> {
 }
 
 /**
- * A proof reached no verdict: its module cannot be loaded, an option or its definition is invalid, the solver reported
- * an error, or the formulas disagree with the real code.
+ * A proof reached no verdict: its module cannot be loaded or exports another proof, an option or its definition is
+ * invalid, the solver reported an error, or the formulas disagree with the real code.
  *
  * @category Errors
  */
@@ -49,7 +49,9 @@ const jobOf = (proofs: ReadonlyArray<Proof>, options: ProveOptions, loader: stri
   proofs: proofs.map((proof) => {
     if (!isProof(proof)) throw new Error("prove was not given a proof; make one with proof({ name, module }, …)")
     const { module, name } = proof
-    if (typeof module === "string" && module.startsWith("file:")) return { name, module: module.replace(/[?#].*/, "") }
+    if (typeof module === "string" && module.startsWith("file:")) {
+      return { name, module: module.replace(/[?#].*/, ""), serial: serialOf(proof) }
+    }
     throw new Error(
       `the module of the proof ${name} is ${module}; give import.meta.url, in a file that is an ES module`,
     )
@@ -71,6 +73,7 @@ export const proveAll = Effect.fnUntraced(function*(
     catch: (error) => new ProofFailed({ reason: (error as Error).message }),
   })
   if (!["z3-solver", "acorn"].every(isInstalled)) return yield* new SolverMissing()
+  const { behaviourOf } = yield* Effect.promise(() => import("./checking/behaviour.ts"))
   // This file runs from the sources and from `dist`.
   const file = new URL(`./worker${extname(new URL(import.meta.url).pathname)}`, import.meta.url)
   return yield* Effect.acquireUseRelease(
@@ -78,12 +81,20 @@ export const proveAll = Effect.fnUntraced(function*(
     (worker) =>
       Effect.callback<ReadonlyArray<ProofResult>, ProofFailed>((resume) => {
         const results: Array<ProofResult> = []
-        const fail = (reason: string): void =>
+        const fail = (reason: string): void => {
+          worker.removeAllListeners("message")
           resume(Effect.fail(new ProofFailed({ reason: `${proofs[results.length]?.name}: ${reason}` })))
+        }
         worker.on("error", (error) => fail(error instanceof Error ? error.message : String(error)))
         worker.on("exit", (status) => fail(`the prover ended with status ${status} before it had a verdict`))
         worker.on("message", (report: Report) => {
           if ("failure" in report) return fail(report.failure)
+          if (report.behaviour !== undefined && report.behaviour !== behaviourOf(proofs[results.length]!)) {
+            return fail(
+              "the proof behaves differently when its module is loaded again; it must not depend on mocks, arguments " +
+                "of the process, or variables and files that have changed since",
+            )
+          }
           results.push(report.result)
           onResult?.(report.result)
           if (results.length === proofs.length) resume(Effect.succeed(results))

@@ -5,7 +5,7 @@
  */
 import type { Envelope } from "../../src/system/network.ts"
 import type { Event } from "../../src/system/process.ts"
-import type { ProofSummary } from "../../src/system/proof.ts"
+import type { ProofSummary } from "../../src/system/proof-summary.ts"
 
 /**
  * A state of a finite instance of a proof.

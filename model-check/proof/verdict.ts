@@ -6,11 +6,13 @@
  */
 import { Effect } from "effect"
 import { readFileSync } from "node:fs"
+import { isSameValue } from "../../src/model/encoding.ts"
 import { isModelError } from "../../src/model/errors.ts"
 import { instantiate } from "../../src/system/proof-instance.ts"
+import { summaryOf } from "../../src/system/proof-summary.ts"
 import { type Proof, proofsIn } from "../../src/system/proof.ts"
 import { check } from "../check/check.ts"
-import { compareWithEngine, type Comparison } from "./checking/engine-walks.ts"
+import { compareWithEngine, type Comparison, walkWithAllFaults } from "./checking/engine-walks.ts"
 import { rejectDeadHandlers, rejectTautologies } from "./checking/vacuity.ts"
 import type { ProveOptions } from "./options.ts"
 import type { Counterexample, ProofResult, ProofVerdict, Reachability, SourceLine } from "./result.ts"
@@ -20,10 +22,14 @@ import type { Obligation } from "./solving/obligation.ts"
 import type { Solver } from "./solving/solver.ts"
 import { importSymbolic } from "./symbolic/loader.ts"
 import { type Place, placeIn, Refusal } from "./symbolic/refusal.ts"
-import { translate } from "./translation/translation.ts"
+import { claimsNeedingMessages } from "./translation/polarity.ts"
+import { translate, type Translation } from "./translation/translation.ts"
 
 /** The sizes at which the formulas are compared with the engine. */
 const COMPARED_SIZES = [2, 3]
+
+/** The size of the walks with all faults, which evaluate no formula. */
+const LARGE_SIZE = 5
 
 const sourceAt = (place: Place | undefined): { readonly source?: SourceLine } =>
   place === undefined
@@ -96,12 +102,10 @@ const counterexampleOf = async (
 
 const judge = async (
   proof: Proof,
-  rewritten: Proof,
+  translation: Translation,
   solver: Solver,
   options: Required<ProveOptions>,
 ): Promise<ProofVerdict> => {
-  const instances = COMPARED_SIZES.map((size) => instantiate(proof.define, size))
-  const translation = translate(rewritten.define, instances[0]!)
   const prover = new Prover(solver, translation, options)
   const outcome = proveInductive(prover, (obligation, size) => refute(prover, proof.define, obligation, size))
   if (outcome.kind === "unknown") return { verdict: "unknown", open: outcome.open.map(namesOf) }
@@ -112,7 +116,11 @@ const judge = async (
     }
   }
   const comparison: Comparison = { steps: 0, states: 0, handlers: new Set() }
+  const instances = COMPARED_SIZES.map((size) => instantiate(proof.define, size))
+  const unbounded = instantiate(proof.define, COMPARED_SIZES[0]!, "unbounded")
+  if (!isSameValue(unbounded.values, instances[0]!.values)) instances.unshift(unbounded)
   for (const instance of instances) compareWithEngine(translation, instance, comparison)
+  walkWithAllFaults(translation, instantiate(proof.define, LARGE_SIZE))
   rejectTautologies(translation)
   rejectDeadHandlers(prover, instances.at(-1)!, comparison.handlers)
   return {
@@ -131,7 +139,10 @@ export const decide = async (proof: Proof, solver: Solver, options: Required<Pro
   const about = { name: proof.name, ...proof.summary() }
   const rewritten = proofNamed(await importSymbolic(proof.module), proof.module, proof.name)
   try {
-    return { ...about, ...await judge(proof, rewritten, solver, options) }
+    const instance = instantiate(proof.define, {})
+    const translation = translate(rewritten.define, instance)
+    const summary = summaryOf(instance, claimsNeedingMessages(translation))
+    return { ...about, ...summary, ...await judge(proof, translation, solver, options) }
   } catch (error) {
     if (!(error instanceof Refusal || (isModelError(error) && error instanceof Error))) throw error
     const { place, within } = error instanceof Refusal ? error : { place: placeIn(error), within: undefined }

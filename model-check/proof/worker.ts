@@ -6,20 +6,27 @@
 import { parentPort, workerData } from "node:worker_threads"
 import type { ProveOptions } from "./options.ts"
 import type { ProofResult } from "./result.ts"
+import type { Solver } from "./solving/solver.ts"
 
 export interface Job {
-  readonly proofs: ReadonlyArray<{ readonly module: string; readonly name: string }>
+  readonly proofs: ReadonlyArray<
+    { readonly module: string; readonly name: string; readonly serial: number | undefined }
+  >
   readonly options: Required<ProveOptions>
   /** The URL of a module whose `loadModule` imports the proofs' modules. Node's own `import` unless given. */
   readonly loader: string | undefined
 }
 
-/** One for each proof, in order; nothing follows a failure. */
-export type Report = { readonly result: ProofResult } | { readonly failure: string }
+/** One for each proof, in order; nothing follows a failure. Refused code may be impure, so its behaviour is not sampled. */
+export type Report = { readonly result: ProofResult; readonly behaviour: string | undefined } | {
+  readonly failure: string
+}
 
 const { loader, options, proofs } = workerData as Job
 const report = (message: Report): void => parentPort!.postMessage(message)
 
+const { serialOf } = await import("../../src/system/proof.ts")
+const { behaviourOf } = await import("./checking/behaviour.ts")
 const { Mismatch } = await import("./checking/interpretation.ts")
 const { SolverError, startSolver } = await import("./solving/solver.ts")
 const { decide, proofNamed } = await import("./verdict.ts")
@@ -35,9 +42,18 @@ try {
   const { loadModule }: { readonly loadModule: (url: URL) => Promise<object> } = loader === undefined
     ? { loadModule: (url: URL) => import(url.href) }
     : await import(loader)
-  const solver = await startSolver()
-  for (const { module, name } of proofs) {
-    report({ result: await decide(proofNamed(await loadModule(new URL(module)), module, name), solver, options) })
+  let solver: Solver | undefined
+  for (const { module, name, serial } of proofs) {
+    const proof = proofNamed(await loadModule(new URL(module)), module, name)
+    if (serial === undefined || serial !== serialOf(proof)) {
+      throw new Error(
+        `this is not the proof that ${module} exports under that name, or the module was loaded twice; make each ` +
+          "variant with proof({ name, module }, …), with its own name and the import.meta.url of the file that exports it",
+      )
+    }
+    solver ??= await startSolver()
+    const result = await decide(proof, solver, options)
+    report({ result, behaviour: result.verdict === "refused" ? undefined : behaviourOf(proof) })
   }
 } catch (error) {
   report({ failure: reasonOf(error) })

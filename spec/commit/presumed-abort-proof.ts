@@ -23,8 +23,8 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
   const { always, lemma, step } = any.system({
     processes: presumedAbortProcesses(
       participants,
-      any.integer("maxDecisionRequests", 0),
-      any.integer("maxAnnouncements", 0),
+      any.budget("maxDecisionRequests"),
+      any.budget("maxAnnouncements"),
     ),
     ghosts: { decision, vote },
   })

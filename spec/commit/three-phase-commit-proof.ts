@@ -21,7 +21,7 @@ export const threePhaseCommitProof: Proof = proof(
   (any) => {
     const participants = any.names("p", "participants")
     const { always, lemma, step } = any.system({
-      processes: threePhaseCommitProcesses(participants, any.integer("maxDecisionRequests", 0)),
+      processes: threePhaseCommitProcesses(participants, any.budget("maxDecisionRequests")),
     })
     return {
       validity: always(

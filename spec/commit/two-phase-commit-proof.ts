@@ -18,7 +18,7 @@ import { type Proof, proof } from "../../src/system/proof.ts"
 export const twoPhaseCommitProof: Proof = proof({ name: "commit/two-phase-commit", module: import.meta.url }, (any) => {
   const participants = any.names("p", "participants")
   const { always, lemma, step } = any.system({
-    processes: twoPhaseCommitProcesses(participants, any.integer("maxDecisionRequests", 0)),
+    processes: twoPhaseCommitProcesses(participants, any.budget("maxDecisionRequests")),
   })
   type View = ViewOf<typeof always>
 

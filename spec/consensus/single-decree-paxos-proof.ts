@@ -23,9 +23,14 @@ export const singleDecreePaxosProof: Proof = proof(
     const acceptors = any.names("a", "acceptors")
     const quorums = any.quorums("quorums", acceptors)
     const proposal = any.choice("proposal", proposers, any.names("v", "values"))
-    const rounds = any.integers("rounds", proposers, 0)
+    const rounds = any.budgets("rounds", proposers)
     const { always, lemma } = any.system({
-      processes: singleDecreePaxosProcesses(proposers, (p) => ({ value: proposal(p), rounds: rounds(p) }), quorums),
+      processes: singleDecreePaxosProcesses(
+        proposers,
+        (p) => ({ value: proposal(p), rounds: rounds(p) }),
+        quorums,
+        any.fixed("negativeAnswers", true),
+      ),
     })
     type View = ViewOf<typeof always>
     type Acceptor = (typeof acceptors)[number]

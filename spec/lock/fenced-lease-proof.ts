@@ -21,7 +21,7 @@ export const fencedLeaseProof: Proof = proof({ name: "lock/fenced-lease", module
   const clients = any.names("c", "clients")
   const lease = { lease: any.integer("lease", 1), term: any.integer("term", 1) }
   const { always, lemma, step } = any.system({
-    processes: fencedLeaseProcesses(clients, lease, "all", any.integer("requests", 0)),
+    processes: fencedLeaseProcesses(clients, lease, any.fixed("fencing", "all"), any.budget("requests")),
     ghosts: { sections: { ...withSections.ghost, of: ["resource"] as const } },
   })
 

@@ -22,7 +22,12 @@ export const optimisticLockProof: Proof = proof({ name: "lock/optimistic-lock", 
   const clients = any.names("c", "clients")
   const update = any.integers("update", clients)
   const { always, lemma, step } = any.system({
-    processes: optimisticLockProcesses(clients, update, any.integer("maxAttempts", 1), "version"),
+    processes: optimisticLockProcesses(
+      clients,
+      update,
+      any.integer("maxAttempts", 1),
+      any.fixed("compares", "version"),
+    ),
   })
 
   /** A copy of the record is either outdated or exact. */

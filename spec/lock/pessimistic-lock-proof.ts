@@ -21,7 +21,7 @@ import { withExtensions } from "./pessimistic-lock.ts"
 export const pessimisticLockProof: Proof = proof({ name: "lock/pessimistic-lock", module: import.meta.url }, (any) => {
   const clients = any.names("c", "clients")
   const lease = { lease: any.integer("lease", 1), term: any.integer("term", 1) }
-  const most = { requests: any.integer("requests", 0), extensions: any.integer("extensions", 0) }
+  const most = { requests: any.budget("requests"), extensions: any.budget("extensions") }
   const { always } = any.system({
     processes: pessimisticLockProcesses(clients, lease, most),
     ghosts: {

@@ -7,6 +7,7 @@ import { isRecord, withKnownKeys } from "../model/definition.ts"
 import { names, range, subsets } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { show } from "../model/show.ts"
+import type { Budget } from "./budget.ts"
 import {
   type ProofDefinition,
   type ProofSystem,
@@ -29,6 +30,8 @@ export interface ProofInstance {
   readonly values: { readonly [unknown: string]: unknown }
   /** A phrase for each unknown: `any number of clients`. */
   readonly unknowns: ReadonlyArray<string>
+  /** A phrase for each fixed option: `only fencing: "all"`. */
+  readonly fixed: ReadonlyArray<string>
   readonly system: ProofSystem
   readonly statements: { readonly [name: string]: Statement }
 }
@@ -41,6 +44,12 @@ const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ r
 const integerFrom = (name: string, value: unknown, least = -Infinity): number => {
   if (typeof value === "number" && Number.isSafeInteger(value) && value >= least) return value
   throw invalid(`${name} must be an integer${least === -Infinity ? "" : ` from ${least}`}, but is ${show(value)}`)
+}
+
+const ANY_BUDGET = "≥ 0 or unbounded"
+
+const checkBudget = (name: string, value: unknown): void => {
+  if (value !== "unbounded") integerFrom(`${name}, unless it is "unbounded",`, value, 0)
 }
 
 const atLeast = (least: number | undefined): string => least === undefined ? "" : ` ≥ ${least}`
@@ -64,12 +73,14 @@ const checkedStatements = (statements: unknown): ProofInstance["statements"] => 
 /**
  * Evaluates a definition with these values.
  *
+ * @param usualBudget - the value of the budgets that are not given, if it is not that of other integers.
  * @throws InvalidDefinition when the definition is malformed, or a value is unknown or out of range.
  */
-export const instantiate = (define: ProofDefinition, given: InstanceValues): ProofInstance => {
+export const instantiate = (define: ProofDefinition, given: InstanceValues, usualBudget?: Budget): ProofInstance => {
   const chosen = typeof given === "number" ? {} : given
   const values = new Map<string, unknown>()
   const unknowns: Array<string> = []
+  const fixed: Array<string> = []
   const systems: Array<ProofSystem> = []
   const declare = <A>(name: string, phrase: string, usual: A, check: (value: A) => unknown): A => {
     if (values.has(name)) throw invalid(`two unknowns of a proof are named ${name}; rename one`)
@@ -117,6 +128,19 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues): Pro
         (index) => Math.max(least ?? 0, index === 0 ? USUAL : 1),
         (entry, n) => integerFrom(entry, n, least),
       ),
+    budget: (name) => declare(name, `any ${name} ${ANY_BUDGET}`, usualBudget ?? USUAL, (n) => checkBudget(name, n)),
+    budgets: (name, keys) =>
+      table(
+        name,
+        `any ${name} ${ANY_BUDGET} for each`,
+        keys,
+        (index) => usualBudget ?? (index === 0 ? USUAL : 1),
+        checkBudget,
+      ),
+    fixed: (name, value) => {
+      fixed.push(`only ${name}: ${show(value)}`)
+      return value
+    },
     choice: (name, keys, options) =>
       table(name, `any ${name} for each`, keys, (index) => options[index % options.length]!, (entry, value) => {
         if (value !== undefined && options.includes(value)) return
@@ -150,5 +174,5 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues): Pro
   const statements = checkedStatements(define(any))
   if (systems.length !== 1) throw invalid(`a proof must call system once, but calls it ${systems.length} times`)
   withKnownKeys("the instance of a proof", chosen, [...values.keys()])
-  return { values: Object.fromEntries(values), unknowns, system: systems[0]!, statements }
+  return { values: Object.fromEntries(values), unknowns, fixed, system: systems[0]!, statements }
 }

@@ -7,6 +7,7 @@
  * @module
  */
 import type { Processes } from "./blueprint.ts"
+import type { Budget } from "./budget.ts"
 import type { Ghosts } from "./ghost.ts"
 import type { MessageOf, StateOf, TimerOf } from "./process.ts"
 
@@ -29,6 +30,8 @@ export interface ProofView<L extends Processes = Processes, G extends Ghosts = G
   /**
    * The messages with this tag that were ever sent, each with `from` and `to` beside its fields; optionally only those
    * of one sender or receiver. With `duplication: false`, the messages that have not been delivered yet.
+   *
+   * A claim that needs a message to be in this list gets a narrower scope: without the faults that remove messages.
    */
   readonly sent: <T extends MessageIn<L>["_tag"]>(
     tag: T,
@@ -114,6 +117,12 @@ export interface Unknowns {
   readonly integer: (name: string, least?: number) => number
   /** Any integer for each of these names. */
   readonly integers: <K extends string>(name: string, keys: ReadonlyArray<K>, least?: number) => (key: K) => number
+  /** Any integer from 0, or `unbounded`. */
+  readonly budget: (name: string) => Budget
+  /** Any budget for each of these names. */
+  readonly budgets: <K extends string>(name: string, keys: ReadonlyArray<K>) => (key: K) => Budget
+  /** Returns `value`, and names it in the scope: the proof covers no other value of this option. */
+  readonly fixed: <const V extends string | number | boolean>(name: string, value: V) => V
   /** Any one of `values` for each of `keys`. Both come from `names`. */
   readonly choice: <K extends string, V extends string>(
     name: string,

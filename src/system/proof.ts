@@ -7,27 +7,20 @@ import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import type { Model } from "../model/model.ts"
 import { show } from "../model/show.ts"
-import { type InstanceValues, instantiate, type ProofInstance } from "./proof-instance.ts"
-import type { ProofDefinition, Statement } from "./proof-language.ts"
+import { type InstanceValues, instantiate } from "./proof-instance.ts"
+import type { ProofDefinition } from "./proof-language.ts"
 import { instanceModel } from "./proof-model.ts"
+import { type ProofSummary, summaryOf } from "./proof-summary.ts"
 
 const ProofTypeId = Symbol.for("touchstone/Proof")
 
-/**
- * What a proof establishes, in words.
- *
- * @category Defining proofs
- */
-export interface ProofSummary {
-  /** The claims and the lemmas, in the order of the definition. */
-  readonly statements: ReadonlyArray<Pick<Statement, "kind" | "description"> & { readonly name: string }>
-  /** The sizes, constants and faults for which the claims hold. */
-  readonly scope: string
-  /** The code and the assumptions that the proof relies on. */
-  readonly trusted: string
-  /** The guarantees and faults that are outside the proof. */
-  readonly notCovered: string
+/** The arguments of a call of {@link proof}, and the number of earlier calls with the same module and name. */
+interface Origin extends Pick<Proof, "name" | "module" | "define"> {
+  readonly serial: number
 }
+
+/** The number of proofs made so far, by module and name. */
+const serials = new Map<string, number>()
 
 /**
  * Claims about a system of any size, ready for `prove`. Made by {@link proof}.
@@ -50,44 +43,11 @@ export interface Proof {
   readonly model: (values?: InstanceValues) => Model<any>
 }
 
-const listed = (phrases: ReadonlyArray<string | false>): string =>
-  new Intl.ListFormat("en-GB").format(phrases.filter((phrase) => phrase !== false))
-
-const summaryOf = ({ statements, system, unknowns }: ProofInstance): ProofSummary => {
-  const { clock = false, duplication = true, processes, recovery = true } = system
-  const hasUnforced = processes.some(({ process }) => Object.keys(process.unforced).length > 0)
-  const faults = listed([
-    "message loss",
-    duplication && "duplication",
-    "reordering",
-    "any timer order",
-    clock && "unsynchronised clocks",
-    recovery ? "crash-recovery" : "crash-stop",
-    recovery && hasUnforced && "loss of unforced writes",
-  ])
-  return {
-    statements: Object.entries(statements).map(([name, { description, kind }]) => ({ name, kind, description })),
-    scope: `Safety${unknowns.length === 0 ? "" : ` for ${listed(unknowns)},`} under ${faults}. ` +
-      "While a process is down, claims see the state in which it crashed.",
-    trusted: "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³.",
-    notCovered: `${
-      listed([
-        "Liveness",
-        "guarantees that depend on timing or FIFO order",
-        !duplication && "duplicated messages",
-        recovery ? "wiped disks" : "restarts",
-        clock && "clocks that go back",
-        "closed connections",
-      ])
-    }.`,
-  }
-}
-
 /**
  * Defines claims about a system of any size, and the lemmas that make them inductive.
  *
  * @param about - the `name` for reports, and `module: import.meta.url`. The prover loads that module again, so the
- *   module must export the proof.
+ *   module must export this very proof. A factory of proofs takes the name and the module from its caller.
  * @param define - declares the unknowns and the system, and returns the statements by name.
  * @throws InvalidDefinition when the name or the module is missing.
  *
@@ -129,7 +89,19 @@ export const proof = (about: { readonly name: string; readonly module: string },
     summary: () => summaryOf(instantiate(define, {})),
     model: (values = {}) => instanceModel(name, instantiate(define, values)),
   }
-  return Object.assign(made, { [ProofTypeId]: true })
+  const key = JSON.stringify([module, name])
+  const origin: Origin = { name, module, define, serial: serials.get(key) ?? 0 }
+  serials.set(key, origin.serial + 1)
+  return Object.assign(made, { [ProofTypeId]: origin })
+}
+
+/**
+ * Tells apart the proofs of one module and name, such as those of a factory. A module makes its own proofs first, and in
+ * the same order in every thread. An altered copy of a proof has no serial number.
+ */
+export const serialOf = (given: Proof): number | undefined => {
+  const { define, module, name, serial }: Origin = Reflect.get(given, ProofTypeId)
+  return define === given.define && module === given.module && name === given.name ? serial : undefined
 }
 
 /** Whether a value was made by {@link proof}. */

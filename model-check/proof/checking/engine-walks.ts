@@ -1,24 +1,16 @@
 /**
  * Distrusting the translator: random walks of the model checker through small instances must agree with the formulas.
- * The walks use the engine's own network, crashes and lost writes, and none of the prover's account of them.
  *
  * @module
  */
-import type { PlainState } from "../../../src/model/trace.ts"
-import type { Timer } from "../../../src/system/clock.ts"
-import type { Envelope } from "../../../src/system/network.ts"
 import type { ProofInstance } from "../../../src/system/proof-instance.ts"
-import { definitionOf } from "../../../src/system/proof-model.ts"
-import { system } from "../../../src/system/system.ts"
-import { CompiledModel, type CompiledState, type CompiledStep } from "../../engine/step/compiled-model.ts"
-import type { Occurrence, Snapshot } from "../result.ts"
+import type { Snapshot } from "../result.ts"
+import { claimsNeedingMessages } from "../translation/polarity.ts"
 import type { Translation } from "../translation/translation.ts"
 import { Agreement } from "./agreement.ts"
 import { Mismatch } from "./interpretation.ts"
-import { asSet } from "./snapshot.ts"
-
-const WALKS = 4
-const LENGTH = 30
+import { judgeOf } from "./snapshot.ts"
+import { Walker } from "./walker.ts"
 
 /** What the walks have confirmed. */
 export interface Comparison {
@@ -29,144 +21,30 @@ export interface Comparison {
   readonly handlers: Set<string>
 }
 
-/** The variables of a system's model that a snapshot needs. */
-interface EngineState {
-  readonly state: Snapshot["state"]
-  readonly network: ReadonlyArray<Envelope>
-  readonly timers: ReadonlyArray<Timer>
-  readonly clock?: number
-  readonly [ghost: string]: unknown
-}
-
-const snapshotOf = ({ system: { ghosts = {}, processes } }: ProofInstance, plain: PlainState): Snapshot => {
-  const { clock, network, state, timers } = plain as EngineState
-  const ghostsOf = (process: string) =>
-    Object.entries(ghosts).filter(([, { of }]) => of.includes(process)).map((
-      [ghost],
-    ) => [ghost, Reflect.get(plain[ghost] as object, process)])
-  return {
-    state,
-    ghosts: Object.fromEntries(processes.map(({ name }) => [name, Object.fromEntries(ghostsOf(name))])),
-    messages: asSet(network),
-    timers: timers.map(({ at, process, timer }) => ({ process, timer, isDue: at !== null && at <= (clock ?? 0) })),
-    clocks: clock === undefined ? {} : Object.fromEntries(processes.map(({ name }) => [name, clock])),
-  }
-}
-
-/** One step of the proof. The occurrence is absent when time passes. */
-interface Move {
-  readonly state: CompiledState
-  readonly occurrence?: Occurrence
-}
-
-class Walker {
-  readonly #instance: ProofInstance
-  readonly #model: CompiledModel
-  /** The state of a Park–Miller generator: every run takes the same walks. */
-  #seed = 20_011
-
-  constructor(instance: ProofInstance) {
-    const faults = instance.system.recovery === false ? {} : { crashRecovery: "unbounded" } as const
-    this.#instance = instance
-    this.#model = new CompiledModel(
-      system<any, any, any, any, any>({ ...definitionOf("instance", instance.system), faults }).model(),
-    )
-  }
-
-  snapshot(state: CompiledState): Snapshot {
-    return snapshotOf(this.#instance, this.#model.plain(state))
-  }
-
-  get initial(): CompiledState {
-    return this.#model.initial()
-  }
-
-  #random(below: number): number {
-    this.#seed = this.#seed * 48_271 % 2_147_483_647
-    return this.#seed % below
-  }
-
-  #choose(steps: ReadonlyArray<CompiledStep>): CompiledStep | undefined {
-    return steps.length === 0 ? undefined : steps[this.#random(steps.length)]
-  }
-
-  step(state: CompiledState): Move | undefined {
-    // Faults, timeouts and steps that change nothing are mostly left out, so that walks get deep into the protocol.
-    const isCalm = this.#random(6) > 0
-    const all = this.#model.enabled(state, (action) => !action.endsWith("AndCrash"))
-    const own = this.#model.fingerprint(state)
-    const calm = all.filter(({ action, state }) =>
-      action !== "crash" && action !== "timeout" && this.#model.fingerprint(state) !== own
-    )
-    const step = this.#choose(isCalm && calm.length > 0 ? calm : all)
-    if (step === undefined || step.action === "tick") return step && { state: step.state }
-    return step.action === "crash"
-      ? this.#recover(state, step)
-      : { state: step.state, occurrence: this.#occurrence(step) }
-  }
-
-  #occurrence({ action, parameters }: CompiledStep): Occurrence {
-    if (action === "deliver") {
-      const { from, message, to } = parameters["envelope"] as Envelope
-      return { process: to, event: { _tag: "Message", message }, from }
-    }
-    if (action === "timeout") {
-      const { process, timer } = parameters["timer"] as Timer
-      return { process, event: { _tag: "Timer", timer } }
-    }
-    for (const { name, process } of this.#instance.system.processes) {
-      const input = Object.keys(process.inputs).find((input) => action === `${name}.${input}`)
-      if (input !== undefined) return { process: name, event: { _tag: "Input", input, args: parameters } }
-    }
-    throw new Mismatch(`the engine takes the step ${action}, which the proof does not know`)
-  }
-
-  /** A crash, perhaps with the loss of unforced writes, and the restart. */
-  #recover(before: CompiledState, crash: CompiledStep): Move {
-    const name = crash.parameters["process"] as string
-    const losses = this.#model.enabled(crash.state, (action) => action === "loseUnforced")
-    const { state: down } = this.#choose([crash, ...losses])!
-    const [was, is] = [before, down].map((state) => this.snapshot(state).state[name]!)
-    const { unforced } = this.#instance.system.processes.find((entry) => entry.name === name)!.process
-    const lost = Object.keys(unforced).filter((field) => was![field] !== is![field])
-    return {
-      state: this.#model.step(down, "restart", { process: name })!,
-      occurrence: { process: name, event: { _tag: "Restart" }, ...(lost.length > 0 && { lost }) },
-    }
-  }
-}
-
 /**
  * Walks through an instance of a proof whose obligations all hold, and adds to `comparison`.
  *
  * @throws Mismatch; a ModelError if the engine rejects the instance.
  */
 export const compareWithEngine = (translation: Translation, instance: ProofInstance, comparison: Comparison): void => {
-  const walker = new Walker(instance)
+  const walker = new Walker(instance, false)
   const agreement = new Agreement(translation, instance)
   const seen: Array<Snapshot> = []
-  agreement.checkStart(walker.snapshot(walker.initial))
-  for (let walk = 0; walk < WALKS; walk++) {
-    let state = walker.initial
-    for (let length = 0; length < LENGTH; length++) {
-      const step = walker.step(state)
-      if (step === undefined) break
-      const [before, after] = [walker.snapshot(state), walker.snapshot(step.state)]
-      state = step.state
-      if (step.occurrence === undefined) continue
-      const [{ handler }, { failure, isIgnored }] = agreement.checkStep(before, step.occurrence, after)
-      const [violated] = agreement.checkStatements(before, after)
-      if (failure !== undefined) {
-        throw new Mismatch(`${handler} takes a path that was proved impossible: ${failure.message}`)
-      }
-      if (violated !== undefined) {
-        throw new Mismatch(`${violated} was proved, but is false for ${JSON.stringify([before, after])}`)
-      }
-      if (!isIgnored) comparison.handlers.add(handler)
-      comparison.steps++
-      comparison.states++
-      seen.push(after)
+  agreement.checkStart(walker.initial)
+  for (const { after, before, occurrence } of walker.steps()) {
+    if (occurrence === undefined) continue
+    const [{ handler }, { failure, isIgnored }] = agreement.checkStep(before, occurrence, after)
+    const [violated] = agreement.checkStatements(before, after)
+    if (failure !== undefined) {
+      throw new Mismatch(`${handler} takes a path that was proved impossible: ${failure.message}`)
     }
+    if (violated !== undefined) {
+      throw new Mismatch(`${violated} was proved, but is false for ${JSON.stringify([before, after])}`)
+    }
+    if (!isIgnored) comparison.handlers.add(handler)
+    comparison.steps++
+    comparison.states++
+    seen.push(after)
   }
   // In reachable states every statement is true. Mixing the parts of two states gives some in which a few are false.
   for (let index = 0; index < seen.length; index += 3) {
@@ -178,5 +56,23 @@ export const compareWithEngine = (translation: Translation, instance: ProofInsta
     const mixed = { ...one, state: Object.fromEntries(local), ghosts: other.ghosts }
     agreement.checkStatements({ ...other, state: one.state }, mixed)
     comparison.states++
+  }
+}
+
+/**
+ * Tests what the formulas leave out: the claims about states must hold when messages go missing, if their scope says so,
+ * and the engine validates each state and message against its Schema.
+ *
+ * @throws Mismatch; a ModelError if a value fails its Schema.
+ */
+export const walkWithAllFaults = (translation: Translation, instance: ProofInstance): void => {
+  const judge = judgeOf(instance)
+  const restricted = claimsNeedingMessages(translation)
+  const claims = translation.goals.filter(({ kind, name }) => kind === "always" && !restricted.includes(name))
+  for (const { after } of new Walker(instance, true).steps()) {
+    const violated = claims.find(({ name }) => !judge(name, after))
+    if (violated !== undefined) {
+      throw new Mismatch(`${violated.name} was proved, but is false for ${JSON.stringify(after)}`)
+    }
   }
 }

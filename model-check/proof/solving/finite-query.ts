@@ -73,6 +73,16 @@ export class FiniteQuery {
     return call("or", instances)
   }
 
+  /** The number of symbols in the formulas of a condition, once their quantifiers are written out. */
+  symbols({ assumptions, conclusion, step }: Condition): number {
+    const total = (formulas: ReadonlyArray<Formula>): number =>
+      formulas.reduce((sum, { bound, operands }) => {
+        const instances = bound.reduce((count, { sort }) => count * this.#domains.get(sort)!.length, 1)
+        return sum + 1 + instances * total(operands)
+      }, 0)
+    return total([...assumptions, ...step.given, conclusion])
+  }
+
   #isInRange(term: string): string {
     return call("or", this.#domains.get(INT.name)!.map((point) => `(= ${term} ${point})`))
   }

@@ -21,6 +21,12 @@ const WORK = { quick: 60_000, focused: 100_000, finite: 20_000_000 }
 /** The finite sizes, and the attempts after each. Each attempt doubles the work. At size 1 too few lemmas matter. */
 const LADDER = [[1, [0]], [2, [0, 1]], [3, [0, 1, 2, 3]]] as const
 
+/** The sizes at which only a counterexample is sought, when all attempts at a proof have failed. */
+const LARGER_SIZES = [4, 5]
+
+/** A query grows with a power of the size. At a larger size it is skipped if it has more symbols than this. */
+const MAX_GROUND_SYMBOLS = 500_000
+
 export interface Effort {
   readonly seed: number
   /** A factor on every limit on work. */
@@ -134,6 +140,17 @@ const discharge = <C>(prover: Prover, obligations: ReadonlyArray<Obligation>, re
     retry(prover, open, open.obligation.condition.assumptions, [2, 4])
   }
   const open = remaining.filter(({ cases }) => cases.length > 0).map(({ obligation }) => obligation)
+  for (const size of LARGER_SIZES) {
+    const query = new FiniteQuery(prover.translation, {
+      sizes: prover.sizes(size),
+      integers: range(-1, size),
+      isExact: true,
+    })
+    for (const obligation of open.filter(({ condition }) => query.symbols(condition) <= MAX_GROUND_SYMBOLS)) {
+      const counterexample = refute(obligation, size)
+      if (counterexample !== undefined) return { kind: "refuted", counterexample }
+    }
+  }
   return open.length === 0 ? { kind: "proved" } : { kind: "unknown", open }
 }
 

@@ -3,7 +3,19 @@
  *
  * @module
  */
-import { and, apply, equal, type Formula, ifThenElse, implies, less, not, numeral, within } from "../logic/formula.ts"
+import {
+  and,
+  apply,
+  equal,
+  type Formula,
+  ifThenElse,
+  implies,
+  less,
+  not,
+  numeral,
+  or,
+  within,
+} from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { noteFact } from "./paths.ts"
 import { refuse } from "./refusal.ts"
@@ -13,7 +25,8 @@ const ZERO = numeral(0)
 
 const negated = (value: Formula): Formula => apply("-", value)
 
-const isNumeral = ({ text }: Formula): boolean => /^\d+$/.test(text)
+/** Whether a term is a natural number, written out. */
+export const isNumeral = ({ text }: Formula): boolean => /^\d+$/.test(text)
 
 const leastOf = (value: unknown): number | undefined => typeof value === "number" ? value : termOf(value)?.least
 
@@ -55,10 +68,20 @@ const multiply = (one: unknown, other: unknown): object => {
   return refuse("a product of unknown numbers")
 }
 
+/** The remainder by an unknown divisor, with the linear facts that a step around a ring needs. */
+const uninterpretedRemainder = (dividend: Formula, divisor: Formula): Formula => {
+  const result = apply("remainder", dividend, divisor)
+  noteFact(or(less(dividend, ZERO), within(result, ZERO, divisor)))
+  for (const candidate of [dividend, apply("-", dividend, divisor)]) {
+    noteFact(implies(within(candidate, ZERO, divisor), equal(result, candidate)))
+  }
+  return result
+}
+
 /** JavaScript's remainder has the sign of the dividend; `mod` of SMT-LIB is never negative. */
 const remainder = (one: unknown, other: unknown): object => {
   const [dividend, divisor] = [integerOf(one), divisorOf(other)]
-  if (!isNumeral(divisor)) return term(INT, apply("remainder", dividend, divisor))
+  if (!isNumeral(divisor)) return term(INT, uninterpretedRemainder(dividend, divisor))
   const ofNegative = negated(apply("mod", negated(dividend), divisor))
   return term(INT, ifThenElse(less(dividend, ZERO), ofNegative, apply("mod", dividend, divisor)))
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { and, FALSE, type Formula, or } from "../logic/formula.ts"
+import { and, FALSE, type Formula, not, or } from "../logic/formula.ts"
 import type { Sort } from "../logic/vocabulary.ts"
 import { allEqual, someIn } from "./list.ts"
 import { bind, branch, fail } from "./paths.ts"
@@ -22,6 +22,16 @@ export interface Members {
 
 export const NOTHING: Contains = () => FALSE
 
+/** The formula "different values of the variables select equal elements". */
+const hasCollision = (part: Part): Formula =>
+  someIn(part, (first, some) =>
+    someIn(part, (second, others) => {
+      const [one, other] = [split(first), split(second)]
+      return keyOf(one.template) === keyOf(other.template)
+        ? and(allEqual(one.holes, other.holes), not(allEqual(some, others)))
+        : FALSE
+    }))
+
 /**
  * Groups the elements of a part by template.
  *
@@ -37,14 +47,20 @@ export const membersOf = (part: Part, isCounted: boolean): ReadonlyArray<Members
     return [{ template, contains: (tuple) => allEqual(holes, tuple) }]
   }
   const templates = new Map<string, Template>()
+  /** The templates, each with the holes that have the variables on some path. */
+  const placements = new Set<string>()
   someIn(part, (element, variables) => {
     const { holes, template } = split(element)
-    if (isCounted && !variables.every((variable) => holes.some(({ text }) => text === variable.text))) {
-      refuse("counting elements that map may have made equal")
-    }
+    const positions = variables.map((variable) => holes.findIndex(({ text }) => text === variable.text))
+    if (isCounted && positions.includes(-1)) refuse("counting elements that map may have made equal")
+    placements.add(`${keyOf(template)} ${positions.join()}`)
     templates.set(keyOf(template), template)
     return FALSE
   })
+  // An element determines its variables only if all paths put them into the same holes.
+  if (isCounted && placements.size > templates.size && branch(hasCollision(part))) {
+    fail("it maps two elements of a list to the same value, which is then counted or sent twice")
+  }
   return Array.from(templates, ([key, template]) => ({
     template,
     contains: (tuple) =>

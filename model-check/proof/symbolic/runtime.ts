@@ -13,7 +13,7 @@ import { isPrimitive, operate } from "./operators.ts"
 import { fail, isSymbolic } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import { FUNCTION_MARK } from "./rewriter.ts"
-import { ABSENT, describe, symbolicOf } from "./value.ts"
+import { ABSENT, describe, resolved, symbolicOf } from "./value.ts"
 
 type Args = ReadonlyArray<unknown>
 
@@ -47,7 +47,7 @@ export const call = (callee: unknown, args: Args, self?: unknown): unknown => {
     `the call of ${callee.name || "an anonymous function"}`,
     "a proof follows only your own ES modules, the shipped protocols, and some pure built-in functions",
   )
-  return builtin(self, guarded(callee.name, args))
+  return builtin(self, guarded(callee.name, args.map(resolved)))
 }
 
 /** The operand of `&&`, `||` or `?.` that was just tested. Rewritten code reads it back before anything else runs. */
@@ -76,7 +76,8 @@ export const runtime = {
   isNullish: (value: unknown): boolean => isNullish(held = value),
   operate,
   negate: (value: any): unknown => symbolicOf(value) === undefined ? -value : operate("-", 0, value),
-  typeOf: (value: unknown): string => {
+  typeOf: (operand: unknown): string => {
+    const value = resolved(operand)
     const symbolic = symbolicOf(value)
     if (symbolic === undefined || symbolic.kind === "list" || symbolic.kind === "dictionary") return typeof value
     return symbolic.kind === "term" && symbolic.sort !== INT ? "string" : "number"

@@ -8,7 +8,7 @@ import type { Formula } from "../logic/formula.ts"
 import type { Tuple } from "../logic/structure.ts"
 import { INT, isNameSort, mayBeMember, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "./refusal.ts"
-import { describe, integerOf, isPlainObject, symbolicOf } from "./value.ts"
+import { describe, integerOf, isPlainObject, resolved, symbolicOf } from "./value.ts"
 
 export type Template =
   | { readonly kind: "constant"; readonly value: string | boolean | null | undefined }
@@ -41,7 +41,8 @@ export const split = (whole: unknown): { readonly template: Template; readonly h
     holes.push(formula)
     return { kind: "hole", sort }
   }
-  const of = (value: unknown): Template => {
+  const of = (part: unknown): Template => {
+    const value = resolved(part)
     const symbolic = symbolicOf(value)
     if (symbolic?.kind === "term") return hole(symbolic.sort, symbolic.formula)
     if (typeof value === "number") return hole(INT, integerOf(value))

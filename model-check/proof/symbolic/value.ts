@@ -66,9 +66,16 @@ export interface Position {
   readonly kind: "position"
 }
 
-export type Symbolic = Term | List | Count | Quotient | Dictionary | Position
+/** An integer or `unbounded`. The run forks where it is used, since a definition, which passes it on, must not fork. */
+export interface UnknownBudget {
+  readonly kind: "budget"
+  readonly resolve: () => unknown
+}
+
+export type Symbolic = Term | UnknownBudget | List | Count | Quotient | Dictionary | Position
 
 const DESCRIPTIONS: { readonly [kind in Exclude<Symbolic["kind"], "term">]: string } = {
+  budget: "an unknown budget",
   list: "a list of unknown length",
   count: "the length of a list",
   quotient: "a quotient",
@@ -84,6 +91,12 @@ const contents = new WeakMap<object, Symbolic>()
 /** The symbolic value behind a proxy; nothing for a concrete value. */
 export const symbolicOf = (value: unknown): Symbolic | undefined =>
   typeof value === "object" && value !== null ? contents.get(value) : undefined
+
+/** The value of an unknown budget on this path; any other value as it is. */
+export const resolved = (value: unknown): unknown => {
+  const symbolic = symbolicOf(value)
+  return symbolic?.kind === "budget" ? symbolic.resolve() : value
+}
 
 const inspect = ({ content }: Target): never => refuse(`this use of ${describe(content)}`)
 

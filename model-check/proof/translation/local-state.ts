@@ -12,7 +12,17 @@ import { lazyObject, originOf } from "../symbolic/object.ts"
 import { branch, decided, fail } from "../symbolic/paths.ts"
 import { refuse } from "../symbolic/refusal.ts"
 import { fill, holesOf, keyOf, split } from "../symbolic/template.ts"
-import { ABSENT, describe, integerOf, isPlainObject, type Part, symbolicOf, term, termOf } from "../symbolic/value.ts"
+import {
+  ABSENT,
+  describe,
+  integerOf,
+  isPlainObject,
+  type Part,
+  resolved,
+  symbolicOf,
+  term,
+  termOf,
+} from "../symbolic/value.ts"
 import { type Cell, fieldPath, type Layout, type Relation, showPath, type Union } from "./layout.ts"
 import type { StateSpace } from "./state-space.ts"
 
@@ -115,7 +125,8 @@ export class Writes {
     else this.values.set(cell, value)
   }
 
-  write(layout: Layout, value: unknown, path: string): void {
+  write(layout: Layout, given: unknown, path: string): void {
+    const value = resolved(given)
     const symbolic = symbolicOf(value)
     if (symbolic !== undefined && symbolic.kind !== "term" && symbolic.kind !== "list") {
       refuse(`storing ${describe(symbolic)} in ${showPath(path)}`)

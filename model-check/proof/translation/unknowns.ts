@@ -4,13 +4,14 @@
  * @module
  */
 import { range } from "../../../src/model/domain.ts"
+import type { Budget } from "../../../src/system/budget.ts"
 import {
   type ProofDefinition,
   type ProofSystem,
   type Statement,
   statementConstructors,
 } from "../../../src/system/proof-language.ts"
-import { apply, forall, type Formula, less, not, numeral, TRUE, within } from "../logic/formula.ts"
+import { apply, forall, type Formula, less, not, numeral, termsOf, TRUE, within } from "../logic/formula.ts"
 import type { Structure, Tuple, Value } from "../logic/structure.ts"
 import {
   BOOL,
@@ -23,10 +24,10 @@ import {
   type Vocabulary,
 } from "../logic/vocabulary.ts"
 import { allNames, list, partsOf, sortOfNames, subset } from "../symbolic/list.ts"
-import { attempt, explore, Failure } from "../symbolic/paths.ts"
+import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
 import { Refusal, refuse } from "../symbolic/refusal.ts"
 import { call, trust, trustAll } from "../symbolic/runtime.ts"
-import { integerOf, term, termOf } from "../symbolic/value.ts"
+import { integerOf, opaque, term, termOf } from "../symbolic/value.ts"
 
 /** A definition, evaluated symbolically. Its system and its statements hold symbolic values. */
 export interface SymbolicDefinition {
@@ -53,6 +54,11 @@ const nameSortOf = (names: unknown, of: string): NameSort => {
   return sort !== undefined && isNameSort(sort) ? sort : refuse(`${of} over a list that does not come from any.names`)
 }
 
+const keyIn = (keys: NameSort, key: unknown, of: string): Formula => {
+  const given = termOf(key)
+  return given?.sort === keys ? given.formula : refuse(`${of} of another name`)
+}
+
 const bounded = (value: Formula, least: number | undefined): Formula =>
   least === undefined ? TRUE : not(less(value, numeral(least)))
 
@@ -73,9 +79,39 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
       (model) =>
         Object.fromEntries(model.elements(keys.name).map((key) => [key, model.value(symbol().operator, [key])])),
     )
-    return trust((key: unknown) => {
-      const given = termOf(key)
-      return given?.sort === keys ? term(result, symbol(given.formula), least) : refuse(`${name} of another name`)
+    return trust((key: unknown) => term(result, symbol(keyIn(keys, key, name)), least))
+  }
+
+  /** One budget, or one for each name of `keys`: a flag for `unbounded`, and otherwise a limit. */
+  const budgets = (name: string, keys?: NameSort) => {
+    const parameters = keys === undefined ? [] : [keys]
+    const variables = parameters.map((sort) => ({ name: "i", sort: sort.name }))
+    const given = (values: Values, [key]: Tuple): Budget =>
+      key === undefined ? values[name] as Budget : Reflect.get(values[name] as object, key as string)
+    const isUnbounded = vocabulary.declare(`${name}.unbounded`, {
+      parameters,
+      result: BOOL,
+      isStructural: false,
+      meaning: (values, key) => given(values, key) === "unbounded",
+    })
+    const limit = vocabulary.declare(name, {
+      parameters,
+      result: INT,
+      isStructural: false,
+      meaning: (values, key) => given(values, key) === "unbounded" ? 0 : given(values, key),
+      axioms: (limit) => [forall(variables, bounded(limit(...termsOf(variables)), 0))],
+    })
+    readers.set(name, (model) => {
+      const at = (...key: Tuple): Value =>
+        model.value(isUnbounded().operator, key) ? "unbounded" : model.value(limit().operator, key)
+      return keys === undefined ? at() : Object.fromEntries(model.elements(keys.name).map((key) => [key, at(key)]))
+    })
+    return trust((key?: unknown) => {
+      const at = parameters.map((sort) => keyIn(sort, key, name))
+      return opaque({
+        kind: "budget",
+        resolve: () => branch(isUnbounded(...at)) ? "unbounded" : term(INT, limit(...at), 0),
+      })
     })
   }
 
@@ -128,6 +164,9 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
     },
     integers: (name: string, keys: unknown, least?: number) =>
       table(name, nameSortOf(keys, "any.integers"), INT, least),
+    budget: (name: string) => budgets(name)(),
+    budgets: (name: string, keys: unknown) => budgets(name, nameSortOf(keys, "any.budgets")),
+    fixed: (_: string, value: unknown) => value,
     choice: (name: string, keys: unknown, values: unknown) =>
       table(name, nameSortOf(keys, "any.choice"), nameSortOf(values, "any.choice")),
     quorums,

@@ -22,7 +22,7 @@ const COMPOUNDS: typeof LEAVES = {
     ...["({ ...s, n: $int }).n", "({ n: $int, ...s }).n", "[$int, $int][1]", "(({ q = 5, n }) => q - n)({ ...s })"],
     ...["(($bool ? null : { f: () => $int })?.f() ?? $int)", "[$int, $int].reduce((a, b) => a - b, 0)"],
     ...["['z', ...all].indexOf($name)", "[$name, $name].indexOf($name)", "([$int, $int].find((n) => n) ?? 9)"],
-    "Math.abs($int)",
+    ...["Math.abs($int)", "(($int + 1) % all.length)"],
   ],
   bool: [
     ...["<", "<=", ">", ">=", "===", "!=="].flatMap((is) => [`($int ${is} $int)`, `($name ${is} $name)`]),
@@ -37,6 +37,7 @@ const COMPOUNDS: typeof LEAVES = {
       "(s.xs.length >= Math.floor(all.length / 2) + 1)",
       "(all.length >= 2 * s.xs.filter((X) => X !== $name).length)",
     ],
+    ...["($int > $int / 2)", "($int / 3 === $int)", "(s.n / 2 >= $int)", "(1 < $int / k)", "(-2 >= m.a / all.length)"],
     ...["(all[$int] === $name)", "[$int, 0].some(Boolean)", "$list.map((X) => X === $name).includes(true)"],
   ],
   name: ["($bool ? $name : $name)", "(s.o || $name)", "(all[$int] ?? $name)", "[$name, $name].at(-1)"],

@@ -3,6 +3,7 @@ import * as fc from "fast-check"
 import { globSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { suites } from "../../../model-check/suites/index.ts"
 import { proofs } from "../../../model-check/suites/proofs.ts"
 import { check } from "../../../model-check/touchstone.ts"
 import type { Proof } from "../../../src/system/proof.ts"
@@ -18,8 +19,30 @@ const claimsOf = (proof: Proof) =>
 
 describe.each(proofs)("$name", (proof) => {
   it.each(all ? [0, 1, 2, 3, 4] : [0])("is proved with the solver seed %i", async (seed) => {
-    expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved" })
+    const scope = proof.name === "consensus/single-decree-paxos"
+      ? "may falsify decidedIsChosen, which is proved only without a crash between writing and sending"
+      : proof.summary().scope
+    expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved", scope: expect.stringContaining(scope) })
   })
+
+  it("has a row in the guide with its claims, and with every other safety property of its suite", () => {
+    const row = sourceOf("docs/proofs.md").split("\n").find((line) => line.startsWith(`| \`${proof.name}\``))!
+    const [proved, unproved] = row.split("|").slice(2).map((cell) => new Set(cell.match(/(?<=`)\w+(?=`)/g)))
+    const safety = suites.find(({ name }) => name === proof.name)!.configurations
+      .flatMap(({ constants, model }) => Object.entries(model(constants).properties))
+      .filter(([, { kind }]) => ["always", "step", "refines"].includes(kind))
+      .map(([name]) => name.split(" ")[0]!)
+    expect(proved).toEqual(new Set(claimsOf(proof)))
+    expect(unproved).toEqual(new Set(safety.filter((name) => !proved!.has(name))))
+  })
+})
+
+it.each([
+  ["lock/fenced-lease", `any requests ≥ 0 or unbounded and only fencing: "all"`],
+  ["lock/optimistic-lock", `only compares: "version"`],
+  ["consensus/single-decree-paxos", "any rounds ≥ 0 or unbounded for each and only negativeAnswers: true"],
+])("the scope of %s names its budgets and fixed options", (name, words) => {
+  expect(proofs.find((proof) => proof.name === name)!.summary().scope).toContain(words)
 })
 
 /**

@@ -53,9 +53,12 @@ const counting = (up: string): string => `initial: { n: 0 }, inputs: { up: input
 const reasonOf = (result: ProofResult) => result.verdict === "refused" ? result.reason : proofText(result)
 
 describe("counting to a majority", () => {
-  it("proves that an election has one leader", async () => {
-    expect(await resultFor(election({}))).toMatchObject({ verdict: "proved" })
-  })
+  it.each(["votes.length * 2 > voters.length", "votes.length > voters.length / 2"])(
+    "proves that an election has one leader: %s",
+    async (threshold) => {
+      expect(await resultFor(election({ threshold }))).toMatchObject({ verdict: "proved" })
+    },
+  )
 
   it("finds the vote that is counted twice", async () => {
     expect(await resultFor(election({ guard: "false" }))).toMatchObject({
@@ -133,6 +136,30 @@ describe("the faults of a proof", () => {
   })
 })
 
+describe("an unknown budget", () => {
+  const limited = (budget: string, up: string): string => `
+const { input, next, process } = machine({ ${counter}, messages: Schema.Never })
+export const limited = proof({ name: "limited", module: import.meta.url }, (any) => {
+  const all = any.names("p"), limitOf = ${budget}
+  const node = (limit) => process({ ${counting(`({ n }) => n === limit ? ignore : next({ n: ${up} })`)} })
+  const { always } = any.system({ processes: all.map((p) => named(p, node(limitOf(p)))) })
+  return { natural: always("", (s) => all.every((p) => s.state(p).n >= 0)) }
+})`
+  const [shared, each] = ["((limit) => () => limit)(any.budget('limit'))", "any.budgets('limit', all)"]
+  it.each([
+    [shared, "limit === 'unbounded' ? -1 : n + 1", "unbounded"],
+    [each, "typeof limit === 'string' ? -1 : n + 1", { p1: "unbounded" }],
+    [shared, "limit === 'unbounded' ? 0 : limit - 1", 0],
+  ])("includes the one value that breaks a claim: %#", async (budget, up, limit) => {
+    expect(await resultFor(limited(budget, up))).toMatchObject({ counterexample: { values: { limit } } })
+  })
+
+  it("rejects any other value in an instance", async () => {
+    const { model } = (await proofsOf(limited(shared, "0")))[0]!
+    expect(() => model({ limit: -1 })).toThrow(`limit, unless it is "unbounded", must be an integer from 0, but is -1`)
+  })
+})
+
 describe("a mistake that would make a proof vacuous", () => {
   const dead = counting("(s) => s.n > 5 ? next(s) : ignore")
   it.each([
@@ -160,6 +187,11 @@ describe("a mistake that would make a proof vacuous", () => {
 })
 
 describe("the solver", () => {
+  it("knows the successor in a ring", async () => {
+    const forward = "next({ ...s, b: all.length > 1 && all[(all.indexOf(self) + 1) % all.length] === self })"
+    expect(await resultFor(nodeProof("a", forward, "!s.b"))).toMatchObject({ verdict: "proved" })
+  })
+
   it("gives unknown, and never proved, for a true claim that is beyond it", async () => {
     const result = await resultFor(nodeProof("a", "next({ ...s, n: m.a })", "s.n % k < k"))
     expect(proofText(result)).toContain("unknown: the solver found neither a proof nor a counterexample")
