@@ -50,6 +50,8 @@ export const fixedWorkloads = (
       workloads(["crash", "lost", "late"], [0, canExtend ? [10, 10] : [10]]),
       isLeased && workloads(none, [0, [115], [10]], [110, [10]], [110, [10]]),
       isLeased && workloads(["pause", "late"], [0, [10], [10]], [110, [30]]),
+      // A background renewal, declared or not, is delayed until another client holds the lock.
+      isLeased && workloads(["pause"], [0, [90], [0]], [110, [99]]),
       isLeased && workloads(["crash"], [0, [10]], [110, [0]], [110, [0]]),
       isLeased && canExtend && workloads(none, [0, [150, 30]], [110, [90]]),
       isLeased && canExtend && workloads([undefined, "pause", "lost"], [0, [70, 99]], [168, [40]]),

@@ -1,0 +1,110 @@
+/**
+ * Load balancers in several styles.
+ *
+ * @module
+ */
+import { Effect, Random } from "effect"
+import { randomInt } from "node:crypto"
+import { setImmediate as nextTurn } from "node:timers/promises"
+import { checkBalancer } from "../../../../../model-check/testing/conformance/index.ts"
+import { family } from "./family.ts"
+
+export const ring = family("a ring with a cursor", {
+  "skips only one failed backend": "onlyHealthy",
+  "gives a failed backend's turn to its neighbour": "fairShare",
+  "awaits between reading and moving the cursor": "fairShare",
+  "throws on a recovery": "progress",
+}, (bug, options) =>
+  checkBalancer({
+    policy: "roundRobin",
+    create: (backends) => {
+      const failed = new Set<string>()
+      const at = (index: number): string => backends[index % backends.length]!.name
+      let cursor = 0
+      setInterval(() => {}, 5_000)
+      return {
+        setHealth(name, healthy) {
+          if (healthy && bug === "throws on a recovery") throw new Error("unknown backend")
+          return healthy ? failed.delete(name) : failed.add(name)
+        },
+        async pick() {
+          let index = cursor
+          const last = cursor + (bug === "skips only one failed backend" ? 1 : backends.length)
+          while (index < last && failed.has(at(index))) index++
+          if (bug === "awaits between reading and moving the cursor") await nextTurn()
+          cursor = (bug === "gives a failed backend's turn to its neighbour" ? cursor : index) + 1
+          return at(index)
+        },
+      }
+    },
+  }, options))
+
+export const balancers = [
+  ring,
+  family("earliest deadline first", {
+    "floods a backend that has recovered": "fairShare",
+    "inverts the weights": "fairShare",
+  }, (bug, options) =>
+    checkBalancer({
+      policy: "weightedRoundRobin",
+      create: (backends) => {
+        const entries = backends.map(({ name, weight }) => {
+          const stride = bug === "inverts the weights" ? weight : 60 / weight
+          return { name, stride, deadline: stride, healthy: true }
+        })
+        let now = 0
+        return {
+          setHealth(name, healthy) {
+            const entry = entries.find((other) => other.name === name)!
+            entry.healthy = healthy
+            if (bug !== "floods a backend that has recovered") entry.deadline = now + entry.stride
+          },
+          async pick() {
+            await nextTurn()
+            const [first] = entries.filter(({ healthy }) => healthy).toSorted((a, b) => a.deadline - b.deadline)
+            if (first === undefined) return null
+            now = first.deadline
+            first.deadline += first.stride
+            return first.name
+          },
+        }
+      },
+    }, options)),
+  family("rejection sampling", {
+    "reduces three random bits modulo the size": "fairShare",
+    "gives up after ten draws": "progress",
+  }, (bug, options) =>
+    checkBalancer({
+      policy: "random",
+      create: (backends) => {
+        const healthy = new Set(backends.map(({ name }) => name))
+        return {
+          setHealth: (name, isUp) => isUp ? healthy.add(name) : healthy.delete(name),
+          pick() {
+            const range = bug === "reduces three random bits modulo the size" ? 8 : backends.length
+            for (let left = bug === "gives up after ten draws" ? 10 : Infinity; left > 0 && healthy.size > 0; left--) {
+              const { name } = backends[randomInt(range) % backends.length]!
+              if (healthy.has(name)) return name
+            }
+            throw new Error("no backend")
+          },
+        }
+      },
+    }, options)),
+  family(
+    "the highest random key, in Effect",
+    { "multiplies the key by the weight": "fairShare" },
+    (bug, options) =>
+      checkBalancer({
+        policy: "weightedRandom",
+        create: (backends) => ({
+          pick: () =>
+            Effect.forEach(
+              backends,
+              ({ weight }) => Effect.map(Random.next, (x) => bug ? x * weight : x ** (1 / weight)),
+            )
+              .pipe(Effect.map((keys) => backends[keys.indexOf(Math.max(...keys))]!.name)),
+        }),
+      }, options),
+  ),
+]

@@ -1,0 +1,21 @@
+import { existsSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { all } from "../../../replay.ts"
+import { balancers } from "./subjects/balancers.ts"
+import { handlers } from "./subjects/handlers.ts"
+import { locks } from "./subjects/locks.ts"
+import { optimisticLocks } from "./subjects/optimistic-locks.ts"
+
+describe.each([...locks, ...optimisticLocks, ...handlers, ...balancers])("$name", ({ bugs, check }) => {
+  it("passes", async () => {
+    expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ passed/)
+  })
+
+  it.each(Object.entries(bugs))("if it %s, violates %s", async (bug, expected) => {
+    const { property, replay, report } = await check(bug)
+    expect(property).toBe(expected)
+    expect(report.split("\n").length).toBeLessThanOrEqual(42)
+    expect(existsSync(`model-check/suites/${/touchstone\/src\/(\S+)\.ts,/.exec(report)![1]}/page.ts`)).toBe(true)
+    expect((await check(bug, { replay: replay! })).report).toBe(report)
+  })
+})
