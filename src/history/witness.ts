@@ -29,7 +29,7 @@ export interface Entry extends Recorded {
    */
   readonly returned: number
   /** Entries of other threads that precede it, although the times do not say so. Each has a result. */
-  readonly after?: ReadonlyArray<Entry>
+  readonly after?: ReadonlyArray<Entry> | undefined
 }
 
 /** The {@link Entry.after} of the entries that have one, with indices for entries. */

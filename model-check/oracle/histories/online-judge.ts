@@ -142,13 +142,13 @@ class Frontier {
   /** @returns whether there is still a way after what has happened; `undefined` if there are too many to know. */
   take(happened: Happened): boolean | undefined {
     let isRight: boolean | undefined = true
-    let left = [happened]
-    for (let next = left.shift(); next !== undefined && isRight === true; next = left.shift()) {
+    const left = [happened]
+    for (let next = left.pop(); next !== undefined && isRight === true; next = left.pop()) {
       try {
         isRight = this.#next(next)
       } catch (error) {
         if (!(error instanceof AnswerTooLate)) throw error
-        left = [...this.#since(next.operation.id, error), ...left]
+        for (const again of this.#since(next.operation.id, error).toReversed()) left.push(again)
       }
     }
     this.#later.clear()

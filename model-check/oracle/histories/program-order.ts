@@ -38,7 +38,7 @@ export const keepsProgramOrder = (threads: Entries, order: ReadonlyArray<number>
  * Tied invocations keep the order of the history, which is usually the true one.
  */
 export const withoutTies = ({ operations, recorded, threads }: Threads): Entries[number] => {
-  const entries = threads.flat().map(({ after: _, ...entry }) => entry)
+  const entries = threads.flat().map((entry) => ({ ...entry, after: undefined }))
   const places = new Map(operations.map((operation, place) => [operation, place]))
   // At equal times, an event without a tie in its process is as early (invocation) or as late (response) as possible.
   const ranks = { invoked: entries.map(() => -1), returned: entries.map(() => places.size) }
