@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Environment } from "../actor.ts"
+import type { Actor, Environment } from "../actor.ts"
 
 const watchers = new WeakMap<AbortSignal, Map<Environment, Array<() => void>>>()
 
@@ -21,4 +21,12 @@ export const onAbort = (environment: Environment, signal: AbortSignal, listener:
   }
   for (const other of executions.keys()) if (other.isOver) executions.delete(other)
   executions.set(environment, [...executions.get(environment) ?? [], listener])
+}
+
+/** A signal that follows one of a remote, and whose listeners run as the actor that received it. */
+export const signalFor = (receiver: Actor, signal: AbortSignal): AbortSignal => {
+  if (signal.aborted) return signal
+  const controller = new AbortController()
+  onAbort(receiver.environment, signal, () => receiver.enter(() => controller.abort(signal.reason)))
+  return controller.signal
 }

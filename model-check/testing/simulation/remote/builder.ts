@@ -4,16 +4,18 @@
  *
  * @module
  */
-import { isAsync, isPromise } from "./reflection.ts"
+import { isAsync, isLazy, isPromise } from "./reflection.ts"
 
 /** One method call of a chain. */
 export interface Invocation {
   /** The path of the method, for reports. */
   readonly name: string
-  /** Looks the method up, which evaluates the invocation on whose result it is called. */
+  /** The invocation on whose result it is called. */
+  readonly parent?: Invocation
+  /** Looks the method up, which evaluates the parent. */
   readonly resolve: () => readonly [method: Function, receiver: unknown]
   readonly args: Array<unknown>
-  /** Whether the caller waits for the request that carries it. */
+  /** Whether the caller waits for its result, or for a request in flight that carries it. */
   readonly isAwaited: () => boolean
   outcome?: { readonly value: unknown } | { readonly error: unknown }
 }
@@ -28,6 +30,10 @@ export const evaluate = (invocation: Invocation): unknown => {
   if ("error" in invocation.outcome) throw invocation.outcome.error
   return invocation.outcome.value
 }
+
+/** Whether an invocation changes a query, even if the caller also awaits it. */
+const refinesQuery = ({ outcome, parent }: Invocation): boolean =>
+  outcome === undefined && parent?.outcome !== undefined && "value" in parent.outcome && isLazy(parent.outcome.value)
 
 /** The invocations of one builder, in the order of the program. */
 export class Builder {
@@ -44,13 +50,14 @@ export class Builder {
   fillUpTo(first: Invocation, reordered: (invocation: Invocation) => void): void {
     for (const invocation of this.invocations) {
       if (invocation === first) return
-      if (invocation.isAwaited() || (invocation.outcome !== undefined && "value" in invocation.outcome)) continue
+      if (invocation.outcome !== undefined && "value" in invocation.outcome) continue
+      if (invocation.parent !== undefined && invocation.isAwaited() && !refinesQuery(invocation)) continue
       const [method, receiver] = invocation.resolve()
       if (isAsync(method)) continue
       const value = evaluate(invocation)
       // Its own request reports a rejection.
       if (isPromise(value)) value.catch(() => {})
-      if (value !== receiver && invocation !== this.invocations[0]) reordered(invocation)
+      if (value !== receiver && invocation.parent !== undefined && !isLazy(value)) reordered(invocation)
     }
   }
 }

@@ -134,6 +134,11 @@ export abstract class Call implements OpenCall {
     this.reject(this.#abortedBy.reason)
   }
 
+  /** Tells the remote, which has just received the request, that it was aborted in flight. */
+  protected forwardEarlyAbort(forward: () => void): void {
+    forward()
+  }
+
   protected loseRequest(): void {
     this.#send(this.loss(), false)
   }
@@ -148,7 +153,7 @@ export abstract class Call implements OpenCall {
     this.phase = "remote"
     this.connection.network.openCalls.add(this)
     this.perform()
-    for (const forward of this.#earlyAborts) forward()
+    for (const forward of this.#earlyAborts) this.forwardEarlyAbort(forward)
   }
 
   #send({ content, deliver, describe, isError }: Reply, canBeLost: boolean): void {

@@ -24,7 +24,7 @@ export interface Boundary extends Connection {
   /** What the remote receives for a proxy. Nothing for any other object. */
   readonly targetOf: (value: object) => object | undefined
   /** A copy of a value, as the caller receives it. */
-  readonly outbound: (value: unknown) => unknown
+  readonly outbound: (value: unknown, receiver?: Actor) => unknown
   /** The value itself, unless it contains a client. */
   readonly exposed: (value: unknown) => unknown
 }
@@ -89,7 +89,7 @@ export class Callbacks {
       if (role === "body") throw connectionLost(remote)
       return role === "hook" ? Reflect.apply(code, self, args) : undefined
     }
-    const given = args.map(role === "body" ? outbound : exposed)
+    const given = args.map((arg) => role === "body" ? outbound(arg, owner) : exposed(arg))
     const run = (): unknown => owner.enter(() => Reflect.apply(code, role === "hook" ? self : exposed(self), given))
     if (role === "listener") return this.#notify(owner, run)
 

@@ -10,6 +10,7 @@ import { promisify, types } from "node:util"
 import { type Actor, currentActor, type Lane } from "../actor.ts"
 import { invalid, SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
+import { signalFor } from "./abort.ts"
 import { Callbacks, sharesFunction } from "./callbacks.ts"
 import { viewOf } from "./collection.ts"
 import type { Connection, Network, RemoteOptions } from "./connection.ts"
@@ -79,10 +80,13 @@ export class Client implements ProxyConnection {
   readonly targetOf = (value: object): object | undefined =>
     this.#targets.get(value) ?? (proxies.has(value) ? value : undefined)
 
-  readonly outbound = (value: unknown): unknown =>
-    copy(value, (part) =>
-      proxies.has(part) ? part : this.#proxies.get(part) ?? this.callbacks.originalOf(part) ??
-        (this.#isHandle(part) ? this.proxy(part, this.remote.name, true) : undefined))
+  readonly outbound = (value: unknown, receiver?: Actor): unknown =>
+    copy(value, (part) => {
+      if (proxies.has(part)) return part
+      if (receiver !== undefined && part instanceof AbortSignal) return signalFor(receiver, part)
+      const known = this.#proxies.get(part) ?? this.callbacks.originalOf(part)
+      return known ?? (this.#isHandle(part) ? this.proxy(part, this.remote.name, true) : undefined)
+    })
 
   readonly exposed = (value: unknown): unknown =>
     contains(value, (part) => this.#proxies.has(part) || this.#isHandle(part)) ? this.outbound(value) : value

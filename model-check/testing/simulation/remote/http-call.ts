@@ -91,6 +91,11 @@ class HttpCall extends Call {
     return this.phase !== "done"
   }
 
+  /** A server reads the request in an earlier turn than the end of its connection. */
+  protected override forwardEarlyAbort(forward: () => void): void {
+    this.connection.network.defer(this.connection.remote, forward)
+  }
+
   protected perform(): void {
     this.#respond().then(
       ({ describe, response }) =>

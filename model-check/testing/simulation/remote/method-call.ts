@@ -14,15 +14,12 @@ import { type Boundary, type Callbacks, sharesFunction } from "./callbacks.ts"
 import { connectionLost, fetchFailed } from "./connection.ts"
 import { copy, shown } from "./payload.ts"
 import { guarded, placeholder } from "./placeholder.ts"
-import { hasMethod, isAsync, isClass, isData, isError, isObject, isPromise, isThenable } from "./reflection.ts"
+import { hasMethod, isAsync, isClass, isData, isError, isLazy, isObject, isPromise, isThenable } from "./reflection.ts"
 
 /** The client of a remote, as its calls need it. */
 export interface ProxyConnection extends Boundary {
   readonly callbacks: Callbacks
 }
-
-/** A thenable that may do its work each time it is awaited, and never otherwise. */
-const isLazy = (value: unknown): boolean => isThenable(value) && !isPromise(value)
 
 /** Whether a function is called as `fetch` is. Clients retry only if it also fails as `fetch` does. */
 const isFetch = ({ args: [input], name }: Invocation, remote: Actor): boolean =>
@@ -72,7 +69,8 @@ class MethodCall extends Call {
   }
 
   /** Adds an invocation to the chain, and returns what the caller gets for it. */
-  add(name: string, resolve: Invocation["resolve"], given: Array<unknown>, returnsPromise = false): unknown {
+  add(callee: Pick<Invocation, "name" | "parent" | "resolve">, given: Array<unknown>, returnsPromise = false): unknown {
+    const { name } = callee
     const { options } = this.#client
     if (typeof given.at(-1) === "function" && !isClass(given.at(-1))) {
       if (options.callbacks === undefined) {
@@ -87,7 +85,9 @@ class MethodCall extends Call {
     const method = this.#chain.length === 0 ? name : name.slice(name.lastIndexOf("."))
     this.carry(name, given, () => `${method}(${given.map(shown).join(", ")})`)
     if (this.#callback !== undefined) args.push((...results: Array<unknown>) => this.#complete(results))
-    const invocation: Invocation = { name, resolve, args, isAwaited: () => this.isAwaited }
+    const isAwaited = (): boolean =>
+      this.isAwaited && (invocation === this.#last || invocation.outcome !== undefined || this.phase === "request")
+    const invocation: Invocation = { ...callee, args, isAwaited }
     this.#builder.invocations.push(invocation)
     this.#chain.push(invocation)
 
@@ -186,7 +186,7 @@ class MethodCall extends Call {
   #evaluate(): unknown {
     this.#builder.fillUpTo(this.#chain[0]!, ({ name }) =>
       this.connection.network.assume(
-        `${name} is not awaited, so it runs before later calls on the same object. If it is a call of its own, ` +
+        `${name} runs before later calls on the same object. If it is a call of its own, ` +
           "declare it async.",
       ))
     return evaluate(this.#last)
@@ -258,7 +258,7 @@ class MethodCall extends Call {
     const isChain = receiver === this.#last && !this.isAwaited && this.phase === "request" && caller === this.caller &&
       caller.isLatest(this.request)
     const call = isChain ? this : new MethodCall(this.#client, caller, this.#builder)
-    return call.add(`${receiver.name}.${label}`, resolve, args)
+    return call.add({ name: `${receiver.name}.${label}`, parent: receiver, resolve }, args)
   }
 
   /** @param results - the arguments of a Node-style callback. */
@@ -269,7 +269,7 @@ class MethodCall extends Call {
   }
 
   #reply(results: Array<unknown>, hasFailed: boolean): Reply {
-    const received = results.map(this.#client.outbound)
+    const received = results.map((result) => this.#client.outbound(result, this.caller))
     const values = (hasFailed || results[0] ? results : results.slice(1)).filter((value) => value !== undefined)
     const callback = this.#callback
     return {
@@ -293,4 +293,5 @@ export const send = (
   caller: Actor,
   { code, name, target }: { readonly name: string; readonly code: Function; readonly target: unknown },
   args: Array<unknown>,
-): unknown => new MethodCall(client, caller, new Builder()).add(name, () => [code, target], args, isAsync(code))
+): unknown =>
+  new MethodCall(client, caller, new Builder()).add({ name, resolve: () => [code, target] }, args, isAsync(code))

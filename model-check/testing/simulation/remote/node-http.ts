@@ -56,7 +56,12 @@ const parse = (bytes: Buffer): Response => {
   return new Response(EMPTY_STATUSES.has(status) ? null : body, { status, statusText: reason.join(" "), headers })
 }
 
-/** @throws {@link ConnectionClosed}, or what the listener throws. */
+/**
+ * The socket stays open if the client aborts, as behind a load balancer. Closing it would stop body parsers, and hide
+ * the work that a handler does after a timeout.
+ *
+ * @throws {@link ConnectionClosed}, or what the listener throws.
+ */
 export const inject = async (listener: RequestListener, request: Request): Promise<Response> => {
   const url = new URL(request.url)
   const written: Array<Buffer> = []
@@ -81,7 +86,6 @@ export const inject = async (listener: RequestListener, request: Request): Promi
     const closed = (): void => reject(new ConnectionClosed("other side closed"))
     outgoing.on("finish", resolve)
     socket.on("close", closed).on("error", closed)
-    request.signal.addEventListener("abort", () => socket.destroy())
     Promise.resolve(listener(incoming, outgoing)).catch(reject)
   })
   socket.destroy()

@@ -79,6 +79,9 @@ export const isPromise = (value: unknown): value is Promise<unknown> =>
       isObject(constructor) && Object.hasOwn(constructor, "all") && constructor.prototype?.then === value.then
     ))
 
+/** Whether a value is a thenable that may do its work each time it is awaited, and never otherwise. */
+export const isLazy = (value: unknown): boolean => isThenable(value) && !isPromise(value)
+
 /** Whether a function is certain to return a promise. */
 export const isAsync = (code: unknown): boolean => types.isAsyncFunction(code) && !types.isGeneratorFunction(code)
 

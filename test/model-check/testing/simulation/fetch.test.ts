@@ -49,6 +49,14 @@ it("lets a handler go on after the client gives up", async () => {
   expect(logs).toEqual(["TimeoutError true"])
 })
 
+it("lets a handler read a late request before it sees the abort", async () => {
+  const logs = await logsOf({ late: 1 }, (world, log) => {
+    world.fetch(async (request) => (log([await request.text(), request.signal.aborted]), ok()))
+    world.process("a", () => fetch(SHOP, { method: "PUT", body: "x", signal: AbortSignal.timeout(1) }).catch(() => {}))
+  })
+  expect(logs).toEqual(["", "x,false"])
+})
+
 it("routes by origin, and keeps the client's context from the handler", async () => {
   const user = new AsyncLocalStorage<string>()
   const logs = await logsOf({}, (world, log) => {

@@ -68,6 +68,14 @@ describe("a lazy query", () => {
     }
   })
 
+  it.each([true, false])("keeps the condition of a lost attempt (executed: %s)", async (isExecuted) => {
+    const retrying: Use = async (db) => {
+      const query = db.delete()
+      await Promise.resolve(isExecuted ? query.where(1).execute() : query.where(1)).catch(() => query.execute())
+    }
+    expect(await statements(retrying, { lost: 1 })).toEqual(["1", "1 1"])
+  })
+
   it("may be a subclass of Promise", async () => {
     const logs = await logsOf({}, (world, log) => {
       class Query extends Promise<void> {
@@ -124,6 +132,11 @@ describe("a listener", () => {
     async consume({ each }: { each: () => unknown }): Promise<void> {
       this.on("message", each)
     }
+    async lease(): Promise<AbortSignal> {
+      const controller = new AbortController()
+      this.on("message", () => controller.abort())
+      return controller.signal
+    }
     async publish(): Promise<void> {
       this.emit("message")
       this.onMessage?.()
@@ -133,6 +146,7 @@ describe("a listener", () => {
   it.each<[string, (bus: Bus, listener: () => unknown) => unknown]>([
     ["on", (bus, listener) => bus.on("message", listener)],
     ["a property", (bus, listener) => bus.onMessage = listener],
+    ["a signal", async (bus, listener) => (await bus.lease()).addEventListener("abort", listener)],
     ["an option", (bus, each) => bus.consume({ each })],
   ])("crashes with the process that added it with %s", async (_, subscribe) => {
     const logs = await logsOf({ crash: 1 }, (world, log) => {
