@@ -5,6 +5,7 @@
  * @module
  */
 import { AsyncLocalStorage } from "node:async_hooks"
+import type { Granularity } from "./granularity.ts"
 import { mix, mixText, type SequenceHash } from "./hash.ts"
 import type { SimulationError } from "./simulation-error.ts"
 
@@ -27,6 +28,8 @@ export interface PendingEvent {
   readonly lane?: Lane | undefined
   /** Events of the same thread share a priority in a random search. The default is the actor. */
   readonly thread?: object | undefined
+  /** The step in which the fiber that the event continues was preempted. */
+  readonly preemptedAt?: number | undefined
   /** Where user code caused the event. Only captured in a traced execution. */
   readonly stack?: string | undefined
   readonly timer?: { readonly due: number; readonly delay: number }
@@ -59,6 +62,8 @@ export interface Message {
 export interface Environment {
   /** Virtual milliseconds since the execution started. */
   readonly now: number
+  /** The number of choices made so far. */
+  readonly step: number
   readonly isOver: boolean
   /** Varies the random values of actors. It is 0 except in a swarm search. */
   readonly seed: number
@@ -66,6 +71,8 @@ export interface Environment {
   stack(): string | undefined
   /** Whether the code of an actor is being explored, rather than being part of the setup, the check or a call. */
   explores(actor: Actor): boolean
+  /** How the fibers of an actor are scheduled, if its code is being explored. */
+  fibersOf(actor: Actor): Granularity["fibers"] | undefined
   schedule(event: PendingEvent): void
   cancel(event: PendingEvent): void
   /** Runs a callback in the next turn of the event loop, as part of the current step. */

@@ -25,8 +25,13 @@ const remove = <A>(list: Array<A>, element: A): void => {
   else if (index > 0) list.splice(index, 1)
 }
 
+/** Preempted fibers come first, and the latest first, as on the call stack that they would have without preemption. */
 const precedes = (one: PendingEvent, other: PendingEvent): boolean =>
-  one.actor.order === other.actor.order ? one.serial < other.serial : one.actor.order < other.actor.order
+  (one.actor.order - other.actor.order || (other.preemptedAt ?? 0) - (one.preemptedAt ?? 0) ||
+    one.serial - other.serial) < 0
+
+/** In the plain schedule, a remote finishes its work on a call before another process runs. */
+const isPartOfCall = ({ actor, kind }: PendingEvent): boolean => kind === "task" && actor.kind === "remote"
 
 /** Holds the pending events of one execution, and lists the choices for its next step. */
 export class Agenda {
@@ -37,8 +42,10 @@ export class Agenda {
   readonly events: Array<PendingEvent> = []
   /** The faults that are left. */
   readonly budgets: { -readonly [Fault in keyof FaultBudgets]-?: number }
+  readonly #delaysAnyEvent: boolean
 
-  constructor(budgets: Required<FaultBudgets>) {
+  constructor(budgets: Required<FaultBudgets>, delaysAnyEvent: boolean) {
+    this.#delaysAnyEvent = delaysAnyEvent
     this.budgets = { ...budgets }
   }
 
@@ -53,6 +60,12 @@ export class Agenda {
   remove(event: PendingEvent): void {
     remove(this.events, event)
     if (event.lane !== undefined) remove(event.lane, event)
+  }
+
+  /** Removes an event that happens now. */
+  take(event: PendingEvent): void {
+    this.remove(event)
+    if (!isPartOfCall(event)) this.last = event.actor
   }
 
   /** The interval of a delay or pause that starts now. */
@@ -85,23 +98,25 @@ export class Agenda {
       if (held !== undefined && held.until > now) {
         next = Math.min(next, held.until)
         if (held.since < now) early.push(choice)
-      } else if (actor === last) choices.splice(continuing++, 0, choice)
+      } else if (actor === last || isPartOfCall(event)) choices.splice(continuing++, 0, choice)
       else choices.push(choice)
     }
     if (choices.length === 0) {
       if (next === Infinity) return choices
       choices.push({ action: "advance", time: next })
     }
+    const due = choices.length
     choices.push(...early)
     const steps = choices.length
 
     // A delay matters only once the clock advances. Before that, each enabled event that is not run becomes the plain
     // choice, so offering the delay there loses no behaviour.
-    const plain = choices[0]!.event
-    if (plain !== undefined && !plain.actor.isReliable) {
-      const { actor, held, kind, message } = plain
+    for (let index = 0; index < (this.#delaysAnyEvent ? due : 1); index++) {
+      const { event } = choices[index]!
+      if (event === undefined || event.actor.isReliable) continue
+      const { actor, held, kind, message } = event
       if (budgets.late > 0 && message !== undefined && !message.isLocal && held === undefined) {
-        choices.push({ action: "late", event: plain, actor })
+        choices.push({ action: "late", event, actor })
       }
       if (budgets.pause > 0 && actor.kind === "process" && kind !== "request" && kind !== "resume") {
         choices.push({ action: "pause", actor })

@@ -32,12 +32,16 @@ export const judgeSimulation = async (
   const { allowIncomplete = false, ...options } = given
   if (typeof allowIncomplete !== "boolean") throw invalid("allowIncomplete must be true or false")
   const { passed, result } = await explore(scenario, options, signal)
-  const { diagram, report, verdict, violation } = result
+  const { diagram, report, verdict, violation, warning } = result
   if (diagram !== undefined) {
     const page = (): string => tracePage("A simulation", report, diagram, violation!.message.split("\n", 1)[0]!)
     return { result, failure: [report, ...drawnIn("simulation", report, page)].join("\n") }
   }
-  if (verdict === "holds" || (allowIncomplete && passed > 0)) return { result }
+  if (verdict === "holds" || (allowIncomplete && passed > 0)) {
+    if (warning !== undefined) process.emitWarning(warning, "SimulationWarning")
+    return { result }
+  }
+  if (warning !== undefined) return { result, failure: report }
   const advice = passed > 0 ? "If that is enough, say { allowIncomplete: true }." : "No execution ran to its end."
   return { result, failure: `${report}\n${advice}` }
 }

@@ -7,11 +7,14 @@
  */
 import { type Actor, currentActor, keepsAlive, type PendingEvent } from "./actor.ts"
 import { Agenda, type Choice } from "./agenda.ts"
+import type { Assumptions } from "./assumptions.ts"
 import type { Controller } from "./controller.ts"
 import { thrown, waitingIn, whyCut } from "./diagnosis.ts"
 import type { EventLoop } from "./event-loop.ts"
 import { NO_FAULTS } from "./fault-profile.ts"
+import type { Granularity } from "./granularity.ts"
 import { mix, SequenceHash } from "./hash.ts"
+import { Idleness } from "./idleness.ts"
 import { Monitors } from "./monitors.ts"
 import { FAULTS, type Settings } from "./options.ts"
 import { RealTime } from "./real-time.ts"
@@ -29,7 +32,7 @@ export interface Session {
   readonly scenario: Scenario
   readonly settings: Settings
   readonly loop: EventLoop
-  readonly assumptions: Set<string>
+  readonly assumptions: Assumptions
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -64,8 +67,8 @@ export type Ending =
   | { readonly type: "cut"; readonly reason: string }
   | { readonly type: "violated"; readonly violation: SimulatedViolation }
 
-/** Why there is no next step. `server` is temporary: a real server is still working. */
-type Stop = "finished" | "deadlock" | "cut" | "abandoned" | "server"
+/** Why there is no next step. `idle` is a deadlock with unreferenced timers; `server` lasts while a server works. */
+type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "server"
 
 const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7 } as const
 
@@ -96,6 +99,12 @@ export class Execution implements Controller {
   fresh: Array<PendingEvent> = []
   isScheduling = false
   isOver = false
+  /** Whether explored code has run fibers. */
+  hasFibers = false
+  /** The remotes whose tasks ran as part of another step. */
+  readonly unexploredRemotes = new Set<Actor>()
+  readonly #granularity: Granularity
+  readonly #idleness = new Idleness()
   readonly #session: Session
   readonly #strategy: Strategy
   readonly #realTime: RealTime
@@ -111,13 +120,14 @@ export class Execution implements Controller {
   #isAbandoned = false
   #stepsAtInstant = 0
 
-  constructor(session: Session, strategy: Strategy, isTraced: boolean, sample?: Sample) {
+  constructor(session: Session, strategy: Strategy, isTraced: boolean, granularity: Granularity, sample?: Sample) {
+    this.#granularity = granularity
     this.sample = sample
     this.seed = sample?.plan.seed ?? 0
     sample?.use(sample.stream("profile").pick(session.settings.profiles))
     this.#session = session
     this.#strategy = strategy
-    this.agenda = new Agenda(session.settings.faults)
+    this.agenda = new Agenda(session.settings.faults, granularity.delaysAnyEvent)
     this.population = new Population(this, (actor) => this.#returned(actor))
     this.#realTime = new RealTime(
       session.loop,
@@ -190,9 +200,20 @@ export class Execution implements Controller {
 
   explores(actor: Actor): boolean {
     if (actor.kind === "process") return this.isScheduling || this.#isTearingDown || this.isOver
-    if (actor.kind === "remote" || !this.isScheduling) return false
+    if (!this.isScheduling || actor.isReal) return false
+    if (actor.kind === "remote") {
+      if (this.#granularity.fakes.includes(actor.id)) return true
+      this.unexploredRemotes.add(actor)
+      return false
+    }
     // The setup may have started a background task. But the sockets that it opened call back in its context too.
     return this.#current?.actor === actor || !this.population.remotes.values().some(({ isReal }) => isReal)
+  }
+
+  fibersOf(actor: Actor): Granularity["fibers"] | undefined {
+    if (!this.explores(actor)) return undefined
+    this.hasFibers = true
+    return this.#granularity.fibers
   }
 
   schedule(event: PendingEvent): void {
@@ -202,6 +223,7 @@ export class Execution implements Controller {
     if (this.isOver || (event.actor.status === "crashed" && !outlivesSender)) return
     this.agenda.add(event)
     this.fresh.push(event)
+    if (this.isScheduling) this.#session.assumptions.scheduled(event)
     this.trace?.scheduled(event)
   }
 
@@ -255,7 +277,11 @@ export class Execution implements Controller {
     what: string,
     advice = "Put the client behind world.remote, so that its calls are scheduled.",
   ): void {
-    if (actor.kind === "remote") actor.isReal = true
+    if (actor.kind === "remote") {
+      actor.isReal = true
+      this.#deferTasks((owner) => owner === actor)
+      if (this.#realTime.hasWaited) this.#session.assumptions.repeatedIo(actor, this.agenda.events)
+    }
     if (actor.kind === "process" || this.explores(actor)) this.#escaped(actor, what, advice)
     else this.#realTime.hasIo = true
   }
@@ -316,11 +342,25 @@ export class Execution implements Controller {
     this.#isStopped = true
   }
 
+  /** Makes the pending tasks of some actors part of the current step, and returns whether there were any. */
+  #deferTasks(applies: (actor: Actor) => boolean): boolean {
+    const tasks = this.agenda.events.filter(({ actor, kind }) => kind === "task" && applies(actor))
+    for (const task of tasks) {
+      this.cancel(task)
+      this.defer(task.actor, task.run)
+    }
+    return tasks.length > 0
+  }
+
   /** Runs all cleanups, and returns their errors. */
   async #tearDown(): Promise<Array<unknown>> {
     const errors: Array<unknown> = []
     this.isScheduling = false
     this.#isTearingDown = true
+    // A fake that outlives the execution must not be left in the middle of a call. If it spins instead, it is given up.
+    if (this.#deferTasks(({ kind }) => kind === "remote")) {
+      await this.#realTime.unscheduled("a remote", this.scenario, () => {}).catch(() => {})
+    }
     for (let next; (next = this.#teardowns.pop() ?? this.population.teardowns.pop());) {
       const cleanup = next
       const outcome = await this.#realTime
@@ -349,6 +389,7 @@ export class Execution implements Controller {
       throw invalid(`the scenario returns ${shown(check)}; return nothing, or a function that checks the outcome`)
     }
     population.start()
+    this.#session.assumptions.started(population)
 
     if (this.agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
       throw invalid("faults.duplicate applies only to calls of nodes, and the scenario has none")
@@ -357,7 +398,7 @@ export class Execution implements Controller {
     population.cluster.boot()
     let stop: Stop
     while ((stop = await loop.repeat(() => this.#next())) === "server") await this.#realTime.servers(this.openCalls)
-    if (stop === "deadlock") await this.#deadlock()
+    if (stop === "deadlock" || stop === "idle") await this.#deadlock(stop === "idle")
     if (stop === "abandoned") return { type: "abandoned" }
     this.isScheduling = false
 
@@ -403,7 +444,12 @@ export class Execution implements Controller {
       choices = agenda.choices(this.#crashable)
     }
     if (choices.length === 0) return "deadlock"
-    if (this.step >= this.#session.settings.maxSteps) return "cut"
+    this.#idleness.observe(this.step, agenda, this.trace)
+    if (this.step >= this.#session.settings.maxSteps) {
+      return this.#idleness.isDeadlock(this.step, agenda)
+        ? "idle"
+        : "cut"
+    }
     this.signature = mix(this.signature, choices.length)
     const index = this.#strategy(choices, this)
     if (index === undefined) return "abandoned"
@@ -450,8 +496,8 @@ export class Execution implements Controller {
       const lane = actor.status === "crashed" ? event.lane : undefined
       for (const unsent of lane?.slice() ?? [event]) agenda.remove(unsent)
     } else {
-      agenda.remove(event)
-      agenda.last = actor
+      agenda.take(event)
+      this.#session.assumptions.ran(event, agenda.events)
       receiver.dispatch(action === "run" ? event.run : event.message!.lose!)
     }
   }
@@ -513,14 +559,14 @@ export class Execution implements Controller {
     } else if (outcome.value === false) this.#violation ??= { kind: "check", message: "the final check returns false" }
   }
 
-  async #deadlock(): Promise<void> {
+  async #deadlock(isIdle: boolean): Promise<void> {
     const waiting = waitingIn(this)
     // A real server may break a deadlock after a timeout, but it was one all the same.
     if (this.isTraced && ![...this.openCalls].some(({ connection }) => connection.remote.isReal)) {
       for (let waited = 0; waited < GRACE;) waited += await this.#session.loop.sleep(GRACE)
       const woken = waiting.find(({ actor }) =>
         actor.hasEnded || [...this.agenda.events, ...this.#arrivals].some((event) =>
-          event.actor === actor
+          event.actor === actor && !event.isBackground
         )
       ) ?? (this.#hasFailed ? waiting[0] : undefined)
       if (woken !== undefined) {
@@ -533,6 +579,10 @@ export class Execution implements Controller {
       }
     }
     const lines = waiting.map(({ stack, text }) => `\n  ${text}${atPlace(stack)}`)
+    if (isIdle) {
+      this.trace?.steps.splice(this.#idleness.lines)
+      lines.push(`\nOnly unreferenced timers are left, and they changed nothing by ${this.now} ms (maxSteps).`)
+    }
     this.#violation ??= { kind: "deadlock", message: `deadlock${lines.join("")}` }
   }
 }

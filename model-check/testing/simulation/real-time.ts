@@ -38,6 +38,8 @@ const areAllBlocked = async (calls: ReadonlyArray<OpenCall>): Promise<boolean> =
 export class RealTime {
   /** Whether the current phase has done real I/O. Then its timers may be timeouts, and must not fire early. */
   hasIo = false
+  /** Whether the current step has waited for a real server. */
+  hasWaited = false
   readonly #loop: EventLoop
   readonly #agenda: Agenda
   readonly #limit: number
@@ -57,6 +59,7 @@ export class RealTime {
   }
 
   stepped(): void {
+    this.hasWaited = false
     this.#callbacks = 0
     this.#areBlocked = false
   }
@@ -125,6 +128,7 @@ export class RealTime {
     for (let waited = 0;;) {
       await this.#drained()
       const open = inProgress()
+      this.hasWaited ||= open.length > 0
       // The next probe, or the setup, may use the same connection as this one.
       const isProbing = probe !== undefined && probe.areBlocked === undefined && waited < this.#limit
       if ((open.length === 0 && !isProbing) || this.#hasFailed()) return

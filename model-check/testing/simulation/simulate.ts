@@ -5,6 +5,7 @@
  */
 import type { SpaceTime } from "../../report/space-time.ts"
 import { currentActor } from "./actor.ts"
+import { Assumptions } from "./assumptions.ts"
 import { underControl } from "./control/control.ts"
 import { EventLoop } from "./event-loop.ts"
 import type { Execution, Session, SimulatedViolation } from "./execution.ts"
@@ -16,7 +17,7 @@ import { searchExhaustively } from "./search/exhaustive.ts"
 import { Progress } from "./search/progress.ts"
 import { searchRandomly } from "./search/random.ts"
 import { checksumOf, parseToken, type Replay, tokenOf } from "./search/replay-token.ts"
-import { execute, following, type Run, unrepeatable } from "./search/schedule.ts"
+import { deviationsOf, execute, following, type Run, unrepeatable } from "./search/schedule.ts"
 import { replaySample, searchSwarm } from "./search/swarm.ts"
 import { invalid } from "./simulation-error.ts"
 import { summaryLines } from "./summary.ts"
@@ -30,7 +31,8 @@ export interface SimulationResult {
   /**
    * - `holds`: every schedule within the fault budgets ran to its end without a violation;
    * - `violated`: one has a violation, and repeated it when run again;
-   * - `incomplete`: none was found, but a limit was reached, or the search was random or a replay.
+   * - `incomplete`: none was found, but a limit was reached, the search was random or a replay, or no process
+   *   called any remote.
    */
   readonly verdict: "holds" | "violated" | "incomplete"
   /** The executions of the search, not counting those for shrinking and for the report. */
@@ -51,6 +53,10 @@ export interface SimulationResult {
   readonly violation?: SimulatedViolation
   /** The value for the option `replay` that reruns the violation, or else the first execution that was cut off. */
   readonly replay?: string
+  /** The assumptions that excluded schedules from a search without a violation, each with the way to lift it. */
+  readonly assumptions?: ReadonlyArray<string>
+  /** Present if nothing interleaved, so that the search says nothing about races. */
+  readonly warning?: string
   /** The verdict for people. For a violation, it lists the schedule. */
   readonly report: string
 }
@@ -81,7 +87,13 @@ type Traced = { readonly run: Run; readonly execution: Execution }
 
 /** Runs an execution again with a trace, which also confirms that it is repeatable. */
 const repeated = async (session: Session, first: Run): Promise<Traced> => {
-  const again = await execute(session, following(first.schedule, first.signatures), true, first.sample?.rewound())
+  const again = await execute(
+    session,
+    following(first.schedule, first.signatures),
+    true,
+    first.sample?.rewound(),
+    first.granularity,
+  )
   const kindOf = ({ ending }: Run): string => ending.type === "violated" ? ending.violation.kind : ending.type
   const { run } = again
   if (kindOf(run) === kindOf(first) && run.widths.length === first.widths.length) return again
@@ -94,7 +106,7 @@ const violated = (progress: Progress, { execution, run }: Traced): Findings => {
   const { message, property } = violation
   const schedule = linesOf(session, execution, message)
   const diagram = diagramOf(execution.trace!.steps)
-  const size = run.sample ? count(execution.faults.length, "fault") : count(run.schedule.length, "deviation")
+  const size = run.sample ? count(execution.faults.length, "fault") : count(deviationsOf(run), "deviation")
   const replay = tokenOf(session.settings.faults, run)
   const report = [
     `violated in execution ${executions.toLocaleString("en-US")}, with ${size}:`,
@@ -108,11 +120,15 @@ const violated = (progress: Progress, { execution, run }: Traced): Findings => {
   }
 }
 
-const replayed = async (session: Session, { checksum, plan, schedule }: Replay): Promise<Findings> => {
-  const traced = await (plan ? replaySample(session, plan) : execute(session, following(schedule, []), true))
+const replayed = async (session: Session, { checksum, granularity, plan, schedule }: Replay): Promise<Findings> => {
+  const traced =
+    await (plan ? replaySample(session, plan) : execute(session, following(schedule, []), true, undefined, granularity))
   const { execution, run } = traced
   if (run.schedule.length < schedule.length || checksumOf(run) !== checksum) {
-    throw invalid("the replay token does not fit this scenario, which has changed since; search again without it")
+    throw invalid(
+      "the replay token does not fit this scenario: the scenario has changed, or a correction in a later version of " +
+        "Touchstone removed the schedule; search again without it",
+    )
   }
   const { ending } = run
   const progress = new Progress(session, undefined)
@@ -130,32 +146,52 @@ const replayed = async (session: Session, { checksum, plan, schedule }: Replay):
   }
 }
 
+/** @param reason - why the search is incomplete, if it is. */
+const headline = ({ executions, session: { settings: { faults } } }: Progress, reason: string | undefined): string => {
+  if (reason !== undefined) return `incomplete: no violation in ${count(executions, "execution")}, but ${reason}`
+  const budgets = FAULTS.filter((fault) => faults[fault] > 0).map((fault) => `${fault}: ${faults[fault]}`)
+  return `holds in all schedules (${count(executions, "execution")}; ${budgets.join(", ") || "no faults"})`
+}
+
+/** How far an incomplete search came, and how it could end. */
+const coverageLines = ({ bound, cut, session: { settings } }: Progress): ReadonlyArray<string> => {
+  const lines = bound === undefined ? [] : [`All schedules with at most ${count(bound, "deviation")} have passed.`]
+  if (settings.search !== "exhaustive" || cut !== undefined) return lines
+  if (!settings.isolated) lines.push("If the processes share no memory, { isolated: true } needs far fewer executions.")
+  else if (settings.maxDeviations < Infinity) lines.push("Partial-order reduction is off because of maxDeviations.")
+  return lines
+}
+
 const searched = async (session: Session, signal: AbortSignal | undefined): Promise<Findings> => {
-  const { faults, search } = session.settings
+  const { assumptions, settings: { faults, search } } = session
   const progress = new Progress(session, signal)
   const { limit, violation } = await SEARCHES[search](progress)
-  const { bound, cut, executions, passed } = progress
+  const { cut, passed } = progress
   if (violation !== undefined) return violated(progress, await repeated(session, violation))
   if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
     throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
   }
-  const covered = coverageOf(progress)
-  if (limit === undefined && cut === undefined) {
-    const budgets = FAULTS.filter((fault) => faults[fault] > 0).map((fault) => `${fault}: ${faults[fault]}`)
-    const verdict = `holds in all schedules (${count(executions, "execution")}; ${budgets.join(", ") || "no faults"})`
-    const report = [verdict, ...session.assumptions].join("\n")
-    return { result: { verdict: "holds", ...covered, report }, passed }
-  }
+  const { isDisconnected, sentences } = assumptions
+  const warning = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
   const ending = cut && (await repeated(session, cut)).run.ending
+  const reason = ending?.type === "cut" ? ending.reason : isDisconnected ? assumptions.warning : limit
   const replay = cut && tokenOf(faults, cut)
   const report = [
-    `incomplete: no violation in ${count(executions, "execution")}, but ${
-      ending?.type === "cut" ? ending.reason : limit
-    }`,
-    ...bound === undefined ? [] : [`All schedules with at most ${count(bound, "deviation")} have passed.`],
+    headline(progress, reason),
+    ...reason === undefined || reason === warning ? [] : coverageLines(progress),
+    ...warning === undefined || warning === reason ? [] : [`Warning: ${warning}`],
+    ...sentences.length === 0 ? [] : ["Assumptions:", ...sentences.map((sentence) => `  ${sentence}`)],
     ...replay === undefined ? [] : [`To rerun that execution: { replay: "${replay}" }`],
   ].join("\n")
-  return { result: { verdict: "incomplete", ...covered, ...replay !== undefined && { replay }, report }, passed }
+  const result: SimulationResult = {
+    verdict: reason === undefined ? "holds" : "incomplete",
+    ...coverageOf(progress),
+    ...replay !== undefined && { replay },
+    ...sentences.length > 0 && { assumptions: sentences },
+    ...warning !== undefined && { warning },
+    report,
+  }
+  return { result, passed }
 }
 
 /** @param signal - stops the search after the current execution. */
@@ -173,7 +209,7 @@ export const explore = async (
     scenario,
     settings: replay === undefined ? settings : { ...settings, faults: replay.faults },
     loop: new EventLoop(),
-    assumptions: new Set(),
+    assumptions: new Assumptions(settings),
   }
   const findings = await underControl(
     session.loop,

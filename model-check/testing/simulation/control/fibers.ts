@@ -1,5 +1,6 @@
 /**
- * Effect's `Scheduler` and `Clock` for simulated processes: a fiber can be preempted between any two operations.
+ * Effect's `Scheduler` and `Clock` for simulated processes. Fibers run in Effect's own order, or are preempted between
+ * any two operations: see `Granularity`.
  *
  * @module
  */
@@ -7,7 +8,7 @@ import { Cause, Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Sched
 import { type Actor, currentActor } from "../actor.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
 import { monotonicClock, wallClock } from "./clocks.ts"
-import { scheduleTask } from "./tasks.ts"
+import { inCurrentContext, scheduleTask } from "./tasks.ts"
 import { VirtualTimer } from "./timers.ts"
 
 const running = (): Actor => {
@@ -32,22 +33,52 @@ const watch = (actor: Actor, fiber: Fiber.Fiber<unknown, unknown>): void => {
   })
 }
 
+/** Effect's own scheduler, whose turns are immediates. It cancels one only in `flush`. */
+const cooperative = new Scheduler.MixedScheduler("async", (turn) => {
+  const actor = running()
+  scheduleTask(actor, "a fiber runs", turn, { lane: actor.immediates })
+  return () => {}
+})
+
+/** Schedules the tasks of one fiber, or of a primitive such as a queue. */
+class Dispatcher implements Scheduler.SchedulerDispatcher {
+  readonly #cooperative = cooperative.makeDispatcher()
+  #preemptions = 0
+  #preemptedAt: number | undefined
+
+  /** Marks the next task as a continuation. As in Effect, a fiber that spins eventually gives way to the others. */
+  preempt(step: number, maxOperations: number): void {
+    if (++this.#preemptions % maxOperations !== 0) this.#preemptedAt = step
+  }
+
+  scheduleTask(task: () => void, priority: number): void {
+    const actor = running()
+    if (actor.environment.fibersOf(actor) === "cooperative") {
+      return this.#cooperative.scheduleTask(inCurrentContext(task), priority)
+    }
+    scheduleTask(actor, "a fiber runs", task, { thread: this, preemptedAt: this.#preemptedAt })
+    this.#preemptedAt = undefined
+  }
+
+  /** Only `runSync` flushes, and it brings its own scheduler. */
+  flush(): void {}
+}
+
 const scheduler: Scheduler.Scheduler = {
   executionMode: "async",
   shouldYield: (fiber) => {
     const actor = currentActor()
     if (actor === undefined) return false
     if (!watched.has(fiber)) watch(actor, fiber)
-    return fiber.currentOpCount > OPERATIONS_PER_STEP && actor.environment.explores(actor)
-  },
-  makeDispatcher: () => {
-    const dispatcher: Scheduler.SchedulerDispatcher = {
-      scheduleTask: (task) => scheduleTask(running(), "a fiber runs", task, { thread: dispatcher }),
-      // Only `runSync` flushes, and it brings its own scheduler.
-      flush: () => {},
+    if (fiber.currentOpCount <= OPERATIONS_PER_STEP) return false
+    const fibers = actor.environment.fibersOf(actor)
+    if (fibers === "cooperative") return cooperative.shouldYield(fiber)
+    if (fibers === "preemptive" && fiber.currentDispatcher instanceof Dispatcher) {
+      fiber.currentDispatcher.preempt(actor.environment.step, fiber.getRef(Scheduler.MaxOpsBeforeYield))
     }
-    return dispatcher
+    return fibers !== undefined
   },
+  makeDispatcher: () => new Dispatcher(),
 }
 
 const currentTimeMillisUnsafe = (): number => wallClock(running())

@@ -1,67 +1,80 @@
 /**
- * Stateless exhaustive search, by increasing number of deviations from the plain schedule. After iterative context
- * bounding (Musuvathi and Qadeer, PLDI 2007) and delay bounding (Emmi, Qadeer and Rakamarić, POPL 2011).
- *
- * A schedule with n + 1 deviations extends exactly one with n, by a deviation after its last. So each schedule runs
- * once, and the first violation has the fewest deviations.
+ * Stateless exhaustive search. Under `isolated`, two enumerations take turns, and either suffices for `holds`:
+ * partial-order reduction ends much sooner, but is depth-first, while deviation bounding finds shallow bugs in scenarios
+ * of any size, and gives the simplest counterexample.
  *
  * @module
  */
+import { byDeviations } from "./deviation-bounding.ts"
+import { byPartialOrder } from "./partial-order.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
-import { following, type Run, type Schedule, unrepeatable } from "./schedule.ts"
+import { deviationsOf, type Enumeration, type Run, type Trial, unrepeatable } from "./schedule.ts"
 
-/** A `Set` holds at most 2^24 elements. Beyond this size new states are not cached, which only costs time. */
-const CACHED_STATES = 2 ** 23
+/** Executions: of deviation bounding before the reduction starts, and of a reduction that counts as short. */
+const HEAD_START = 4
+const SHORT = 1_000
 
-/** A schedule to run, and the signatures that its execution must repeat up to its last deviation. */
-interface Branch {
-  readonly schedule: Schedule
-  readonly expected: ReadonlyArray<number>
-}
+/** How many executions deviation bounding gets to find a simpler violation than the reduction has. */
+const SIMPLIFYING_RUNS = 500
 
-const firstNewStep = (schedule: Schedule): number => (schedule.at(-1)?.[0] ?? -1) + 1
+/** How many executions deviation bounding is due. Its share grows once the reduction may never end. */
+const boundedShare = (reduced: number): number => HEAD_START + Math.floor(reduced / (reduced < SHORT ? 16 : 2))
 
-function* branchesOf(runs: ReadonlyArray<Run>): Generator<Branch> {
-  for (const { schedule, signatures, widths } of runs) {
-    for (let step = firstNewStep(schedule); step < widths.length; step++) {
-      for (let choice = 1; choice < widths[step]!; choice++) {
-        yield { schedule: [...schedule, [step, choice]], expected: signatures }
-      }
-    }
+/** A position in an enumeration. */
+class Cursor<End> {
+  executions = 0
+  next: IteratorResult<Trial, End>
+  readonly #enumeration: Enumeration<End>
+
+  constructor(enumeration: Enumeration<End>) {
+    this.#enumeration = enumeration
+    this.next = enumeration.next()
+  }
+
+  /** Runs the next trial, and returns it if it is a violation. */
+  async advance(progress: Progress): Promise<Run | undefined> {
+    const { granularity, known, strategy } = this.next.value as Trial
+    const run = await progress.execute(strategy, undefined, granularity)
+    if (run.widths.length < known) throw await unrepeatable(progress.session, run)
+    if (run.ending.type === "violated") return run
+    this.executions++
+    // A new fake means that this schedule stood for several, so its level is not complete.
+    if (granularity.fakes === progress.fakes) this.next = this.#enumeration.next(run)
+    return undefined
   }
 }
 
-/** Runs every schedule, those with fewer deviations first, until a violation or a limit. */
+const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found: Run): Promise<Run> => {
+  const { executions, fakes } = progress
+  const mayImprove = (): boolean =>
+    !bounded.next.done && progress.fakes === fakes && (progress.bound ?? -1) + 1 < deviationsOf(found)
+  let simpler: Run | undefined
+  for (let runs = 0; simpler === undefined && runs < SIMPLIFYING_RUNS && mayImprove() && !progress.isLate; runs++) {
+    simpler = await bounded.advance(progress)
+  }
+  // As with shrinking, this does not count as searching.
+  progress.executions = executions
+  return simpler ?? found
+}
+
+/** Runs every schedule, or under `isolated` an equivalent one, until a violation or a limit. */
 export const searchExhaustively = async (progress: Progress): Promise<SearchEnd> => {
-  const { session } = progress
-  const { isolated, maxDeviations } = session.settings
-  // A state is first reached with the fewest deviations, so a later visit can add nothing within any bound.
-  const visited = new Set<string>()
-  let level: Iterable<Branch> = [{ schedule: [], expected: [] }]
-  for (let deviations = 0;; deviations++) {
-    const parents: Array<Run> = []
-    for (const { expected, schedule } of level) {
-      const { limit } = progress
-      if (limit !== undefined) return { limit }
-      const known = firstNewStep(schedule)
-      const follow = following(schedule, expected, known)
-      const run = await progress.execute((choices, execution) => {
-        if (isolated && execution.step >= known && choices.length > 1) {
-          const state = execution.stateKey()
-          if (visited.has(state)) return undefined
-          if (visited.size < CACHED_STATES) visited.add(state)
-        }
-        return follow(choices, execution)
-      })
-      if (run.widths.length < known) throw await unrepeatable(session, run)
-      if (run.ending.type === "violated") return { violation: run }
-      // At the last level one parent is enough to know that schedules remain.
-      const isNeeded = deviations < maxDeviations || parents.length === 0
-      if (isNeeded && run.widths.some((width, step) => step >= known && width > 1)) parents.push(run)
+  const { fakes, session: { settings: { isolated, maxDeviations } } } = progress
+  const bounded = new Cursor(byDeviations(progress))
+  // Equivalent schedules differ in their number of deviations, so the reduction cannot respect a bound.
+  const reduced = isolated && maxDeviations === Infinity ? new Cursor(byPartialOrder(progress)) : undefined
+  while (progress.fakes === fakes) {
+    if (bounded.next.done) return bounded.next.value
+    // After a cut `holds` is out of reach, and a depth-first search would stay inside the endless loop.
+    const reduces = reduced !== undefined && progress.cut === undefined
+    if (reduces && reduced.next.done) return {}
+    const { limit } = progress
+    if (limit !== undefined) return { limit }
+    const cursor = reduces && bounded.executions >= boundedShare(reduced.executions) ? reduced : bounded
+    const found = await cursor.advance(progress)
+    if (found !== undefined) {
+      return { violation: cursor === bounded ? found : await simplified(progress, bounded, found) }
     }
-    if (progress.cut === undefined) progress.bound = deviations
-    if (parents.length === 0) return {}
-    if (deviations === maxDeviations) return { limit: `schedules with more deviations remain (maxDeviations)` }
-    level = branchesOf(parents)
   }
+  return searchExhaustively(progress)
 }

@@ -5,6 +5,7 @@
  */
 import { realTime } from "../event-loop.ts"
 import type { Execution, Session, Strategy } from "../execution.ts"
+import { COARSE, type Granularity } from "../granularity.ts"
 import type { Sample } from "../sample.ts"
 import type { InjectedFault } from "../scenario.ts"
 import { execute, type Run } from "./schedule.ts"
@@ -28,6 +29,10 @@ export class Progress {
   /** Whether an execution has started a history, and whether an operation in one has had a result. */
   hasHistory = false
   hasResults = false
+  /** Whether an execution has run fibers. */
+  hasFibers = false
+  /** The remotes that have had tasks, and done no real I/O. The list is replaced when it grows. */
+  fakes = COARSE.fakes
   readonly session: Session
   readonly #deadline: number
   readonly #signal: AbortSignal | undefined
@@ -52,14 +57,19 @@ export class Progress {
     return this.executions > 0 && this.isLate ? `the limit of ${maxSeconds} s was reached (maxSeconds)` : undefined
   }
 
+  /** The scheduling points that the executions so far call for. */
+  granularity(fibers: Granularity["fibers"]): Granularity {
+    return { ...COARSE, fibers, fakes: this.fakes }
+  }
+
   count({ faults, step }: Execution): void {
     this.executions++
     this.steps += step
     for (const { kind } of faults) this.faults[kind] = (this.faults[kind] ?? 0) + 1
   }
 
-  async execute(strategy: Strategy, sample?: Sample): Promise<Run> {
-    const { execution, run } = await execute(this.session, strategy, false, sample)
+  async execute(strategy: Strategy, sample?: Sample, granularity?: Granularity): Promise<Run> {
+    const { execution, run } = await execute(this.session, strategy, false, sample, granularity)
     const { recordings } = execution.population
     this.count(execution)
     if (run.ending.type === "passed") this.passed++
@@ -67,6 +77,16 @@ export class Progress {
       this.cuts++
       this.cut ??= run
     }
+    for (const { id, isReal, name } of execution.unexploredRemotes) {
+      if (isReal || this.fakes.includes(id)) continue
+      this.fakes = [...this.fakes, id]
+      if (sample) {
+        this.session.assumptions.add(
+          `The immediates and fibers of ${name} are atomic; the other searches interleave them.`,
+        )
+      }
+    }
+    this.hasFibers ||= run.hasFibers
     this.hasHistory ||= recordings.length > 0
     this.hasResults ||= recordings.some(({ hasResults }) => hasResults)
     return run

@@ -29,6 +29,7 @@ interface Plan {
 
 const THREADS = 16
 const CHANGE_POINTS = 4
+const COOPERATIVE_ONE_IN = 4
 const SHRINKING_RUNS = 500
 
 /** A thread that has run this many steps in a row is demoted, since it may be spinning on one of lower priority. */
@@ -82,7 +83,12 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
   const fc = await loadFastCheck("random")
   const { faults, seed } = progress.session.settings
   // PCT needs the length of an execution. Retries and faults make others longer than the plain one.
-  const plain = await progress.execute(() => 0)
+  let plain = await progress.execute(() => 0)
+  if (
+    (progress.hasFibers || progress.fakes.length > 0) && plain.ending.type === "passed" && progress.limit === undefined
+  ) {
+    plain = await progress.execute(() => 0, undefined, progress.granularity("preemptive"))
+  }
   if (plain.ending.type === "violated") return { violation: plain }
   const step = fc.nat(Math.ceil(plain.widths.length * 1.5))
   const plans = fc.noBias(fc.record<Plan>({
@@ -106,7 +112,8 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
       : progress.isLate || shrinks++ >= SHRINKING_RUNS
     if (isDone) return "stop"
     const found = progress.executions
-    const run = await progress.execute(strategyOf(plan))
+    const fibers = plan.seed % COOPERATIVE_ONE_IN === 0 ? "cooperative" : "preemptive"
+    const run = await progress.execute(strategyOf(plan), undefined, progress.granularity(fibers))
     // Shrinking does not count as searching.
     if (violation !== undefined) progress.executions = found
     if (run.ending.type !== "violated") return "passed"

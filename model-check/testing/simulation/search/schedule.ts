@@ -4,6 +4,7 @@
  * @module
  */
 import { type Ending, Execution, type Session, type Strategy } from "../execution.ts"
+import { COARSE, type Granularity } from "../granularity.ts"
 import type { Sample } from "../sample.ts"
 import { SimulationError } from "../simulation-error.ts"
 import { atPlace } from "../source-place.ts"
@@ -23,7 +24,25 @@ export interface Run {
   readonly widths: ReadonlyArray<number>
   /** Its random decisions, in a swarm search. */
   readonly sample?: Sample | undefined
+  readonly granularity: Granularity
+  /** Whether it ran fibers, so that the way of scheduling them matters. */
+  readonly hasFibers: boolean
 }
+
+/** An execution that a search asks for. */
+export interface Trial {
+  readonly strategy: Strategy
+  readonly granularity: Granularity
+  /** The number of steps that it must reach, since an earlier execution has. */
+  readonly known: number
+}
+
+/** Yields trials, and is given the run of each. */
+export type Enumeration<End> = Generator<Trial, End, Run>
+
+/** How far a run is from the plain schedule. With preemption it is never the plain one. */
+export const deviationsOf = ({ granularity, hasFibers, schedule }: Run): number =>
+  Math.max(schedule.length, Number(hasFibers && granularity.fibers === "preemptive"))
 
 /** Runs one execution, and records it. */
 export const execute = async (
@@ -31,6 +50,7 @@ export const execute = async (
   strategy: Strategy,
   isTraced = false,
   sample?: Sample,
+  granularity: Granularity = COARSE,
 ): Promise<{ readonly run: Run; readonly execution: Execution }> => {
   const schedule: Array<Deviation> = []
   const signatures: Array<number> = []
@@ -46,10 +66,14 @@ export const execute = async (
       return choice
     },
     isTraced,
+    granularity,
     sample,
   )
   const ending = await execution.run()
-  return { run: { schedule, ending, signatures, widths, sample }, execution }
+  return {
+    run: { schedule, ending, signatures, widths, sample, granularity, hasFibers: execution.hasFibers },
+    execution,
+  }
 }
 
 /** Follows a schedule. It abandons an execution that departs from the expected signatures or lacks a choice. */
@@ -65,7 +89,7 @@ export const following = (schedule: Schedule, expected: ReadonlyArray<number>, s
 /** The error for an execution that departed from an earlier one. It is run again, traced, to name the place. */
 export const unrepeatable = async (
   session: Session,
-  { sample, schedule, signatures }: Run,
+  { granularity, sample, schedule, signatures }: Run,
 ): Promise<SimulationError> => {
   const follow = following(schedule, [])
   const { execution } = await execute(
@@ -73,6 +97,7 @@ export const unrepeatable = async (
     (choices, execution) => execution.step < signatures.length ? follow(choices, execution) : undefined,
     true,
     sample?.rewound(),
+    granularity,
   )
   const last = execution.trace!.steps.at(-1)
   const after = last === undefined ? "the setup" : `"${last.text}"${last.place ? ` at ${last.place}` : ""}`

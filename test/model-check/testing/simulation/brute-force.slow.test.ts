@@ -30,8 +30,9 @@ it.each([
         runs.push({ outcomes, ...result })
       }
       const expected = bruteForce(program)
-      for (const { outcomes, verdict, violation } of runs) {
-        expect(violation?.kind ?? verdict).toBe(expected.canDeadlock ? "deadlock" : "holds")
+      for (const { outcomes, verdict, violation, warning } of runs) {
+        const passed = warning?.startsWith("no process ever called") ? "incomplete" : "holds"
+        expect(violation?.kind ?? verdict).toBe(expected.canDeadlock ? "deadlock" : passed)
         expect([...outcomes.difference(expected.outcomes)]).toEqual([])
         // The search stops at a deadlock.
         expect(expected.canDeadlock ? [] : [...expected.outcomes.difference(outcomes)]).toEqual([])

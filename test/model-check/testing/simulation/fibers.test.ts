@@ -1,4 +1,4 @@
-import { Clock, Deferred, Effect, Queue, Ref, Semaphore } from "effect"
+import { Clock, Deferred, Effect, Fiber, Queue, Ref, Semaphore } from "effect"
 import assert from "node:assert"
 import { expect, it } from "vitest"
 import { type Scenario, simulate, simulationLayer } from "../../../../model-check/testing/simulation/index.ts"
@@ -45,6 +45,39 @@ it("interleaves the fibers of one process", async () => {
   })
   expect(counts).toEqual(new Set([1, 2]))
 })
+
+it.each<[string, (log: (name: string, times: number) => Work) => Work]>([
+  ["limited concurrency", (log) => Effect.all([log("a", 5), log("b", 1), log("c", 3)], { concurrency: 2 })],
+  ["a race", (log) => Effect.race(log("a", 9), log("b", 1))],
+  [
+    "a promise",
+    (log) => Effect.all([Effect.andThen(Effect.promise(async () => {}), log("a", 1)), log("b", 9)], { concurrency: 2 }),
+  ],
+  ["a fork", (log) => Effect.forkChild(log("a", 3)).pipe(Effect.tap(log("b", 3)), Effect.flatMap(Fiber.join))],
+  ["a fiber that runs too long", (log) => Effect.all([log("a", 3_000), log("b", 1)], { concurrency: 2 })],
+])("takes Effect's own order as the plain schedule: %s", async (_, make) => {
+  let order = ""
+  const program = make((name, times) => Effect.replicateEffect(Effect.sync(() => order += name), times))
+  await Effect.runPromise(program)
+  const expected = order
+  order = ""
+  const { verdict } = await simulate((world) => world.process("server", program), { maxDeviations: 0 })
+  expect([verdict, order]).toEqual(["incomplete", expected])
+})
+
+it.each([{ maxDeviations: 1 }, { isolated: true }, { search: "random" as const }])(
+  "finds and replays a race late in a fiber with %o",
+  async (options) => {
+    const scenario: Scenario = (world) => {
+      let count = 0
+      const writer = Effect.replicateEffect(Effect.sync(() => count++), 12)
+      const reader = Effect.andThen(Effect.yieldNow, Effect.sync(() => assert.notEqual(count, 10)))
+      world.process("server", Effect.all([writer, reader], { concurrency: 2 }))
+    }
+    const { replay, verdict } = await simulate(scenario, options)
+    expect([verdict, (await simulate(scenario, { replay: replay! })).verdict]).toEqual(["violated", "violated"])
+  },
+)
 
 it("finds the deadlock of a check-then-take on a Queue", async () => {
   const { violation } = await simulate((world) => {

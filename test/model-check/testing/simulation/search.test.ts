@@ -46,7 +46,7 @@ describe("the exhaustive search", () => {
       })
       const steps = 1 + 2 * calls
       const schedules = factorial(processes * steps) / factorial(steps) ** processes
-      expect(result).toMatchObject({ verdict: "holds", executions: schedules })
+      expect(result).toMatchObject({ verdict: calls > 0 ? "holds" : "incomplete", executions: schedules })
       expect(new Set(orders).size).toBe(schedules)
     },
   )
@@ -108,6 +108,50 @@ describe("the exhaustive search", () => {
   })
 })
 
+describe("partial-order reduction", () => {
+  it("exhausts compare-and-set with three processes in 600 executions", async () => {
+    const scenario: Scenario = (world) => {
+      let count = 0
+      const db = world.remote("db", {
+        get: async () => count,
+        advance: async (from: number) => from === count && ++count,
+      })
+      for (const name of "abc") {
+        world.process(name, async () => {
+          while (!await db.advance(await db.get()));
+        })
+      }
+      return () => count === 3
+    }
+    expect((await simulate(scenario, { isolated: true, maxExecutions: 600 })).verdict).toBe("holds")
+    expect((await simulate(scenario, { maxExecutions: 5 })).report).toContain("{ isolated: true }")
+    expect((await simulate(scenario, { isolated: true, maxDeviations: 0 })).report).toContain("reduction is off")
+  })
+
+  /** Fails if the requests arrive in this order. */
+  const forbidding = (forbidden: RegExp): Scenario => (world) => {
+    let order = ""
+    const append = world.remote("db", async (name: string) => void (order += name))
+    for (const name of "ab") {
+      world.process(name, async () => {
+        for (let call = 0; call < 4; call++) await append(name)
+      })
+    }
+    return () => !forbidden.test(order)
+  }
+
+  it("leaves it to deviation bounding to simplify a violation", async () => {
+    expect((await simulate(forbidding(/^aab.*a$/), { isolated: true })).report).toContain("with 1 deviation:")
+  })
+
+  it("finds a deep violation without a needless fault, and replays it", async () => {
+    const found = await simulate(forbidding(/babababa/), { isolated: true, faults: { late: 1 }, maxExecutions: 100 })
+    expect(found.replay).toMatch(/^4:cd:/)
+    expect(found.report).not.toContain("FAULT")
+    expect((await simulate(forbidding(/babababa/), { replay: found.replay! })).schedule).toEqual(found.schedule)
+  })
+})
+
 describe("the random search", () => {
   it("finds a violation, shrinks it, and gives a token for it", async () => {
     const result = await simulate(counter(6, "racy"), { search: "random" })
@@ -153,8 +197,8 @@ describe("a replay token", () => {
     expect((await simulate(unchecked, { replay: replay! })).verdict).toBe("incomplete")
   })
 
-  it("is parsed or rejected, however it is damaged", () => {
-    const token = "1:1.0.2.0.500:2.1-17.3:sy6tob"
+  it.each(["", "4:pd.1m1vr19:"])("is parsed or rejected, however it is damaged: %s", (prefix) => {
+    const token = `${prefix}1:1.0.2.0.500:2.1-17.3:sy6tob`
     const edits = fc.tuple(fc.nat(token.length), fc.nat(3), fc.string({ unit: fc.constantFrom(..."019.:-x \n") }))
     fc.assert(
       fc.property(edits, ([at, removed, inserted]) => {

@@ -22,11 +22,11 @@ describe("teardown", () => {
       let log = ""
       const result = await simulate((world) => {
         log += "("
-        const db = world.remote("db", { close: async () => log += "c" })
+        const db = world.remote("db", { close: async () => log += "c", ping: async () => {} })
         world.teardown(() => log += ")")
         world.teardown(() => sleep(5).then(() => db.close()))
         world.process("a", body)
-        world.process("b", () => {})
+        world.process("b", () => db.ping())
       }, { maxSteps: 10 })
       expect(result.verdict).toBe(verdict)
       expect(log).toMatch(/^(\(c\)){2,}$/)

@@ -1,0 +1,102 @@
+/**
+ * Notices what a search leaves out: the assumptions that excluded a schedule, and scenarios without any concurrency.
+ *
+ * @module
+ */
+import type { Actor, PendingEvent } from "./actor.ts"
+import type { Settings } from "./options.ts"
+import type { Population } from "./world.ts"
+
+const WRAP_THE_CLIENT = "The code must use the client that world.remote returns, not the original: " +
+  `const db = world.remote("db", client).`
+
+/** Watches all executions of a simulation. */
+export class Assumptions {
+  readonly #settings: Settings
+  readonly #sentences = new Set<string>()
+  /** Names of remotes. */
+  readonly #declared = new Set<string>()
+  readonly #called = new Set<string>()
+  readonly #ordered = new Set<string>()
+  readonly #atomic = new Set<string>()
+  #hasSeveralProcesses = false
+  #hasSchedulingPoints = false
+  #hasTimers = false
+  /** Whether a message arrived while a timer was pending. */
+  #hasBeatenTimer = false
+
+  constructor(settings: Settings) {
+    this.#settings = settings
+  }
+
+  /** Whether the scenario has remotes, and nothing ever called one. */
+  get isDisconnected(): boolean {
+    return this.#declared.size > 0 && this.#called.size === 0
+  }
+
+  /** Why the search says nothing about races, if so. */
+  get warning(): string | undefined {
+    if (this.isDisconnected) return `no process ever called ${[...this.#declared].join(" or ")}. ${WRAP_THE_CLIENT}`
+    if (this.#hasSchedulingPoints) return undefined
+    return "nothing interleaved: each process ran in a single step. Put each service behind world.remote. " +
+      WRAP_THE_CLIENT
+  }
+
+  /** Each assumption that excluded a schedule, with the way to lift it. */
+  get sentences(): ReadonlyArray<string> {
+    return [
+      ...Array.from(
+        this.#ordered,
+        (name) =>
+          `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote lifts this.`,
+      ),
+      ...this.#timing(),
+      ...Array.from(
+        this.#atomic,
+        (name) =>
+          `A call of ${name} is atomic, although it does real I/O several times; to interleave these, put the client ` +
+          "that it uses behind world.remote.",
+      ),
+      ...Array.from(
+        this.isDisconnected ? [] : this.#declared.difference(this.#called),
+        (name) => `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
+      ),
+      ...this.#sentences,
+    ]
+  }
+
+  add(sentence: string): void {
+    this.#sentences.add(sentence)
+  }
+
+  started({ processes, remotes }: Population): void {
+    this.#hasSeveralProcesses ||= processes.length > 1
+    for (const name of remotes.keys()) this.#declared.add(name)
+  }
+
+  scheduled({ kind, lane, message }: PendingEvent): void {
+    this.#hasTimers ||= kind === "timer"
+    if (message === undefined) return
+    this.#called.add(message.remote.name)
+    if (lane !== undefined && lane.length > 1) this.#ordered.add(message.remote.name)
+  }
+
+  ran({ kind, message }: PendingEvent, pending: ReadonlyArray<PendingEvent>): void {
+    this.#hasSchedulingPoints ||= kind !== "start" && kind !== "resume"
+    this.#hasBeatenTimer ||= this.#hasTimers && message !== undefined && pending.some(({ timer }) => timer)
+  }
+
+  /** Notes that a remote does I/O again within one step, after it has waited for some. */
+  repeatedIo({ name }: Actor, pending: ReadonlyArray<PendingEvent>): void {
+    if (this.#hasSeveralProcesses || pending.length > 0) this.#atomic.add(name)
+  }
+
+  #timing(): ReadonlyArray<string> {
+    const { faults: { late, pause }, search } = this.#settings
+    if (search === "swarm" || !(this.#hasSeveralProcesses ? this.#hasTimers : this.#hasBeatenTimer)) return []
+    if (this.#called.size > 0) {
+      return late > 0 ? [] : ["Messages arrive before any sleep or timeout ends; { faults: { late: 1 } } lifts this."]
+    }
+    return pause > 0 ? [] : ["Timers fire on time, so sleeps order the processes; { faults: { pause: 1 } } lifts this."]
+  }
+}

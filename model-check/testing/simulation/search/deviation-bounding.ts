@@ -1,0 +1,101 @@
+/**
+ * Enumerates schedules by increasing number of deviations from the plain schedule. After iterative context bounding
+ * (Musuvathi and Qadeer, PLDI 2007) and delay bounding (Emmi, Qadeer and Rakamarić, POPL 2011).
+ *
+ * A schedule with n + 1 deviations extends exactly one with n, by a deviation after its last. So each schedule runs
+ * once, and the first violation has the fewest deviations.
+ *
+ * @module
+ */
+import type { Strategy } from "../execution.ts"
+import type { Granularity } from "../granularity.ts"
+import type { Settings } from "../options.ts"
+import type { Progress, SearchEnd } from "./progress.ts"
+import { type Enumeration, following, type Run, type Schedule } from "./schedule.ts"
+
+/** A `Set` holds at most 2^24 elements. Beyond this size new states are not cached, which only costs time. */
+const CACHED_STATES = 2 ** 23
+
+/** A schedule to run, and the signatures that its execution must repeat up to its last deviation. */
+interface Branch {
+  readonly schedule: Schedule
+  readonly expected: ReadonlyArray<number>
+}
+
+const firstNewStep = (schedule: Schedule): number => (schedule.at(-1)?.[0] ?? -1) + 1
+
+function* branchesOf(runs: ReadonlyArray<Run>): Generator<Branch> {
+  for (const { schedule, signatures, widths } of runs) {
+    for (let step = firstNewStep(schedule); step < widths.length; step++) {
+      for (let choice = 1; choice < widths[step]!; choice++) {
+        yield { schedule: [...schedule, [step, choice]], expected: signatures }
+      }
+    }
+  }
+}
+
+/** The schedules of one granularity, level by level. */
+class ScheduleTree {
+  /** Whether an execution was cut off. */
+  isCut = false
+  readonly #settings: Settings
+  readonly #granularity: Granularity
+  /** A state is first reached with the fewest deviations, so a later visit can add nothing within any bound. */
+  readonly #visited = new Set<string>()
+  #level: Iterable<Branch> | undefined = [{ schedule: [], expected: [] }]
+  #deviations = 0
+
+  constructor(settings: Settings, granularity: Granularity) {
+    this.#settings = settings
+    this.#granularity = granularity
+  }
+
+  get isExhausted(): boolean {
+    return this.#level === undefined
+  }
+
+  /** Runs the remaining schedules with at most this many deviations. */
+  *upTo(bound: number): Enumeration<void> {
+    for (; this.#level !== undefined && this.#deviations <= bound; this.#deviations++) {
+      const parents: Array<Run> = []
+      for (const branch of this.#level) {
+        const known = firstNewStep(branch.schedule)
+        const run = yield { strategy: this.#strategyOf(branch, known), granularity: this.#granularity, known }
+        this.isCut ||= run.ending.type === "cut"
+        // At the last level one parent is enough to know that schedules remain.
+        const isNeeded = this.#deviations < this.#settings.maxDeviations || parents.length === 0
+        if (isNeeded && run.widths.some((width, step) => step >= known && width > 1)) parents.push(run)
+      }
+      this.#level = parents.length === 0 ? undefined : branchesOf(parents)
+    }
+  }
+
+  #strategyOf({ expected, schedule }: Branch, known: number): Strategy {
+    const follow = following(schedule, expected, known)
+    if (!this.#settings.isolated) return follow
+    return (choices, execution) => {
+      if (execution.step >= known && choices.length > 1) {
+        const state = execution.stateKey()
+        if (this.#visited.has(state)) return undefined
+        if (this.#visited.size < CACHED_STATES) this.#visited.add(state)
+      }
+      return follow(choices, execution)
+    }
+  }
+}
+
+/** Every schedule up to `maxDeviations`, those with fewer deviations first. It keeps `progress.bound` up to date. */
+export function* byDeviations(progress: Progress): Enumeration<SearchEnd> {
+  const { settings } = progress.session
+  const cooperative = new ScheduleTree(settings, progress.granularity("cooperative"))
+  const preemptive = new ScheduleTree(settings, progress.granularity("preemptive"))
+  progress.bound = undefined
+  for (let bound = 0;; bound++) {
+    yield* cooperative.upTo(bound)
+    // Preempting at all departs from Effect's own order.
+    if (progress.hasFibers && bound > 0) yield* preemptive.upTo(bound)
+    if (!cooperative.isCut && !preemptive.isCut) progress.bound = bound
+    if (cooperative.isExhausted && (preemptive.isExhausted || !progress.hasFibers)) return {}
+    if (bound === settings.maxDeviations) return { limit: `schedules with more deviations remain (maxDeviations)` }
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * Dynamic partial-order reduction with source sets and sleep sets (Abdulla, Aronis, Jonsson and Sagonas, POPL 2014), for
+ * isolated processes. It runs at least one schedule of each class that differs only in the order of independent steps.
+ *
+ * A step uses the state of its actor. It also uses the shared state if it is a request, or calls `touchShared`.
+ *
+ * The paper assumes that every enabled step is eventually taken. Three rules cover the steps that are not:
+ *
+ * - An optional step (a fault, or the early end of a delay) is tried wherever it is awake, and before the other steps.
+ *   It then sleeps until a dependent step is taken. Budgets are no dependency: equivalent schedules have the same faults.
+ * - If a step disables another, as `clearTimeout` does, the other is tried in its place. If that has happened already,
+ *   the step inherits the other's footprint, and thus its races.
+ * - A step that the end of the execution may cut off depends on all others, and so does a last step that cuts one off.
+ *
+ * @module
+ */
+import { keepsAlive, type PendingEvent } from "../actor.ts"
+import type { Choice } from "../agenda.ts"
+import type { Execution, Strategy } from "../execution.ts"
+import type { Granularity } from "../granularity.ts"
+import { type Footprint, initialsOfReversal, orderLast } from "./happens-before.ts"
+import type { Progress } from "./progress.ts"
+import type { Enumeration } from "./schedule.ts"
+
+const SHARED: Footprint = 1n
+const EVERYTHING: Footprint = -1n
+
+/** Identifies a choice in all executions that differ only in steps independent of it. */
+type ChoiceId = string
+
+/** A state on the current path, and the step that is taken from it. */
+interface Node {
+  readonly signature: number
+  /** The choices, in their order. */
+  readonly ids: ReadonlyArray<ChoiceId>
+  readonly optional: ReadonlyArray<ChoiceId>
+  readonly mandatory: ReadonlyArray<ChoiceId>
+  /** The choices to explore from here. */
+  readonly backtrack: Set<ChoiceId>
+  /** The choices whose continuations are all covered. */
+  readonly sleep: Map<ChoiceId, Footprint>
+  taken: ChoiceId
+  footprint: Footprint
+  past: bigint
+}
+
+const idOf = ({ action, actor, event }: Choice): ChoiceId =>
+  `${action} ${actor?.id} ${event?.kind} ${event?.serial} ${event?.message?.ordinal}`
+
+const isFault = ({ action }: Choice): boolean => action !== "run" && action !== "drop" && action !== "advance"
+
+const isMandatory = ({ action, event }: Choice, now: number): boolean =>
+  action === "advance" || (action === "run" && (event.held?.until ?? now) <= now)
+
+/** The part of a step's footprint that is known before it is taken. */
+const footprintOf = ({ actor, event }: Choice): Footprint => {
+  if (actor === undefined) return EVERYTHING
+  const isAwaited = actor.kind === "process" && !actor.isDaemon && !actor.hasEnded
+  if (!isAwaited && (event === undefined || !keepsAlive(event))) return EVERYTHING
+  return actor.kind === "process" ? 2n << BigInt(actor.order) : SHARED
+}
+
+/** Whether a step could still be taken in an execution that has ended, without advancing the clock. */
+const cutsOffSteps = ({ agenda: { budgets, events, now }, population }: Execution): boolean =>
+  events.some(({ timer }) => timer === undefined || timer.due <= now) ||
+  (budgets.crash > 0 && population.processes.some(({ isDaemon }) => isDaemon))
+
+const nextChoice = ({ backtrack, sleep }: Pick<Node, "backtrack" | "sleep">): ChoiceId | undefined =>
+  backtrack.values().find((id) => !sleep.has(id))
+
+/** A depth-first search of the schedules with at most so many faults. */
+class ReducedSearch {
+  /** Whether the budgets allow a schedule with more faults. */
+  hasMoreFaults = false
+  readonly #maxFaults: number
+  readonly #path: Array<Node> = []
+
+  constructor(maxFaults: number) {
+    this.#maxFaults = maxFaults
+  }
+
+  *trials(granularity: Granularity): Enumeration<void> {
+    const path = this.#path
+    do {
+      const known = path.length
+      const scheduledAt = new Map<PendingEvent | undefined, number>()
+      /** Completes the analysis of a new step, given the choices after it. There are none after the last. */
+      let finishStep: ((next?: ReadonlyArray<ChoiceId>) => void) | undefined
+      const strategy: Strategy = (choices, execution) => {
+        const { fresh, signature, step } = execution
+        for (const event of fresh) scheduledAt.set(event, step - 1)
+        if (step >= known) {
+          const ids = choices.map(idOf)
+          finishStep?.(ids)
+          this.#extend(choices, ids, execution)
+        }
+        const node = path[step]
+        if (node?.signature !== signature) return undefined
+        const index = node.ids.indexOf(node.taken)
+        const choice = choices[index]!
+        if (step >= known - 1) finishStep = this.#startStep(choice, execution, scheduledAt.get(choice.event) ?? -1)
+        return index
+      }
+      const { ending } = yield { strategy, granularity, known }
+      if (ending.type !== "abandoned") finishStep?.()
+    } while (this.#backtrack())
+  }
+
+  /** Adds a new state to the path, unless all its choices are asleep. */
+  #extend(choices: ReadonlyArray<Choice>, ids: ReadonlyArray<ChoiceId>, { faults, now, signature }: Execution): void {
+    const parent = this.#path.at(-1)
+    const sleep = new Map(
+      parent?.sleep.entries().filter(([id, footprint]) => (footprint & parent.footprint) === 0n && ids.includes(id)),
+    )
+    const optional: Array<ChoiceId> = []
+    const mandatory: Array<ChoiceId> = []
+    for (const [index, choice] of choices.entries()) {
+      if (isFault(choice) && faults.length >= this.#maxFaults) this.hasMoreFaults = true
+      else (isMandatory(choice, now) ? mandatory : optional).push(ids[index]!)
+    }
+    const backtrack = new Set([...optional, ...mandatory.filter((id) => !sleep.has(id)).slice(0, 1)])
+    const taken = nextChoice({ backtrack, sleep })
+    if (taken === undefined) return
+    this.#path.push({ signature, ids, optional, mandatory, backtrack, sleep, taken, footprint: 0n, past: 0n })
+  }
+
+  #startStep(choice: Choice, execution: Execution, scheduledAt: number): (next?: ReadonlyArray<ChoiceId>) => void {
+    const node = this.#path.at(-1)!
+    const { shared } = execution.population
+    const { high, low } = shared
+    node.footprint = footprintOf(choice)
+    return (next) => {
+      // Delaying a request adds to the remote's history, but runs nothing there.
+      if (choice.action !== "late" && (shared.low !== low || shared.high !== high)) node.footprint |= SHARED
+      if (next === undefined && cutsOffSteps(execution)) node.footprint = EVERYTHING
+      if (node.mandatory.includes(node.taken)) {
+        for (const id of [...node.optional, ...node.mandatory]) {
+          if (next?.includes(id)) continue
+          node.backtrack.add(id)
+          node.footprint |= node.sleep.get(id) ?? 0n
+        }
+      }
+      const enabledAt = this.#path.findLastIndex(({ ids }) => !ids.includes(node.taken))
+      const { past, races } = orderLast(this.#path, [scheduledAt, enabledAt].filter((position) => position >= 0))
+      node.past = past
+      // The clock advances only after all mandatory steps, so it can overtake none.
+      if (choice.action !== "advance") { for (const race of races) this.#planReversal(race) }
+    }
+  }
+
+  /** Ensures that some schedule takes the last step before the one at this position. */
+  #planReversal(race: number): void {
+    const { backtrack, ids, mandatory, sleep, taken } = this.#path[race]!
+    // An optional step is tried again after each step on which it depends.
+    if (!mandatory.includes(taken)) return
+    const initials = initialsOfReversal(this.#path, race).map((step) => step.taken).filter((id) => ids.includes(id))
+    if (initials.some((id) => backtrack.has(id) || sleep.has(id))) return
+    for (const id of initials.length > 0 ? initials.slice(-1) : mandatory) backtrack.add(id)
+  }
+
+  /** Moves to the deepest state that has a choice left, and returns whether there is one. */
+  #backtrack(): boolean {
+    for (let node; (node = this.#path.at(-1)); this.#path.pop()) {
+      node.sleep.set(node.taken, node.footprint)
+      const next = nextChoice(node)
+      if (next === undefined) continue
+      node.taken = next
+      return true
+    }
+    return false
+  }
+}
+
+/** A schedule of each equivalence class. Those with fewer faults come first, so a violation has no needless fault. */
+export function* byPartialOrder(progress: Progress): Enumeration<void> {
+  const { late, pause } = progress.session.settings.faults
+  // Which event is the plain choice differs between equivalent schedules.
+  const delaysAnyEvent = late + pause > 0
+  for (let maxFaults = 0;; maxFaults++) {
+    const search = new ReducedSearch(maxFaults)
+    yield* search.trials({ ...progress.granularity("cooperative"), delaysAnyEvent })
+    if (progress.hasFibers) yield* search.trials({ ...progress.granularity("preemptive"), delaysAnyEvent })
+    if (!search.hasMoreFaults) return
+  }
+}

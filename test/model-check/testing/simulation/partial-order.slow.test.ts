@@ -1,0 +1,69 @@
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { Assumptions } from "../../../../model-check/testing/simulation/assumptions.ts"
+import { underControl } from "../../../../model-check/testing/simulation/control/control.ts"
+import { EventLoop } from "../../../../model-check/testing/simulation/event-loop.ts"
+import { settingsOf } from "../../../../model-check/testing/simulation/options.ts"
+import { byDeviations } from "../../../../model-check/testing/simulation/search/deviation-bounding.ts"
+import { byPartialOrder } from "../../../../model-check/testing/simulation/search/partial-order.ts"
+import { Progress } from "../../../../model-check/testing/simulation/search/progress.ts"
+import type { Enumeration } from "../../../../model-check/testing/simulation/search/schedule.ts"
+import { all, inFull, models, replay } from "../../../replay.ts"
+import { type IsolatedProgram, isolatedPrograms, isolatedScenario } from "./isolated-program.ts"
+
+/** Runs one enumeration alone, since in `simulate` the other would hide its gaps. It continues after a deadlock. */
+const outcomesOf = (
+  program: IsolatedProgram,
+  enumerate: (progress: Progress) => Enumeration<unknown>,
+  isolated: boolean,
+  maxExecutions = Infinity,
+): Promise<{ readonly outcomes: ReadonlySet<string>; readonly progress: Progress }> => {
+  let logs: unknown
+  const scenario = isolatedScenario(program, (current) => logs = current)
+  const settings = settingsOf({ faults: program.faults, isolated })
+  const loop = new EventLoop()
+  const progress = new Progress({ scenario, settings, loop, assumptions: new Assumptions(settings) }, undefined)
+  return underControl(loop, async () => {
+    const outcomes = new Set<string>()
+    let trials = enumerate(progress)
+    for (let next = trials.next(); !next.done;) {
+      fc.pre(progress.executions < maxExecutions)
+      const { granularity, strategy } = next.value
+      const run = await progress.execute(strategy, undefined, granularity)
+      if (run.ending.type !== "abandoned") outcomes.add(JSON.stringify([run.ending.type, logs]))
+      if (granularity.fakes !== progress.fakes) {
+        trials = enumerate(progress)
+        outcomes.clear()
+      }
+      next = trials.next(run)
+    }
+    return { outcomes, progress }
+  })
+}
+
+// The long tier multiplies the counts by ten. A program with more executions is replaced by another.
+it.each([
+  { of: "the full search", caches: false, shapes: [[1, 1], [2, 1], [1, 2], [2, 2], [1, 1, 1]], count: 200, limit: 400 },
+  {
+    of: "state caching",
+    caches: true,
+    shapes: [[2, 2], [3, 2], [1, 1, 1], [2, 1, 1]],
+    count: 40,
+    limit: all ? 4_000 : 1_000,
+  },
+])("partial-order reduction finds the outcomes of $of", async ({ caches, count, limit, shapes }) => {
+  const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
+  await fc.assert(
+    fc.asyncProperty(isolatedPrograms(...shapes), async (program) => {
+      const full = await outcomesOf(program, byDeviations, caches, limit)
+      const { outcomes, progress } = await outcomesOf(program, byPartialOrder, true)
+      expect({ missing: [...full.outcomes.difference(outcomes)], extra: [...outcomes.difference(full.outcomes)] })
+        .toEqual({ missing: [], extra: [] })
+      for (const fault of ["late", "lost", "pause", "crash"] as const) seen[fault] += Number(fault in progress.faults)
+      seen.racy += Number(outcomes.size > 2)
+      seen.reduced += Number(progress.executions < full.progress.executions / 2)
+    }),
+    { ...replay, numRuns: models(count) },
+  )
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(inFull(count / 10))
+})
