@@ -106,7 +106,8 @@ export class Client implements ProxyConnection {
     // function can be constructed, yet has no `prototype` that the proxy would have to report.
     const added: object = typeof target === "function" ? Object.bind(undefined) : {}
     const get = (key: string | symbol): unknown => {
-      if (Object.prototype.propertyIsEnumerable.call(added, key)) return Reflect.get(added, key)
+      const isOfStandIn = typeof target === "function" && FUNCTION_KEYS.has(key)
+      if (!isOfStandIn && Object.hasOwn(added, key)) return Reflect.get(added, key)
       return typeof key === "symbol"
         ? this.#symbolMember(target, key, path, isResult)
         : this.#member(target, key, path, isResult)

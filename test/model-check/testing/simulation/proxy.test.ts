@@ -281,3 +281,12 @@ it("ends a transaction whose caller crashes, or whose execution ends", async () 
   }, { faults: { crash: 1 } })
   expect(report).toMatch(/^holds/)
 })
+
+it("keeps a hidden property that a library defines on the client", async () => {
+  const key = Symbol("cache")
+  const logs = await logsOf({}, (world, log) => {
+    const db = Object.defineProperty(world.remote("db", { ping: async () => {} }), key, { value: "cached" })
+    world.process("a", () => db.ping().then(() => log(Reflect.get(db, key))))
+  })
+  expect(logs).toEqual(["cached"])
+})
