@@ -1,22 +1,18 @@
 /**
- * The kit for load balancers. The oracle's `backendPool` decides which picks are allowed; the shares are counted here.
+ * The kit for load balancers: backends fail and recover, and then the share of each is counted.
  *
  * @module
  */
 import type * as FastCheck from "fast-check"
 import { setTimeout as sleep } from "node:timers/promises"
-import { backendPool } from "../../../src/history/objects/backend-pool.ts"
 import type { WeightedBackend } from "../../../src/history/objects/balanced.ts"
-import type { World } from "../simulation/index.ts"
-import { shown } from "../simulation/remote/payload.ts"
-import { count } from "../simulation/report.ts"
-import { invalid } from "../simulation/simulation-error.ts"
+import { type BalancerUnderTest, MonitoredBalancer } from "./balancer-monitor.ts"
 import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
+import { LoopGuard } from "./loop-guard.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
-import { type Async, described, type Outcome } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
-import { watchdog, type WatchedCall } from "./watchdog.ts"
+import { watchdog } from "./watchdog.ts"
 
 /**
  * A load balancer for {@link checkBalancer}.
@@ -27,11 +23,7 @@ export interface BalancerSubject {
   /** Round robin must be exact after each cycle, in any order. A random policy must be right statistically. */
   readonly policy: "roundRobin" | "weightedRoundRobin" | "random" | "weightedRandom"
   /** Creates a balancer whose backends are all healthy. Their weights are 1 unless the policy is weighted. */
-  readonly create: (backends: Array<{ name: string; weight: number }>) => {
-    /** Returns the name of a backend. If none is healthy, it may throw, return nothing, or return any backend. */
-    pick(): Async<string | null | undefined>
-    setHealth?(name: string, healthy: boolean): unknown
-  }
+  readonly create: (backends: Array<{ name: string; weight: number }>) => BalancerUnderTest
 }
 
 const POLICIES = {
@@ -50,7 +42,6 @@ interface Plan {
 }
 
 const NAMES = ["a", "b", "c", "d", "e"]
-const POOL = backendPool()
 const BUDGET = { workloads: 100, steps: 300_000 }
 const CYCLES = 100
 const RANDOM_PICKS = 4_000
@@ -77,73 +68,16 @@ const plansOf = (fc: typeof FastCheck, maxWeight: number): FastCheck.Arbitrary<P
   })
 }
 
-/** Calls a balancer, and checks each pick against the health of the backends. */
-class MonitoredBalancer {
-  healthy: ReadonlyArray<string>
-  readonly #names: ReadonlyArray<string>
-  readonly #world: World
-  readonly #call: WatchedCall
-  readonly #balancer: ReturnType<BalancerSubject["create"]>
-
-  constructor(world: World, call: WatchedCall, subject: BalancerSubject, backends: ReadonlyArray<WeightedBackend>) {
-    world.note(() => `create(${backends.map(({ name, weight }) => `${name}: weight ${weight}`).join(", ")})`)
-    this.healthy = this.#names = backends.map(({ name }) => name)
-    this.#world = world
-    this.#call = call
-    this.#balancer = checkMethods("create of checkBalancer", subject.create(structuredClone([...backends])), ["pick"])
-  }
-
-  get tracksHealth(): boolean {
-    return this.#balancer.setHealth !== undefined
-  }
-
-  /** Fails a healthy backend, or recovers a failed one. */
-  async toggle(backend: string): Promise<void> {
-    const healthy = !this.healthy.includes(backend)
-    const text = `setHealth('${backend}', ${healthy})`
-    this.#world.note(text)
-    this.healthy = POOL.step(this.healthy, { _tag: "SetHealth", backend, healthy }, undefined)[0]!
-    const outcome = await this.#call("client", text, () => this.#balancer.setHealth!(backend, healthy))
-    if (!outcome.ok) await this.#fail("progress", `${text} ${described(outcome)}`)
-  }
-
-  async pick(times: number, { concurrent = false, isShown = true } = {}): Promise<ReadonlyArray<unknown>> {
-    const pick = (): Promise<Outcome<unknown>> => this.#call("client", "pick", () => this.#balancer.pick())
-    const outcomes = concurrent ? await Promise.all(Array.from({ length: times }, pick)) : []
-    while (outcomes.length < times) outcomes.push(await pick())
-    const picked = outcomes.map(({ value }) => value ?? null)
-    const wrong = picked.findIndex((backend) => !this.#allows(backend))
-    if (times > 0 && (isShown || wrong >= 0)) {
-      const list = picked.slice(0, 30).map((backend) => backend ?? "none").join(" ")
-      this.#world.note(`${count(times, concurrent ? "concurrent pick" : "pick")}: ${list}${times > 30 ? " …" : ""}`)
-    }
-    if (wrong < 0) return picked
-    const message = `pick ${described(outcomes[wrong]!)}, while the healthy backends are ${shown(this.healthy)}`
-    return this.#fail(picked[wrong] === null ? "progress" : "onlyHealthy", message)
-  }
-
-  #allows(backend: unknown): boolean {
-    if (backend !== null && typeof backend !== "string") {
-      throw invalid(`pick of checkBalancer returns ${shown(backend)}; it must return the name of a backend`)
-    }
-    // With no healthy backend, a balancer may fail open, as Envoy does.
-    const candidates = this.healthy.length === 0 && backend !== null ? this.#names : this.healthy
-    return POOL.step(candidates, { _tag: "Choose" }, { result: { _tag: "ChooseOk", backend } }).length > 0
-  }
-
-  /** Never returns, since the rest of a synchronous workload would run in the same step. */
-  #fail(property: string, message: string): Promise<never> {
-    this.#world.fail(property, message)
-    return new Promise(() => {})
-  }
-}
-
 const scenarioOf = (
   subject: BalancerSubject,
   timeout: number,
   plans: FastCheck.Arbitrary<Plan>,
+  methods: Set<string>,
+  guard: LoopGuard,
 ): KitScenario<"choice" | "recovery"> =>
 (world, reach) => {
+  // An error in the setup ends the search without shrinking.
+  guard.throwIfInterrupted()
   const { isRandom } = POLICIES[subject.policy]
   const { changes, concurrent, weights } = world.choose("workload", plans)
   const backends = weights.map((weight, index) => ({ name: NAMES[index]!, weight }))
@@ -174,12 +108,15 @@ const scenarioOf = (
   }
 
   world.process("client", async () => {
-    const balancer = new MonitoredBalancer(world, call, subject, backends)
-    if (!balancer.tracksHealth) reach("recovery")
+    world.note(() => `create(${backends.map(({ name, weight }) => `${name}: weight ${weight}`).join(", ")})`)
+    const created = checkMethods("create of checkBalancer", subject.create(structuredClone(backends)), ["pick"])
+    const balancer = new MonitoredBalancer(created, NAMES.slice(0, backends.length), world, call, guard)
+    if (balancer.tracksHealth) methods.add("setHealth")
+    else reach("recovery")
     for (const [picks, index] of balancer.tracksHealth ? changes : []) {
       const { name } = backends[index % backends.length]!
-      await balancer.pick(picks)
-      if (picks > 30) await sleep(1)
+      await balancer.pick(balancer.healthy.length === 0 ? Math.min(picks, 3) : picks)
+      await sleep(1)
       await balancer.toggle(name)
       if (balancer.healthy.includes(name)) reach("recovery")
     }
@@ -220,12 +157,13 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
       fairShare: "Each healthy backend gets picks in proportion to its weight.",
       progress: "Every call ends, and a backend is picked if one is healthy.",
     },
+    methods: new Set(["pick"]),
     faults: [],
     cases: { choice: "the balancer choose among several backends", recovery: "a backend fail and recover" },
     reference,
   }
   return runKit(kit, settings, {
-    scenario: scenarioOf(subject, timeout, plansOf(await loadFastCheck(name), maxWeight)),
+    scenario: scenarioOf(subject, timeout, plansOf(await loadFastCheck(name), maxWeight), kit.methods, new LoopGuard()),
     options: {
       search: "swarm",
       seed,

@@ -6,6 +6,7 @@
  */
 export type { Disk, NodeContext, Peer } from "../simulation/index.ts"
 export { assertAtomicCommit, type AtomicCommitSubject, checkAtomicCommit, type CommitState } from "./atomic-commit.ts"
+export type { BalancerUnderTest } from "./balancer-monitor.ts"
 export { assertBalancer, type BalancerSubject, checkBalancer } from "./balancer.ts"
 export { assertConsensus, checkConsensus, type ConsensusSubject } from "./consensus.ts"
 export { assertIdempotency, checkIdempotency, type IdempotencySubject } from "./idempotency.ts"

@@ -17,6 +17,7 @@ import {
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
+import { excerptOf } from "./diagram-excerpt.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
 
@@ -26,6 +27,8 @@ export interface Kit<Case extends string> {
   readonly name: string
   /** The sentence of each property that applies to the subject. */
   readonly properties: { readonly [property: string]: string }
+  /** The methods that were called, if some are optional: the report shows that a misnamed one was not. */
+  readonly methods?: Iterable<string>
   /** The faults that some execution must have, unless they are in `without`. */
   readonly faults: ReadonlyArray<KitFault>
   /** What some execution must reach. Each text continues "in no execution did …". */
@@ -123,7 +126,7 @@ export class KitRun<Case extends string> {
     )
     const report = [
       story,
-      ...drawnIn(name, story, () => tracePage(name, story, result.diagram!, headline)),
+      ...drawnIn(name, story, () => tracePage(name, story, excerptOf(result.diagram!), headline)),
       `  rerun: { replay: "${replay}" }`,
       `  reference: touchstone/src/${reference}.ts, explained in specifications/${reference.replace("/", "-")}.html`,
     ].join("\n")
@@ -137,7 +140,7 @@ export class KitRun<Case extends string> {
    * @param workloads - what was searched, in words.
    */
   finish(success: "holds" | "passed", workloads: string): KitResult {
-    const { cases, faults, name, properties } = this.#kit
+    const { cases, faults, methods, name, properties } = this.#kit
     const { seed, without } = this.#settings
     const { executions } = this
     const cut = this.#cut
@@ -156,6 +159,7 @@ export class KitRun<Case extends string> {
       } (${count(this.#steps, "step")}, seed ${seed})`,
       ...gaps.map((gap) => `  but ${gap}`),
       `  properties: ${Object.keys(properties).join(", ")}`,
+      ...methods ? [`  methods: ${[...methods].join(", ")}`] : [],
       `  faults: ${injected.join(", ") || "none"}${without.length > 0 ? `; without ${without.join(", ")}` : ""}`,
       `  workloads: ${workloads}`,
     ].join("\n")

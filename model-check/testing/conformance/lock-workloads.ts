@@ -17,6 +17,11 @@ type Script = readonly [arrival: number, ...turns: ReadonlyArray<ReadonlyArray<n
 export interface LockPlan {
   readonly method: typeof ACQUIRE_METHODS[number]
   readonly scripts: ReadonlyArray<Script>
+  /**
+   * Whether a further client takes the lock first, and crashes. The search would find that crash too, but rarely together
+   * with a race between the clients that take over.
+   */
+  readonly isAbandoned?: boolean
 }
 
 /** What a lock offers. */
@@ -36,6 +41,7 @@ export const MAX_DELAY = 125
  */
 export const fixedWorkloads = (
   { canExtend, isLeased, methods, renews }: LockFeatures,
+  mayCrash: boolean,
 ): ReadonlyArray<Workload<LockPlan>> =>
   methods.flatMap((method) => {
     const workloads = (faults: ReadonlyArray<KitFault | undefined>, ...scripts: ReadonlyArray<Script>) =>
@@ -52,12 +58,13 @@ export const fixedWorkloads = (
       isLeased && workloads(["pause", "late"], [0, [10], [10]], [110, [30]]),
       // A background renewal, declared or not, is delayed until another client holds the lock.
       isLeased && workloads(["pause"], [0, [90], [0]], [110, [99]]),
-      isLeased && workloads(["crash"], [0, [10]], [110, [0]], [110, [0]]),
+      isLeased && workloads(["lost"], [0, [90]]),
+      isLeased && mayCrash && [{ plan: { method, isAbandoned: true, scripts: [[200, [0]], [200, [0]]] } } as const],
       isLeased && canExtend && workloads(none, [0, [150, 30]], [110, [90]]),
       isLeased && canExtend && workloads([undefined, "pause", "lost"], [0, [70, 99]], [168, [40]]),
       renews && workloads([undefined, "pause", "late"], [0, [450]], [190, [90]], [440, [10]]),
       workloads(["pause", "late", "crash", "lost"], [0, [10], [10]], [0, [30]]),
-    ].flatMap((list) => list || [])
+    ].flatMap((list): ReadonlyArray<Workload<LockPlan>> => list || [])
   })
 
 /** Two to four clients, some of which overrun their leases. */
@@ -73,8 +80,8 @@ export const generatedPlans = (
 }
 
 /** A plan in words. */
-export const describePlan = ({ scripts }: LockPlan, milliseconds: (percent: number) => number): string =>
-  scripts.map(([arrival, ...turns], index) => {
+export const describePlan = ({ isAbandoned, scripts }: LockPlan, milliseconds: (percent: number) => number): string =>
+  (isAbandoned ? "the owner crashes; " : "") + scripts.map(([arrival, ...turns], index) => {
     const durations = turns.map((turn) => turn.map(milliseconds).join(" + ")).join(", then ")
     return `${clientName(index)}${
       arrival > 0 ? ` arrives at ${milliseconds(arrival)} ms and` : ""

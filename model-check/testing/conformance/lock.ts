@@ -23,7 +23,7 @@ import { type Async, described } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { addProbe, clientName, connect, runClientKit } from "./store-clients.ts"
 import { checkMethods, checkShape } from "./validation.ts"
-import { watchdog } from "./watchdog.ts"
+import { hasCrashed, watchdog } from "./watchdog.ts"
 
 /**
  * One client of a lock. It needs `tryAcquire` or `acquire`; if it has both, both are checked.
@@ -102,7 +102,7 @@ const checkToken = (token: unknown): number | bigint => {
 const scenarioOf = <Store extends object, Handle>(
   subject: LockSubject<Store, Handle>,
   timing: Timing,
-  { method, scripts }: LockPlan,
+  { isAbandoned, method, scripts }: LockPlan,
 ): KitScenario<"contention"> =>
 (world, reach) => {
   const { lease, maxDelay, milliseconds, timeout } = timing
@@ -154,6 +154,14 @@ const scenarioOf = <Store extends object, Handle>(
         if (!outcome.ok) world.note(() => `${id}: release ${described(outcome)}`)
       },
     }
+  }
+
+  if (isAbandoned) {
+    // Only a node can be crashed on demand.
+    const owner = world.node("owner", (): object => {
+      if (!hasCrashed(world, "owner")) void monitored("owner").acquire().then(() => owner.crash())
+      return {}
+    })
   }
 
   for (const [index, [arrival, ...turns]] of scripts.entries()) {
@@ -219,7 +227,7 @@ const scenarioOf = <Store extends object, Handle>(
  *
  * @category Locks
  */
-export const checkLock = async <Store extends object, Handle>(
+export const checkLock = async <Store extends object, Handle = any>(
   subject: LockSubject<Store, Handle>,
   options?: KitOptions,
 ): Promise<KitResult> => {
@@ -245,10 +253,11 @@ export const checkLock = async <Store extends object, Handle>(
       ...token && { fencing: "The token of each holder exceeds those of all earlier holders." },
       progress: "Every call ends, and a lock that was released or abandoned can be acquired.",
     },
+    methods: [...features.methods, ...features.canExtend ? ["extend"] : [], "release"],
     faults: features.isLeased ? ["pause", "late", "crash", "lost"] : ["pause", "late"],
     cases: { contention: "two clients contend for the lock" },
     reference: token ? "lock/fenced-lease" : "lock/pessimistic-lock",
-    fixed: fixedWorkloads(features),
+    fixed: fixedWorkloads(features, !settings.without.includes("crash")),
     generated: (fc) => generatedPlans(fc, features),
     describe: (plan) => describePlan(plan, milliseconds),
     scenario: (plan) => scenarioOf(subject, timing, plan),
@@ -275,7 +284,7 @@ export const checkLock = async <Store extends object, Handle>(
  *
  * @category Locks
  */
-export const assertLock = <Store extends object, Handle>(
+export const assertLock = <Store extends object, Handle = any>(
   subject: LockSubject<Store, Handle>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkLock(subject, options))

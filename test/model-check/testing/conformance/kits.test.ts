@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
+import { excerptOf } from "../../../../model-check/testing/conformance/diagram-excerpt.ts"
 import {
   assertLock,
   checkBalancer,
@@ -49,6 +50,7 @@ describe("the verdict of a kit", () => {
     expect(report.replaceAll(/\d+(,\d+)*/g, "N").split("\n")).toEqual([
       "checkLock passed: no violation in N executions (N steps, seed N)",
       "  properties: mutualExclusion, progress",
+      "  methods: tryAcquire, release",
       "  faults: N late; without pause",
       "  workloads: N fixed (N in all schedules), and a sample of N generated",
     ])
@@ -108,6 +110,17 @@ describe("the report of a violation", () => {
     expect(report).toContain("2 concurrent picks: a a")
   })
 
+  it("draws only both ends of a long execution", () => {
+    const { messages, rows } = excerptOf({
+      lanes: ["a", "b"],
+      rows: [..."0123456"].map((says) => ({ says, changes: [], lanes: [0], isFault: false, looks: [] })),
+      messages: [0, 2, 4].map((sentAt) => ({ from: 0, to: 1, sentAt, endsAt: sentAt + 2, how: "arrives", label: "" })),
+      state: { columns: [], rows: [] },
+    }, 2)
+    expect(rows.map(({ says }) => says)).toEqual(["0", "1", "… 3 steps", "5", "6"])
+    expect(messages).toMatchObject([{ sentAt: 0, endsAt: 2 }, { sentAt: 2, endsAt: 4 }])
+  })
+
   it("blames an error in a timer on noUncaughtError", async () => {
     const { property } = await withClient((db) => {
       setTimeout(() => JSON.parse(""), 5)
@@ -152,6 +165,24 @@ describe("a mistake in the test", () => {
     ["the name of a backend", () => checkBalancer({ policy: "random", create: ([a]) => ({ pick: () => a as never }) })],
   ])("is an error: %s", async (message, check) => {
     await expect(check()).rejects.toMatchObject({ reason: "invalid", message: expect.stringContaining(message) })
+  })
+
+  slow("is an error if a balancer searches forever for a healthy backend", async () => {
+    const searching = checkBalancer({
+      policy: "roundRobin",
+      create: (backends) => {
+        const down = new Set<string>()
+        return {
+          setHealth: (name, healthy) => healthy ? down.delete(name) : down.add(name),
+          async pick() {
+            do backends.push(backends.shift()!)
+            while (down.has(backends[0]!.name))
+            return backends[0]!.name
+          },
+        }
+      },
+    })
+    await expect(searching).rejects.toThrow("loops forever when no backend is healthy")
   })
 
   slow("is an error that names the line of a retry loop without a sleep", async () => {

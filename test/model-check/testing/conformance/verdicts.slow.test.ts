@@ -11,11 +11,15 @@ describe.each([...locks, ...optimisticLocks, ...handlers, ...balancers])("$name"
     expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ passed/)
   })
 
-  it.each(Object.entries(bugs))("if it %s, violates %s", async (bug, expected) => {
+  // The nightly run takes every bug, and the others one for each property.
+  const sample = Object.entries(bugs).filter(([, of], index) => all || Object.values(bugs).indexOf(of) === index)
+  it.each(sample)("if it %s, violates %s", async (bug, expected) => {
     const { property, replay, report } = await check(bug)
     expect(property).toBe(expected)
     expect(report.split("\n").length).toBeLessThanOrEqual(42)
     expect(existsSync(`model-check/suites/${/touchstone\/src\/(\S+)\.ts,/.exec(report)![1]}/page.ts`)).toBe(true)
+    // An execution that violates progress is long, and slow to trace.
+    if (expected === "progress" && !all) return
     expect((await check(bug, { replay: replay! })).report).toBe(report)
   })
 })

@@ -61,7 +61,8 @@ const renewed = (renews: boolean) => (bug: string | undefined, options = {}) =>
             : await db.touch("lock", owner, 3_000) ||
               (bug === "retakes the lock after its release" && db.put("lock", owner, { at: 0, ttl: 3_000 }))
         const start = bug === "renews only once" ? setTimeout : setInterval
-        return { owner, timer: start(() => renew().catch(() => {}), bug === "renews too late" ? 3_000 : 1_000) }
+        const tick = bug === "does not handle a failed renewal" ? renew : () => renew().catch(() => {})
+        return { owner, timer: start(tick, bug === "renews too late" ? 3_000 : 1_000) }
       },
       async release({ owner, timer }) {
         if (bug === "keeps renewing if the release fails") await db.delete("lock", owner)
@@ -74,6 +75,7 @@ const renewed = (renews: boolean) => (bug: string | undefined, options = {}) =>
 export const locks = [
   leaseRow,
   family("a renewed lease", {
+    "does not handle a failed renewal": "noUncaughtError",
     "renews only once": "mutualExclusion",
     "renews too late": "mutualExclusion",
     "renews by overwriting": "mutualExclusion",
@@ -84,6 +86,28 @@ export const locks = [
     "a renewed lease that is declared as a plain one",
     { "renews by overwriting": "mutualExclusion" },
     renewed(false),
+  ),
+  family(
+    "a file with a heartbeat",
+    { "removes a stale file that was just replaced": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: 5_000,
+        renews: true,
+        store: () => new Documents<number>(),
+        client: (files) => ({
+          async tryAcquire() {
+            const { value: modified = Infinity } = await files.get("lock")
+            if (modified + 5_000 < Date.now()) await files.delete("lock", bug ? undefined : modified)
+            let written = Date.now()
+            if (!await files.put("lock", written, { at: 0 })) return false
+            const beat = () => files.put("lock", written = Date.now())
+            const timer = setInterval(beat, 2_100)
+            return () => (clearInterval(timer), files.delete("lock", written))
+          },
+          release: (unlock) => unlock(),
+        }),
+      }, { ...options, without: ["late", "lost", "pause"] }),
   ),
   family("a long lease with fast polling, in Effect", {
     "compares the owner in the client": "mutualExclusion",
