@@ -42,3 +42,11 @@ declare module "bluebird" {
   const Bluebird: { readonly setScheduler: (scheduler: Scheduler) => any }
   export default Bluebird
 }
+
+declare module "@markwylde/liferaft"
+declare module "@markwylde/liferaft/log.js"
+declare module "loadbalance"
+declare module "memdown"
+declare module "weighted"
+declare module "weighted-round-robin"
+declare module "wrr-pool"

@@ -48,17 +48,15 @@ const withCallback =
     return callback === undefined ? result : void result.then((value) => callback(null, value), callback)
   }
 
+/** How a {@link virtualServer} is called. */
+export const REDIS_CALLS = { methods: [...COMMANDS, ...DEFINED], callbacks: true }
+
 /**
- * A remote with the interface of ioredis, for one execution. The real server must be flushed before each.
+ * A server with the interface of ioredis. Its name is the prefix of its keys on the real server.
  *
- * @param options - `onCommand` is called whenever a command arrives.
+ * @param onCommand - is called whenever a command arrives.
  */
-export const virtualRedis = (
-  world: World,
-  real: Redis,
-  name: string,
-  { onCommand = (): void => {}, volatile = false } = {},
-): Redis => {
+export const virtualServer = (real: Redis, name: string, onCommand = (): void => {}): Redis => {
   const scripts = new Map<string, string>()
   const load = (script: string): string => {
     const sha = createHash("sha1").update(script).digest("hex")
@@ -89,10 +87,13 @@ export const virtualRedis = (
       void Object.assign(client, { [command]: run.bind(null, lua, numberOfKeys ?? []) }),
   }
   // Some packages insist on an instance.
-  Object.setPrototypeOf(client, Redis.prototype)
-  return world.remote(name, client, {
-    methods: [...COMMANDS, ...DEFINED],
-    callbacks: true,
-    volatile,
-  }) as unknown as Redis
+  return Object.setPrototypeOf(client, Redis.prototype)
 }
+
+/** A {@link virtualServer} as a remote, for one execution. The real server must be flushed before each. */
+export const virtualRedis = (
+  world: World,
+  real: Redis,
+  name: string,
+  { onCommand = (): void => {}, volatile = false } = {},
+): Redis => world.remote(name, virtualServer(real, name, onCommand), { ...REDIS_CALLS, volatile })

@@ -1,0 +1,134 @@
+/**
+ * The lock kit on unmodified packages. The tests of each package confirm these violations on real servers and files.
+ *
+ * @module
+ */
+import { Redlock as SesameRedlock } from "@sesamecare-oss/redlock"
+import Bluebird from "bluebird"
+import type { Redis } from "ioredis"
+import ioredisLock from "ioredis-lock"
+import lockfile from "proper-lockfile"
+import { Mutex } from "redis-semaphore"
+import Redlock from "redlock"
+import { createLock, IoredisAdapter } from "redlock-universal"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { checkLock, type KitOptions, type LockUnderTest } from "../../../model-check/testing/conformance/index.ts"
+import { redisServer } from "../servers/redis.ts"
+import { connectTo } from "./redis-connections.ts"
+import { REDIS_CALLS, virtualServer } from "./virtual-redis.ts"
+
+const LEASE = 2_000
+const used = new AsyncDisposableStack()
+let real: Redis
+beforeAll(async () => {
+  const { clients, end } = await connectTo([used.use(await redisServer())])
+  used.defer(end)
+  real = clients[0]!
+  // Bluebird's default scheduler is the `setImmediate` that it saved when it was loaded.
+  used.adopt(Bluebird.setScheduler((drain) => process.nextTick(drain)), Bluebird.setScheduler)
+})
+afterAll(() => used.disposeAsync())
+
+let stores = 0
+
+/** Each command runs on a real Redis, so the budget is smaller than the default. */
+const onRedis = async <Handle = any>(
+  client: (servers: Array<Redis>) => LockUnderTest<Handle>,
+  { renews = false, servers = 1, ...options }: KitOptions & { renews?: boolean; servers?: number } = {},
+): Promise<string> => {
+  const store = (): Array<Redis> => Array.from({ length: servers }, () => virtualServer(real, `${stores++}:`))
+  // Some packages draw their lock ids from a counter in a module.
+  const remote = { ...REDIS_CALLS, volatile: true }
+  return (await checkLock({ lease: LEASE, renews, store, client, remote }, { effort: 0.2, ...options })).report
+}
+
+const PASSED = /^checkLock passed/
+
+describe("the lock kit", { timeout: 600_000 }, () => {
+  it("passes redlock, on three servers", async () => {
+    const report = await onRedis((servers) => {
+      const redlock = new Redlock(servers, { retryCount: 0 })
+      return {
+        tryAcquire: async () => redlock.lock("job", LEASE),
+        extend: async (lock) => Boolean(await lock.extend(LEASE)),
+        release: (lock) => lock.unlock(),
+      }
+    }, { servers: 3 })
+    expect(report).toMatch(PASSED)
+  })
+
+  it("passes @sesamecare-oss/redlock, on three servers", async () => {
+    const report = await onRedis((servers) => {
+      const redlock = new SesameRedlock(servers, { retryCount: 2 })
+      return { acquire: () => redlock.acquire(["job"], LEASE), release: (lock) => lock.release() }
+    }, { servers: 3 })
+    expect(report).toMatch(PASSED)
+  })
+
+  it("finds the endless release of @sesamecare-oss/redlock", async () => {
+    const report = await onRedis((servers) => {
+      const redlock = new SesameRedlock(servers, { retryCount: -1 })
+      return { acquire: () => redlock.acquire(["job"], LEASE), release: (lock) => lock.release() }
+    })
+    expect(report).toMatch(/progress is violated[^]*still waits for release/)
+  })
+
+  it("passes redlock-universal", async () => {
+    const report = await onRedis(([server]) => {
+      const lock = createLock({ adapter: new IoredisAdapter(server!), key: "job", ttl: LEASE, retryAttempts: 0 })
+      return {
+        tryAcquire: () => lock.acquire(),
+        extend: (handle) => lock.extend(handle, LEASE),
+        release: (handle) => lock.release(handle),
+      }
+    })
+    expect(report).toMatch(PASSED)
+  })
+
+  it("passes ioredis-lock", async () => {
+    const report = await onRedis(([server]) => ({
+      async tryAcquire() {
+        const lock = ioredisLock.createLock(server!, { timeout: LEASE, retries: 0 })
+        await lock.acquire("job")
+        return lock
+      },
+      release: (lock) => lock.release(),
+    }))
+    expect(report).toMatch(PASSED)
+  })
+
+  it("finds the unhandled rejection of redis-semaphore, which passes if no message is lost", async () => {
+    const client = ([server]: Array<Redis>): LockUnderTest<void> =>
+      new Mutex(server!, "job", { lockTimeout: LEASE, retryInterval: 200, onLockLost: () => {} }) as LockUnderTest<any>
+    expect(await onRedis(client, { renews: true })).toMatch(/noUncaughtError is violated[^]*unhandled rejection/)
+    expect(await onRedis(client, { renews: true, without: ["lost"] })).toMatch(PASSED)
+  })
+
+  it("finds both races of proper-lockfile", async () => {
+    type Done = (error: Error | null, result?: unknown) => void
+    const failure = (code: string): Error => Object.assign(new Error(code), { code })
+    const check = (without: NonNullable<KitOptions["without"]>) =>
+      checkLock({
+        lease: 10_000,
+        remote: { callbacks: true },
+        store: () => {
+          let mtime: Date | undefined
+          const existing = (done: Done, use: () => unknown): void => mtime ? done(null, use()) : done(failure("ENOENT"))
+          return {
+            mkdir: (_path: string, done: Done) =>
+              mtime ? done(failure("EEXIST")) : done(null, void (mtime = new Date())),
+            stat: (_path: string, done: Done) => existing(done, () => ({ mtime })),
+            utimes: (_path: string, _atime: Date, time: Date, done: Done) => existing(done, () => void (mtime = time)),
+            rmdir: (_path: string, done: Done) => existing(done, () => mtime = undefined),
+          }
+        },
+        client: (disk, id) => {
+          // The package keeps state on `fs` and, by file, in a module. So each client has its own of both.
+          const options = { fs: { ...disk }, lockfilePath: "/lock", realpath: false, onCompromised() {} }
+          return { tryAcquire: () => lockfile.lock(`/${id}`, options), release: (release) => release() }
+        },
+      }, { without })
+    expect((await check(["pause", "late", "lost"])).report).toMatch(/mutualExclusion is violated[^]*crashes/)
+    expect((await check(["crash", "late", "lost"])).report).toMatch(/mutualExclusion is violated[^]*pauses/)
+  })
+})
