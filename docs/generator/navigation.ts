@@ -57,8 +57,11 @@ export const GUIDES = {
     guide("proofs", "Proofs", "inductive invariant", "SMT", "Z3", "lemma"),
   ],
   "Testing real code": [
+    guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
+    guide("simulating-applications", "Simulating applications", "fetch", "Redis"),
+    guide("simulating-clusters", "Simulating clusters", "swarm testing", "fault profile"),
     guide(
       "linearizability",
       "Linearizability and isolation",
