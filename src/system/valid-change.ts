@@ -11,6 +11,19 @@ import { quickCheck } from "../model/quick-check.ts"
 /** Whether `after` satisfies a Schema, given that `before` does. False also if that cannot be told from the changes. */
 export type ValidChange = (before: unknown, after: unknown) => boolean
 
+const derivedFields = new WeakMap<object, PropertyKey>()
+
+/**
+ * Copies a struct, with a field that is computed when it is first read. Incremental validation does not read it, so it
+ * must be derived from values that are validated elsewhere.
+ */
+export const withDerivedField = <S extends object, K extends keyof S>(struct: S, name: K, derive: () => S[K]): S => {
+  let value: S[K] | undefined
+  const copy = Object.defineProperty({ ...struct }, name, { enumerable: true, get: () => value ??= derive() })
+  derivedFields.set(copy, name)
+  return copy
+}
+
 /** Checks a part that may be new. */
 type Part = (hadIt: boolean, before: unknown, after: unknown) => boolean
 
@@ -44,7 +57,7 @@ const changeOf = (ast: SchemaAST.AST): ValidChange => {
       isPlain(before) && isPlain(after) &&
       fields.every(([name, type, field]) =>
         Object.hasOwn(after, name)
-          ? field(Object.hasOwn(before, name), before[name], after[name])
+          ? derivedFields.get(after) === name || field(Object.hasOwn(before, name), before[name], after[name])
           : SchemaAST.isOptional(type) && !(name in after)
       )
   }

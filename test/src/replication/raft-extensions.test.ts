@@ -255,6 +255,7 @@ describe("the replicated store", () => {
           run.settle()
           expect(run.answers.at(-1)).toEqual(result)
           expect(new Map(Object.entries(raftObject(state("s1"))!))).toEqual(new Map(Object.entries(expected)))
+          expect(new Map(Object.entries(state("s1").sessions.object))).toEqual(new Map(Object.entries(expected)))
           expect(state("s1").log.length).toBeLessThan(3)
           overlaid += Number(state("s1").recentWrites !== undefined)
         }
@@ -267,9 +268,11 @@ describe("the replicated store", () => {
   it("is not copied by a write once it is large", () => {
     const { put, state } = led(1, { limits: { snapshotEntries: 4 } })
     for (const key of range(1, 8)) put(`key ${key}`, "1")
-    const before = state("s1").sessions.object
+    let copies = 0
+    Object.defineProperty(state("s1").snapshot.sessions.object, "probe", { enumerable: true, get: () => ++copies })
     put("new", "1")
-    expect(state("s1").sessions.object).toBe(before)
+    expect(copies).toBe(0)
+    expect(state("s1").sessions.object).toMatchObject({ new: "1", probe: 1 })
   })
 
   it("takes snapshots less often as it grows, and none if they are turned off", () => {
