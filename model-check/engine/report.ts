@@ -93,8 +93,8 @@ export interface Vacuous {
   /** The action or milestone that it depends on. If that is vacuous too, it is the cause. */
   readonly needs?: string
   /**
-   * Set if this may be intended, so that a suite need not explain it: no behaviour terminates, or no process crashes in
-   * the middle of this step.
+   * Set if this may be intended, so that a suite need not explain it: no behaviour terminates, no process crashes in the
+   * middle of this step, or it belongs to a shipped protocol.
    */
   readonly mayBe?: true
 }

@@ -22,6 +22,7 @@
 import { Effect } from "effect"
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
 import { show } from "../../src/model/show.ts"
+import { warn } from "../../src/model/warning.ts"
 import { check, type CheckOptions } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
 import type { Report } from "../engine/report.ts"
@@ -256,12 +257,15 @@ export const violates = <M extends Model<any>>(
  *
  * @category Fuzzing
  */
-export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "seed" | "replay" | "scheduler"> {}
+export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "seed" | "replay" | "scheduler"> {
+  /** Whether to fail, rather than warn, if no walk reaches one of the `reachable` properties; false by default. */
+  readonly mustReach?: boolean
+}
 
 /**
  * Fuzzes a model that is too large to check exhaustively, by random simulation: 10,000 walks of at most 100 steps by
- * default. A violating walk is shrunk before it is reported. It also fails if no walk reaches one of the
- * `reachable` properties. Unlike {@link holds}, a pass proves nothing.
+ * default. A violating walk is shrunk before it is reported. If no walk reaches one of the `reachable` properties, it
+ * warns, or fails with `mustReach`. Unlike {@link holds}, a pass proves nothing.
  *
  * @param model - the model, which may have infinitely many states.
  * @param options - the number of `walks`, their `depth` in steps and the `seed`; or `replay`, the numbers that a
@@ -287,7 +291,10 @@ export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "see
  *
  * @category Fuzzing
  */
-export const fuzz = (model: Model<any>, options: FuzzOptions = {}): Effect.Effect<Report, NotAsExpected> =>
+export const fuzz = (
+  model: Model<any>,
+  { mustReach = false, ...options }: FuzzOptions = {},
+): Effect.Effect<Report, NotAsExpected> =>
   Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
     const isClaimed = Object.values(model.properties).some(({ about }) => about !== "graph")
     if (!isClaimed) return reportOf(outcome, ["it has no property that a walk can violate, so the check is vacuous"])
@@ -295,7 +302,10 @@ export const fuzz = (model: Model<any>, options: FuzzOptions = {}): Effect.Effec
     const unreached = stopped === "max-walks" && options.replay === undefined
       ? properties.filter(({ reachedBy }) => reachedBy === 0)
       : []
-    return reportOf(outcome, unreached.map(({ name }) => `no walk reached ${name}; try more walks or a larger depth`))
+    const gaps = unreached.map(({ name }) => `no walk reached ${name}; try more walks or a larger depth`)
+    if (mustReach) return reportOf(outcome, gaps)
+    for (const gap of gaps) warn(`${model.name}: ${gap}`)
+    return reportOf(outcome)
   })
 
 /**

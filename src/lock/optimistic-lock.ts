@@ -47,9 +47,9 @@ import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
-import { machine } from "../system/machine.ts"
 import type { Network } from "../system/network.ts"
 import { ignore } from "../system/process.ts"
+import { machine } from "../system/shipped-machine.ts"
 import { system } from "../system/system.ts"
 
 /**

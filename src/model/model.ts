@@ -115,6 +115,19 @@ export interface Model<V extends Variables, A = any> {
   /** Remarks for the report. One is printed if some step's update contains it, in the same way as a milestone. */
   readonly remarks?: ReadonlyArray<string>
   /**
+   * Returns the likely mistakes that its functions have shown so far, which reports list among their remarks. Unlike a
+   * milestone, one may come from a disabled action.
+   *
+   * @internal
+   */
+  readonly warnings?: () => ReadonlyArray<string>
+  /**
+   * The actions and milestones of shipped components. A suite need not exercise them, since a release may add more.
+   *
+   * @internal
+   */
+  readonly mayBeUnexercised?: ReadonlyArray<string>
+  /**
    * Checks of other models that the verdict depends on: see {@link standsFor}.
    *
    * @internal

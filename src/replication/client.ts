@@ -5,8 +5,8 @@
  */
 import { Effect, Schema } from "effect"
 import { atMost, type Budget } from "../system/budget.ts"
-import { machine, type MachineState } from "../system/machine.ts"
 import { ignore } from "../system/process.ts"
+import { machine, type MachineState } from "../system/shipped-machine.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "./client-session.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { ReplicaView, ViewMessage } from "./view-service.ts"

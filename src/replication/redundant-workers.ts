@@ -39,9 +39,9 @@ import { backOff } from "../system/back-off.ts"
 import { named } from "../system/blueprint.ts"
 import { type Budget, budget } from "../system/budget.ts"
 import type { Faults } from "../system/fault.ts"
-import { machine, type MachineState } from "../system/machine.ts"
 import type { Network } from "../system/network.ts"
 import { ignore } from "../system/process.ts"
+import { machine, type MachineState } from "../system/shipped-machine.ts"
 import { system } from "../system/system.ts"
 
 /**

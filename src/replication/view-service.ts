@@ -19,8 +19,8 @@
  *
  * @module
  */
-import { machine, type MachineState } from "../system/machine.ts"
 import { andThen } from "../system/process.ts"
+import { machine, type MachineState } from "../system/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "./view-change.ts"
 import { nextView, type ReplicaView, ViewMessage } from "./view.ts"
 

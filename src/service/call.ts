@@ -5,8 +5,8 @@
  */
 import { Schema } from "effect"
 import { atMost, type Budget } from "../system/budget.ts"
-import { machine, type MachineState } from "../system/machine.ts"
 import { ignore } from "../system/process.ts"
+import { machine, type MachineState } from "../system/shipped-machine.ts"
 
 /** Identifies a call by its `caller` and that caller's `id`. */
 const call = { caller: Schema.String, id: Schema.Int }

@@ -123,6 +123,8 @@ export interface Blueprint {
   readonly remembersIgnored: boolean
   /** Whether it is a fault for a timer to fire while a message can still arrive. */
   readonly isPatient: boolean
+  /** The warnings about discarded commands, which accumulate as handlers run. */
+  readonly warnings: Set<string>
 }
 
 /** What is known of a system before its processes are asked. */
@@ -268,5 +270,6 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
     remembersArrivals: false,
     remembersIgnored: false,
     isPatient: false,
+    warnings: new Set(),
   }
 }

@@ -384,6 +384,17 @@ export const composedProcess = <const R extends ProcessRoles>(
       ),
     restart,
     wrapped: { roles, wires },
+    discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
+    ...all.some(([, { shipped }]) => shipped !== undefined) && {
+      shipped: {
+        receive: [...heardBy.keys()].filter((tag) =>
+          heardBy.get(tag)!.every((role) => of(role).shipped?.receive.includes(tag))
+        ),
+        timers: all.flatMap(([role, { shipped }]) => shipped?.timers.map((timer) => `${role}.${timer}`) ?? []),
+        inputs: all.flatMap(([role, { shipped }]) => shipped?.inputs.map((input) => `${role}.${input}`) ?? []),
+        closed: closing.every(([, { shipped }]) => shipped?.closed),
+      },
+    },
     startAgain: all.some(([, { restart, startAgain }]) => restart === startAgain)
       ? restart as (state: any) => Next<any>
       : undefined,

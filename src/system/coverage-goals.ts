@@ -46,6 +46,25 @@ export const milestonesOf = ({ processes }: Blueprint): ReadonlyArray<Milestone>
   return [...sent.map((name) => ({ name, otherwise: "no process ever sent it" })), ...done]
 }
 
+/** The milestones and actions that concern only handlers of shipped protocols. */
+export const shippedGoalsOf = ({ processes }: Blueprint): ReadonlyArray<string> => {
+  const [ofShipped, ofUser] = [new Set<string>(), new Set<string>()]
+  for (const [name, process] of processes) {
+    const { inputs, receive, shipped, timers, unforced } = process
+    const add = (isShipped: boolean | undefined, ...goals: ReadonlyArray<string>): void => {
+      for (const goal of [...goals, takesStep(name)]) (isShipped ? ofShipped : ofUser).add(goal)
+    }
+    for (const tag of Object.keys(receive)) {
+      add(shipped?.receive.includes(tag), receives(name, tag), isSent(tag), "deliver")
+    }
+    for (const of of Object.keys(timers)) add(shipped?.timers.includes(of), timer(name, of), "timeout")
+    for (const input of Object.keys(inputs)) add(shipped?.inputs.includes(input), `${name}.${input}`)
+    if (process.closed !== undefined) add(shipped?.closed, closed(name), "closed")
+    if (Object.keys(unforced).length > 0) add(shipped !== undefined, "loseUnforced")
+  }
+  return [...ofShipped].filter((goal) => !ofUser.has(goal))
+}
+
 /** The possible remarks on a system: those of its definition, and one for each process that may run `start` again. */
 export const remarksOf = ({ definition, faults, processes }: Blueprint): ReadonlyArray<string> => [
   ...definition.remarks ?? [],

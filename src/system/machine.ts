@@ -11,6 +11,7 @@ import { encoder } from "../model/encoding.ts"
 import { DurableNotEncodable, InvalidDefinition } from "../model/errors.ts"
 import { refuseForeign } from "../model/foreign-schema.ts"
 import { instancesOf } from "../model/instance.ts"
+import { created, watching } from "./discarded-commands.ts"
 import {
   type AnyProcess,
   type CancelTimer,
@@ -379,6 +380,15 @@ export const untyped: Omit<Machine<any, any, any, any, any, any>, "process"> = {
   due: (input) => ({ ...input, isDue: true }),
 }
 
+/** The command constructors of a user's machine, which record their results so that a discarded one is noticed. */
+const tracked: Pick<typeof untyped, "send" | "broadcast" | "setTimer" | "cancelTimer" | "reply"> = {
+  send: (to, message) => created(send(to, message)),
+  broadcast: (to, message) => untyped.broadcast(to, message).map(created),
+  setTimer: (timer, after) => created(untyped.setTimer(timer, after)),
+  cancelTimer: (timer) => created(untyped.cancelTimer(timer)),
+  reply: (value, request) => created(untyped.reply(value, request)),
+}
+
 /**
  * Declares the state, messages and timers of a process, and returns the constructors for its handlers: `process`,
  * `next`, `send`, `setTimer` and the rest of {@link Machine}.
@@ -475,6 +485,7 @@ export const machine = <
     refuseUndeclared(Object.keys(fields), observed)
     for (const [input, { parameters }] of Object.entries(inputs)) refuseWithoutDomain(`input ${input}`, parameters)
     const startAgain = start && ((state: any) => start({ ...initial, ...surviving({ durable, unforced }, state) }))
+    const discardedOnStart: Array<string> = []
     return {
       durable,
       unforced,
@@ -482,7 +493,8 @@ export const machine = <
       messages: messages as Schema.Top as Schema.Schema<any>,
       peers,
       replies: replies as Schema.Schema<any> | undefined,
-      start: start?.(initial) ?? untyped.next(initial),
+      start: watching(() => start?.(initial), discardedOnStart) ?? untyped.next(initial),
+      discardedOnStart,
       receive: receive as AnyProcess["receive"],
       timers: handlers,
       inputs,
@@ -496,5 +508,5 @@ export const machine = <
       wrapped: { start, closed },
     }
   }
-  return { ...untyped, process } as Machine<any, any, any, any, any, any>
+  return { ...untyped, ...tracked, process } as Machine<any, any, any, any, any, any>
 }

@@ -271,6 +271,20 @@ export interface Process<
   readonly awaits?: { readonly [timer: string]: string }
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */
   readonly unwatched?: ReadonlyArray<string>
+  /**
+   * The commands that its `start` handler created and did not return, as texts.
+   *
+   * @internal
+   */
+  readonly discardedOnStart?: ReadonlyArray<string>
+  /**
+   * The names of the handlers that come from shipped protocols.
+   *
+   * @internal
+   */
+  readonly shipped?: { readonly [kind in "receive" | "timers" | "inputs"]: ReadonlyArray<string> } & {
+    readonly closed: boolean
+  }
   /** The user functions that the process calls only indirectly. A checkpoint compares their source text too. */
   readonly wrapped?: {
     readonly start?: Function | undefined

@@ -6,6 +6,7 @@
 import { NotTotal } from "../model/errors.ts"
 import { abandonIfPromise } from "../model/user-code.ts"
 import { checkState } from "./conformance.ts"
+import { watching } from "./discarded-commands.ts"
 import type { AnyProcess, Context, Event, MessageContext, Process, Reaction } from "./process.ts"
 
 /** What is given by a name, of which there may be any: `constructor`, say, which every object inherits. */
@@ -65,7 +66,7 @@ export const react = <S>(
 ): Reaction<S> => {
   const on = handler(process, event)
   if (on === undefined) throw new NotTotal({ process: name, state, event, reason: "it has no handler" })
-  const reaction = on(state, context)
+  const reaction = watching(() => on(state, context))
   if (!isReaction(reaction)) {
     const reason = abandonIfPromise(reaction)
       ? "its handler is async, but a step must be synchronous"

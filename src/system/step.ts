@@ -15,6 +15,7 @@ import { type PlannedClock, Timer } from "./clock.ts"
 import { refuseTime } from "./conformance.ts"
 import { connected, hungUp, isBroken } from "./connection.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
+import { warnOfDiscarded, watching } from "./discarded-commands.ts"
 import { type Effects, effectsOf, noted } from "./effects.ts"
 import { groupCounter } from "./fault-group.ts"
 import { type PlannedFault, type Status, STATUS_AFTER } from "./fault.ts"
@@ -248,7 +249,11 @@ export class SystemSteps {
       isDue: (timer) => this.#isDue(s, name, timer),
       ...(from !== undefined && { from }),
     }
-    return react(name, this.#blueprint.processes.get(name) as AnyProcess, state, event, context)
+    const { processes, warnings } = this.#blueprint
+    const discarded: Array<string> = []
+    const reaction = watching(() => react(name, processes.get(name) as AnyProcess, state, event, context), discarded)
+    for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
+    return reaction
   }
 
   /**

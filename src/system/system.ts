@@ -68,7 +68,8 @@ import { type Blueprint, blueprint, type Named, type Processes, type SystemDefin
 import { boundsOf } from "./bounds.ts"
 import type { Budget } from "./budget.ts"
 import type { Clock, Timer } from "./clock.ts"
-import { milestonesOf, remarksOf } from "./coverage-goals.ts"
+import { milestonesOf, remarksOf, shippedGoalsOf } from "./coverage-goals.ts"
+import { warnOfDiscarded } from "./discarded-commands.ts"
 import { fairnessRules } from "./fairness.ts"
 import type { BudgetName, Fault, Status } from "./fault.ts"
 import type { Ghosts } from "./ghost.ts"
@@ -330,6 +331,10 @@ export const system = <
   const compiled = compile<Of>(plan)
   const milestones = milestonesOf(plan)
   const remarks = remarksOf(plan)
+  const mayBeUnexercised = shippedGoalsOf(plan)
+  for (const [name, { discardedOnStart = [] }] of plan.processes) {
+    for (const command of discardedOnStart) plan.warnings.add(warnOfDiscarded(name, undefined, command))
+  }
   const alike = alikeIn(plan)
   /** Those that are made when they are needed. */
   const others = new Map<string, typeof compiled>()
@@ -375,6 +380,8 @@ export const system = <
       }),
       processes,
       handlers,
+      mayBeUnexercised,
+      warnings: () => [...plan.warnings],
       ...(alike.length > 0 && { alike, nameEncoding: nameEncodingOf(plan) }),
       ...(definition.obligations?.length && { obligations: definition.obligations }),
       ...bounds,

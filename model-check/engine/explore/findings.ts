@@ -15,12 +15,18 @@ import type { ActionCoverage, PropertyResult, Report, Vacuous, Verdict } from ".
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { evaluator } from "../step/evaluator.ts"
 
+const WARNING = "warning: "
+
+const withWarnings = (model: Model<any>, milestones: ReadonlySet<string>): ReadonlySet<string> =>
+  milestones.union(new Set(model.warnings?.().map((text) => WARNING + text)))
+
 /** The model's remarks about what has happened, and its assumptions. */
 export const remarksOn = (
   model: Model<any>,
   milestones: ReadonlySet<string>,
 ): Pick<Report, "assumptions" | "remarks"> => {
-  const remarks = (model.remarks ?? []).filter((remark) => milestones.has(remark))
+  const warnings = [...withWarnings(model, milestones)].filter((text) => text.startsWith(WARNING)).toSorted()
+  const remarks = [...new Set([...(model.remarks ?? []).filter((remark) => milestones.has(remark)), ...warnings])]
   const assumptions = assumptionsOf(model)
   return { ...(remarks.length > 0 && { remarks }), ...(assumptions.length > 0 && { assumptions }) }
 }
@@ -42,6 +48,7 @@ export const exercised = (
   const isReached = ({ name }: Milestone) => reached.has(anybody(name))
   const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anybody(name)] : []))
   const all = model.milestones ?? []
+  const optional = new Set(model.mayBeUnexercised)
   return {
     reached: all.filter(isReached).map(({ name }) => name),
     vacuous: [
@@ -55,13 +62,14 @@ export const exercised = (
         kind: "action",
         name,
         reason: "it was never enabled",
-        ...(model.actions[name]?.fault === "in a step" && { mayBe: true }),
+        ...((model.actions[name]?.fault === "in a step" || optional.has(name)) && { mayBe: true }),
       })),
       ...all.filter((milestone) => !isReached(milestone)).map(({ name, needs, otherwise }): Vacuous => ({
         kind: "milestone",
         name,
         reason: otherwise,
         ...(needs !== undefined && { needs }),
+        ...(optional.has(name) && { mayBe: true }),
       })),
     ],
   }
@@ -164,6 +172,11 @@ export class Findings {
     const { remarks = [], ...assumed } = remarksOn(this.#model, milestones)
     const all = [...open, ...this.#alike.remarks, ...remarks]
     return all.length === 0 ? assumed : { remarks: all, ...assumed }
+  }
+
+  /** Adds the model's warnings to the milestones, with which they pass between threads and into checkpoints. */
+  withWarnings(milestones: ReadonlySet<string>): ReadonlySet<string> {
+    return withWarnings(this.#model, milestones)
   }
 
   /** Of what was explored completely: what was never put to the test, and the milestones that were reached. */

@@ -40,8 +40,9 @@ export interface PartialReport extends Counts {
 
 /** What a search has counted. */
 export const countsOf = (exploration: Exploration, progress: Progress): Counts => {
-  const { checks: { predicates: { premises, tested } }, counts: { outside, stuttering }, transitions: { milestones } } =
+  const { checks: { predicates: { premises, tested } }, counts: { outside, stuttering }, findings, transitions } =
     exploration
+  const milestones = findings.withWarnings(transitions.milestones)
   return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises }
 }
 

@@ -14,7 +14,7 @@ const EXTENSION = extname(new URL(import.meta.url).pathname)
 const ROOT = new URL("../../../", import.meta.url).href
 const own = (path: string): string => `${ROOT}${path}${EXTENSION}`
 
-const MACHINE = own("src/system/machine")
+const MACHINES = [own("src/system/machine"), own("src/system/shipped-machine")]
 const STAND_IN = own("model-check/proof/symbolic/machine")
 
 /** The languages and the checker. Calling a function of theirs is refused, unless it is in one of `FOLLOWED`. */
@@ -22,7 +22,8 @@ const LIBRARY = /^(?:model-check\/(?!suites\/)|src\/(?:model|history|system|runt
 const FOLLOWED: ReadonlySet<string> = new Set([
   STAND_IN,
   own("model-check/touchstone"),
-  ...["machine", "process", "budget", "ticks"].map((name) => own(`src/system/${name}`)),
+  ...MACHINES,
+  ...["process", "budget", "ticks"].map((name) => own(`src/system/${name}`)),
 ])
 
 const withoutQuery = (url: string): string => url.replace(/[?#].*/, "")
@@ -39,7 +40,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   const resolved = next(specifier, { ...context, parentURL })
   const url = withoutQuery(resolved.url)
   if (!isRewritten(url)) return resolved
-  return { ...resolved, url: `${url === MACHINE && parentURL !== STAND_IN ? STAND_IN : url}${SYMBOLIC}` }
+  return { ...resolved, url: `${MACHINES.includes(url) && parentURL !== STAND_IN ? STAND_IN : url}${SYMBOLIC}` }
 }
 
 const load: LoadHookSync = (url, context, next) => {

@@ -45,12 +45,13 @@ import {
 import type { AnyState } from "../../../src/model/action.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { presumedAbortPage } from "./presumed-abort/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }

@@ -24,12 +24,13 @@ import { asksSoOften, lineWaits } from "../../../spec/commit/timer-discipline.ts
 import { threePhaseCommit, threePhaseParticipant } from "../../../src/commit/index.ts"
 import { andThen, type Budget, fifo, ignore, names, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { type Instead, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { threePhaseCommitPage } from "./three-phase-commit/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }

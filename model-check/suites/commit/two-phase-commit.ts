@@ -11,11 +11,12 @@ import { blocksOnlyIfUncertain, everybodyIsTold, mayBlock } from "../../../spec/
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { andThen, type Budget, type Faults, fifo, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite, symbolic, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { twoPhaseCommitPage } from "./two-phase-commit/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }

@@ -41,12 +41,13 @@ import {
   view,
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { omitting } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { type Instead, next, type Sabotage, sabotage, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { singleDecreePaxosPage } from "./single-decree-paxos/page.ts"
 import { ballotsThatGrow, whenQuiet, withTiming } from "./timers.ts"
 

@@ -8,10 +8,11 @@ import { mutualExclusion, noDeadlock, starvationFree } from "../../../spec/lock/
 import { andThen, connections, names } from "../../../src/index.ts"
 import { DatabaseLock, databaseLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, omitting } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, saying } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { databaseLockPage } from "./database-lock/page.ts"
 
 const constants = {

@@ -23,10 +23,11 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { type Faults, names, type Properties, type Ticks, unordered } from "../../../src/index.ts"
 import { fencedLease, type Fencing, leastLease } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { fencedLeasePage } from "./fenced-lease/page.ts"
 
 const constants = {

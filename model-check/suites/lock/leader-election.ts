@@ -9,11 +9,12 @@ import { type Clock, type Faults, type Model, names, unordered } from "../../../
 import { leaderElection, type LeaderLease, leastDuration } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
 import { next, sabotaged } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { leaderElectionPage } from "./leader-election/page.ts"
 
 const constants = {

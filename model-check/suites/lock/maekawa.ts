@@ -11,10 +11,11 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Faults, fifo, names } from "../../../src/index.ts"
 import { lines, maekawa } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { type Change, neverReleasing, next, send, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { maekawaPage } from "./maekawa/page.ts"
 
 const constants = {

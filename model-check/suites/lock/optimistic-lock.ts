@@ -10,11 +10,12 @@ import { andThen, type Faults, fifo, type Model, type Network, unordered } from 
 import { type OptimisticComparison, optimisticLock } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, saying, send, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { optimisticLockPage } from "./optimistic-lock/page.ts"
 
 const constants = {

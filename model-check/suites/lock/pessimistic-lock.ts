@@ -23,11 +23,12 @@ import { type Clock, type Faults, fifo, type Model, names, type Properties, unor
 import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
 import type { AnyState } from "../../../src/model/action.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, becomes, somewhere } from "../progress.ts"
 import { afterEachStep, due, next, sabotaged, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { pessimisticLockPage } from "./pessimistic-lock/page.ts"
 import {
   pessimisticLockClientSabotage as clientSabotage,

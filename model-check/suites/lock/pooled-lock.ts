@@ -9,11 +9,12 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, names, unordered } from "../../../src/index.ts"
 import { AdvisoryLock, pooledLock, Pooling, type PoolReuse } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { next, saying } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { pooledLockPage } from "./pooled-lock/page.ts"
 
 const constants = {

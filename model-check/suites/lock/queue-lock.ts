@@ -12,11 +12,12 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, connections, type Faults, names } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { neverReleasing, next, saying, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { queueLockPage } from "./queue-lock/page.ts"
 
 const constants = {

@@ -12,11 +12,12 @@ import { andThen, type Clock, type Faults, fifo, type Model } from "../../../src
 import { type Admission, leastLeaseGranted, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { afterEachStep, type Change, changed, next, sabotaged } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { readerWriterLockPage } from "./reader-writer-lock/page.ts"
 
 const constants = {

@@ -29,11 +29,12 @@ import {
 import { leastLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Row, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
 import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, setTimer, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { redlockPage } from "./redlock/page.ts"
 
 const constants = {

@@ -17,11 +17,12 @@ import {
 } from "../../../src/index.ts"
 import { replicatedLock, type ReplicatedLockAnswers } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { next, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { replicatedLockPage } from "./replicated-lock/page.ts"
 
 const constants = { clients: atLeast(2, "clients"), requests: atLeast(1, "requests per client") }

@@ -10,11 +10,12 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Faults, names, type Network, unordered } from "../../../src/index.ts"
 import { ricartAgrawala } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { type Instead, neverReleasing, next, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { ricartAgrawalaPage } from "./ricart-agrawala/page.ts"
 
 const constants = {

@@ -11,11 +11,12 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { type Clock, type Faults, fifo, type Model, names } from "../../../src/index.ts"
 import { leastLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { afterEachStep, next, sabotaged, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { semaphorePage } from "./semaphore/page.ts"
 
 const constants = {

@@ -29,10 +29,11 @@ import {
 import { chainReplication } from "../../../src/replication/index.ts"
 import { untyped } from "../../../src/system/machine.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, saying, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { chainReplicationPage } from "./chain-replication/page.ts"
 import {
   busy,

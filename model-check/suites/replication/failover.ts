@@ -40,10 +40,11 @@ import {
   type Safeguards,
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { failoverPage } from "./failover/page.ts"
 import {
   busy,

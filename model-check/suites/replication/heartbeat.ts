@@ -7,10 +7,11 @@ import { accurate, detects } from "../../../spec/replication/index.ts"
 import { type Faults, names, unordered } from "../../../src/index.ts"
 import { type HeartbeatClock, heartbeats, leastTimeout } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { tryingOnce, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { heartbeatPage } from "./heartbeat/page.ts"
 
 const constants = {

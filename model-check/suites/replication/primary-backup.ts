@@ -31,10 +31,11 @@ import { primaryBackup } from "../../../src/replication/index.ts"
 import { untyped } from "../../../src/system/machine.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, changed, type Instead, saying, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { primaryBackupPage } from "./primary-backup/page.ts"
 import {
   busy,

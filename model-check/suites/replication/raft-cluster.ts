@@ -6,7 +6,8 @@
  */
 import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { fifo } from "../../../src/index.ts"
-import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import { suite } from "../shipped-suite.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
 import { atSomeServer, leaderChange, membership, progress, reads } from "./raft-cluster/pairwise.ts"
 import type { Past } from "./raft-cluster/past.ts"

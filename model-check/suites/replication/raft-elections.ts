@@ -5,8 +5,9 @@
  */
 import { Schema } from "effect"
 import { RaftElections } from "../../../spec/replication/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { raftElectionsPage } from "./raft-elections/page.ts"
 
 const constants = {

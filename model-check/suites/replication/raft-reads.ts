@@ -33,11 +33,12 @@ import {
   type raftServer,
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { changed, type Instead, sabotaged, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster/pairwise.ts"
 import { extended } from "./raft-cluster/scenarios.ts"
 import { basicRaft } from "./raft-cluster/service.ts"

@@ -9,9 +9,10 @@ import { doneInTheEnd, doneOnce, supervised } from "../../../spec/replication/in
 import { type Budget, ignore, names, unordered, view } from "../../../src/index.ts"
 import { type KeyOf, redundantWorkers } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { redundantWorkersPage } from "./redundant-workers/page.ts"
 
 const constants = {

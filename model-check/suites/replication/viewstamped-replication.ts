@@ -9,9 +9,10 @@
  */
 import { andThen, defer, ignore } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
-import { covering, fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { omitting } from "../claims.ts"
 import { changed, type Instead, next, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { viewstampedReplicationPage } from "./viewstamped-replication/page.ts"
 import {
   answers,

@@ -6,9 +6,10 @@
 import { sagaEnds, sagaProperties } from "../../../spec/service/index.ts"
 import { type Faults, ignore, type Network, unordered } from "../../../src/index.ts"
 import { choreographedSaga } from "../../../src/service/index.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { next } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { choreographedSagaPage } from "./choreographed-saga/page.ts"
 import {
   accepted,

@@ -40,10 +40,11 @@ import {
   fallibleService,
 } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, changed, next, send, without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { circuitBreakerPage } from "./circuit-breaker/page.ts"
 
 const constants = {

@@ -8,9 +8,10 @@ import { deadlineTimers, mayEnd, nobodyWorksInVain } from "../../../spec/service
 import { fifo, ignore, names } from "../../../src/index.ts"
 import { callsWithDeadline, leastAllowance } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { deadlinePage } from "./deadline/page.ts"
 
 const constants = {

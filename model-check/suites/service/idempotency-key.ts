@@ -15,10 +15,11 @@ import {
   leastKeyLife,
 } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { idempotencyKeyPage } from "./idempotency-key/page.ts"
 
 const constants = {

@@ -7,10 +7,11 @@ import { callsEnd, countingCalls, loadIsKnown, oneCallAtATime, retriesAddUp } fr
 import { type AnyNetwork, names, unordered } from "../../../src/index.ts"
 import { type BreakerThresholds, type RetrierState, type Retries, retriesInChain } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { callEnded } from "./circuit-breaker.ts"
 import { retryBudgetPage } from "./retry-budget/page.ts"
 

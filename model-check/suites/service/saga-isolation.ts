@@ -6,8 +6,9 @@
 import { isolated, type Kept, sagaEnds, type Sagas, withJournal } from "../../../spec/service/index.ts"
 import { type Faults, type Network, unordered } from "../../../src/index.ts"
 import { rereadValue, saga, type SagaStep, semanticLock } from "../../../src/service/index.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
+import { suite } from "../shipped-suite.ts"
 import { hasCompensated, sagaEnded } from "./order.ts"
 import { sagaIsolationPage } from "./saga-isolation/page.ts"
 

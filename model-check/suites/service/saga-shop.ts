@@ -7,9 +7,10 @@ import { sagaShopEnds, sagaShopProperties } from "../../../spec/service/index.ts
 import { type Budget, type Faults, unordered } from "../../../src/index.ts"
 import { sagaShop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { sagaEnded } from "./order.ts"
 import { sagaShopPage } from "./saga-shop/page.ts"
 

@@ -8,8 +8,9 @@ import { orchestratorsWait, sagaEnds, sagaProperties } from "../../../spec/servi
 import { lasts } from "../../../spec/timer-discipline.ts"
 import { type AnyNetwork, type Clock, type Faults, ignore, unordered } from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
+import { suite } from "../shipped-suite.ts"
 import {
   accepted,
   hasCompensated,

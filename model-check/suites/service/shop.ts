@@ -17,11 +17,12 @@ import { andThen, ignore, names, range, standsFor, unordered } from "../../../sr
 import { atomicService, primaryBackup } from "../../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, shown, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, shown, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { primaryBackupSuite } from "../replication/primary-backup.ts"
 import { afterEachStep, type Change, next, sabotaged, send } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { shopPage } from "./shop/page.ts"
 import { shopSabotage } from "./shop/sabotage.ts"
 

@@ -9,10 +9,11 @@ import { appendLog } from "../../../src/history/objects/log.ts"
 import { andThen, type Budget, type Clock, names, unordered } from "../../../src/index.ts"
 import { transactionalOutbox } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, send } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { transactionalOutboxPage } from "./transactional-outbox/page.ts"
 
 const constants = {

@@ -25,9 +25,10 @@ import {
   unordered,
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { tutorialConsensusPage } from "./paxos/page.ts"
 
 const constants = { proposers: atLeast(1, "proposers"), voters: atLeast(1, "voters") }

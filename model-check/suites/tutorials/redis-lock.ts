@@ -7,9 +7,10 @@ import { mutualExclusion, onlyTheOwnerReleases, withReleases } from "../../../sp
 import { type Faults, names, unordered } from "../../../src/index.ts"
 import { tutorialLock, type TutorialLockRules } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { holds, type Suite } from "../../suite-definition/suite.ts"
 import { claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { tutorialLockPage } from "./redis-lock/page.ts"
 
 const constants = {

@@ -16,9 +16,10 @@ import {
 } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { showing } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { tutorialRoundRobinPage } from "./round-robin/page.ts"
 
 const constants = { backends: atLeast(1, "backends") }

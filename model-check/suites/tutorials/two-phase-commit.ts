@@ -8,9 +8,10 @@ import { abortsForCause, atomicCommitment, terminates } from "../../../spec/comm
 import { tutorialCommit, type TutorialCommitRules } from "../../../src/commit/index.ts"
 import { type Faults, fifo, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { holds, type Suite } from "../../suite-definition/suite.ts"
 import { type Claim, claims, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { tutorialCommitPage } from "./two-phase-commit/page.ts"
 
 const constants = {

@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
+import { machine } from "../../system/shipped-machine.ts"
 import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
 
 /**

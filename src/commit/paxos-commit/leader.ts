@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine, type MachineCommand, type MachineState } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
+import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
 import { Decision, TransactionOutcome } from "../decision.ts"
 import { announcement } from "../message.ts"
 import {

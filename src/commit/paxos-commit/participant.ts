@@ -4,7 +4,7 @@
  * @module
  */
 import type { Budget } from "../../system/budget.ts"
-import { machine } from "../../system/machine.ts"
+import { machine } from "../../system/shipped-machine.ts"
 import { participantBehaviour, participantLog, participantMemory } from "../participant.ts"
 import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message.ts"
 

@@ -5,8 +5,8 @@
  */
 import { Schema } from "effect"
 import type { Budget } from "../../system/budget.ts"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { PresumedAbortMessage } from "./message.ts"
 import { oneLess, RetriesLeft } from "./retries-left.ts"
 

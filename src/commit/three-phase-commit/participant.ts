@@ -5,8 +5,8 @@
  */
 import { Schema } from "effect"
 import type { Budget } from "../../system/budget.ts"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { andThen, ignore } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { Decision, TransactionOutcome, Vote } from "../decision.ts"
 import { announcement } from "../message.ts"
 import { ThreePhaseCommitMessage } from "./message.ts"

@@ -5,8 +5,8 @@
  */
 import { Schema } from "effect"
 import { atMost, type Budget } from "../../system/budget.ts"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { wholeTicks } from "../../system/ticks.ts"
 import { LockPhase } from "../phase.ts"
 import { LeaderElectionMessage } from "./message.ts"

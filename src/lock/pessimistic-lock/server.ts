@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine } from "../../system/machine.ts"
+import { machine } from "../../system/shipped-machine.ts"
 import { wholeTicks } from "../../system/ticks.ts"
 import { PessimisticLockMessage } from "./message.ts"
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { andThen, ignore } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { wholeTicks } from "../../system/ticks.ts"
 import { SharedLockMessage, SharedLockMode } from "./message.ts"
 

@@ -5,8 +5,8 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { machine, type MachineCommand, type MachineState } from "../../system/machine.ts"
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process.ts"
+import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
 import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { ChainReplicationMessage } from "./message.ts"

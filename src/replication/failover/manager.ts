@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { machine, type MachineState } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "../view-change.ts"
 import type { ReplicaView } from "../view.ts"
 import { FailoverMessage } from "./message.ts"

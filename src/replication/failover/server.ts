@@ -4,8 +4,8 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { primaryBackupServer, primaryBackupState } from "../primary-backup/server.ts"
 import { latestResponse, type SessionLimit } from "../sessions.ts"

@@ -6,8 +6,8 @@
  */
 import { Schema } from "effect"
 import { atMost } from "../../system/budget.ts"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { ignore } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { wholeTicks } from "../../system/ticks.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "../client-session.ts"
 import { ServiceMessage, type ServiceRequests } from "../client.ts"

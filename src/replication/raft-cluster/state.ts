@@ -6,8 +6,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine, type MachineState } from "../../system/machine.ts"
 import type { Next } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { RaftClusterMessage, RaftLogEntry, RaftSnapshot } from "./message.ts"
 
@@ -84,11 +84,11 @@ export const server = machine({
     isLoyal: Schema.Boolean,
     /** The highest index known to be committed. Entries are applied immediately, so this is `lastApplied` too. */
     commitIndex: Schema.Int,
-    /** The state machine, with its client sessions. Read its object with `raftObject`. */
+    /** The state machine, with its client sessions. */
     sessions: Sessions,
     /**
      * For a large key-value store, the keys written since the last snapshot, in hash buckets: `[value]`, or `[]` if
-     * deleted. They take precedence over `sessions.object`.
+     * deleted. `sessions.object` includes them.
      */
     recentWrites: Schema.optionalKey(
       Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Array(Schema.Json))),

@@ -7,8 +7,8 @@
 import { Schema } from "effect"
 import { backends, type Balancer } from "../../balance/balancer.ts"
 import { atMost, type Budget } from "../../system/budget.ts"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { andThen } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { wholeTicks } from "../../system/ticks.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { Predicate, Schema } from "effect"
-import { machine, type MachineState } from "../../system/machine.ts"
 import { defer, ignore } from "../../system/process.ts"
+import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
 import { isPerClient, type KeyScope } from "../key-scope.ts"
 import { RoutedMessage } from "./load-balancer.ts"
